@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
+import { createServer, Socket } from 'node:net'
 import { closeSync, existsSync, mkdtempSync, openSync, readdirSync, readlinkSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -266,6 +268,31 @@ describe('network primitives', () => {
       }
       closeSync(listen())
       assert.throws(() => inNetns(path('a'), () => PortSocket.hold('udp', '192.0.2.9', 80)), { code: 'EADDRNOTAVAIL' })
+    })
+
+    it('hold a port on which connections of an earlier server linger, against every other holder', async () => {
+      createNetns(path('a'))
+      tool('a', 'ip', 'link', 'set', 'lo', 'up')
+      const open = (request: Omit<Parameters<typeof openSocket>[0], 'protocol' | 'family'>): number =>
+        inNetns(path('a'), () => openSocket({ protocol: 'tcp', family: 4, ...request }))
+      const hold = (address: string): PortSocket => inNetns(path('a'), () => PortSocket.hold('tcp', address, 80))
+      const bind = { address: '0.0.0.0', port: 80, reuseAddress: true }
+      /** The server closes first, so its side of the connection lingers. */
+      const serveOnce = async (fd: number): Promise<void> => {
+        const server = createServer((socket) => socket.end()).listen({ fd })
+        await once(server, 'listening')
+        const client = new Socket({ fd: open({}) }).connect(80, '127.0.0.1').resume()
+        await once(client, 'close')
+        await once(server.close(), 'close')
+      }
+      await serveOnce(open({ bind, backlog: 1 }))
+      assert.throws(() => open({ bind: { ...bind, reuseAddress: false } }), { code: 'EADDRINUSE' })
+
+      using held = hold('0.0.0.0')
+      assert.throws(() => open({ bind }), { code: 'EADDRINUSE' })
+      assert.throws(() => hold('127.0.0.1'), { code: 'EADDRINUSE' })
+      assert.equal(tool('a', 'ss', '-Htln').trim(), '')
+      await serveOnce(held.serve())
     })
   })
 

@@ -1,10 +1,12 @@
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
-import { errnoOf } from '#base/errors.js'
 import { creatingFor } from '../kernel/file-owner.js'
 import { mountMapped } from '../kernel/mapped-mount.js'
 import { mount, unmountAll } from '../kernel/mount.js'
 import type { FileUsers } from '../snapshot/snapshotter.js'
+
+/** OVERLAYFS_SUPER_MAGIC (linux/magic.h). */
+const overlayMagic = 0x794c7630
 
 /**
  * Mounts the files in `root` so that changes go into the folder `base`, which is empty. Returns the mount point, which
@@ -15,7 +17,10 @@ export function mountDiscarding(root: string, base: string, users: FileUsers | u
   for (const name of ['upper', 'work']) mkdirSync(join(base, 'changes', name))
   const [changes, lower, merged] = [join(base, 'changes'), join(base, 'lower'), join(base, 'merged')]
   try {
-    const below = users && mapped(root, lower, users) ? lower : root
+    // An overlay was mounted with these owners. Newer kernels would map them a second time.
+    const needsMapping = users && statfsSync(root).type !== overlayMagic
+    if (needsMapping) mountMapped(root, lower, users.fd)
+    const below = needsMapping ? lower : root
     if (users) mountMapped(changes, changes, users.fd)
     const folders = { lowerdir: below, upperdir: join(changes, 'upper'), workdir: join(changes, 'work') }
     const data = Object.entries(folders).map(([name, path]) => `${name}=${path.replace(/[\\:,]/g, '\\$&')}`)
@@ -24,16 +29,5 @@ export function mountDiscarding(root: string, base: string, users: FileUsers | u
   } finally {
     // The new mount has its own references to them.
     for (const path of [lower, changes]) unmountAll(path)
-  }
-}
-
-/** False for an overlay, which was mounted with these owners. */
-function mapped(source: string, target: string, users: FileUsers): boolean {
-  try {
-    mountMapped(source, target, users.fd)
-    return true
-  } catch (thrown) {
-    if (errnoOf(thrown) === 'EINVAL') return false
-    throw thrown
   }
 }

@@ -39,12 +39,15 @@ export function setBufferSize(fd: number, kind: 'send' | 'receive', bytes: numbe
 const socket = syscall<[number, number, number]>('int socket(int domain, int type, int protocol)')
 const bind = syscall<[number, Uint8Array, number]>('int bind(int fd, const void *address, unsigned int length)')
 const listen = syscall<[number, number]>('int listen(int fd, int backlog)')
+const shutdown = syscall<[number, number]>('int shutdown(int fd, int how)')
 const fcntl = syscall<[number, number, number]>('int fcntl(int fd, int command, long argument)')
 
 const inet = 2
 const inet6 = 10
 /** F_DUPFD_CLOEXEC */
 const duplicateCloexec = 1030
+/** SHUT_RD */
+const shutReading = 0
 const servingBacklog = 511
 const solIpv6 = 41
 const ipv6Only = 26
@@ -93,7 +96,7 @@ export function openSocket(request: SocketRequest): number {
 }
 
 /**
- * Reserves a port in the thread's namespace with a socket that is bound but never listens, so that no other program can
+ * Reserves a port in the thread's namespace with a socket that is bound but does not listen, so that no other program can
  * use it. Connections that no rule redirects are refused at once, instead of waiting in a queue that nobody reads.
  * Throws like `openSocket`.
  */
@@ -104,12 +107,20 @@ export class PortSocket implements Disposable {
   ) {}
 
   static hold(protocol: 'tcp' | 'udp' | 'sctp', address: string, port: number): PortSocket {
-    // With address reuse, connections in TIME_WAIT of an earlier server do not prevent binding. It is disabled
-    // afterwards, because if both sides used it, another program could bind too. UDP has no such state, and reuse would
-    // allow two programs from the start.
-    const reuse = protocol !== 'udp'
-    const fd = openSocket({ protocol, family: familyOf(address), bind: { address, port, reuseAddress: reuse } })
-    if (reuse) setReuseAddress(fd, false)
+    const request = { protocol, family: familyOf(address) }
+    try {
+      return new PortSocket(openSocket({ ...request, bind: { address, port } }), protocol)
+    } catch (thrown) {
+      // UDP has no connections that linger, and with address reuse two programs could have the port.
+      if (protocol === 'udp' || errnoOf(thrown) !== 'EADDRINUSE') throw thrown
+    }
+    // With address reuse, connections in TIME_WAIT of an earlier server do not prevent binding. Newer kernels then let
+    // others bind too, without a look at the port's sockets, until one of them has listened. So this one listens for a
+    // moment.
+    const listens = protocol === 'tcp'
+    const fd = openSocket({ ...request, bind: { address, port, reuseAddress: true }, ...(listens && { backlog: 0 }) })
+    if (listens) shutdown(fd, shutReading)
+    setReuseAddress(fd, false)
     return new PortSocket(fd, protocol)
   }
 
