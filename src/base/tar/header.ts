@@ -93,9 +93,7 @@ export function decodeHeader(block: Buffer, position: number): RawHeader {
     const prefix = text(block, 345, 155)
     if (prefix !== '') name = `${prefix}/${name}`
   }
-  let type = typeFlags[flag]
-  // Tar of the seventh edition had no type for folders, only a slash at the end of the name.
-  if (type === TarType.file && flag !== '7' && name.endsWith('/')) type = TarType.directory
+  const type = typeFlags[flag]
   const isDevice = type === TarType.character || type === TarType.block
   return {
     name,

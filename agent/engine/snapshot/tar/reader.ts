@@ -199,6 +199,9 @@ export class TarReader {
       device: raw.device,
       xattrs: plain ? emptyXattrs : xattrsOf(records),
     }
+    // Tar of the seventh edition had no type for folders, only a slash at the end of the name. The whole name counts:
+    // the part of a long name that fits into the header may end with a slash too.
+    if (type === TarType.file && raw.flag !== '7' && entry.name.endsWith('/')) entry.type = TarType.directory
     this.admit(entry)
     return entry
   }

@@ -43,6 +43,13 @@ describe('tar', () => {
     },
   ]
 
+  it('reads a file whose long name has a slash as its hundredth byte', async () => {
+    const name = `${'d'.repeat(99)}/${'f'.repeat(120)}`
+    const [file, folder] = await readAll(archive({ name, content: 'text' }, { name: 'old/' }))
+    assert.deepEqual([file?.name, file?.type, file?.content], [name, TarType.file, 'text'])
+    assert.equal(folder?.type, TarType.directory)
+  })
+
   for (const pieceBytes of [1 << 20, 1000, 7]) {
     it(`reads back what it wrote, in pieces of ${pieceBytes} bytes`, async () => {
       const read = await readAll(archive(...entries), pieceBytes)
