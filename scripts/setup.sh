@@ -7,7 +7,8 @@
 #   scripts/setup.sh --bench    also what the benchmarks need: iperf3 and wrk
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
-# It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. It changes no
+# It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
+# tests also get three programs from conda-forge, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
 # install, and stops if a program is missing.
 set -euo pipefail
@@ -123,6 +124,13 @@ if [ $with_test = 1 ] && ! command -v docker >/dev/null 2>&1 && [ ! -x .cache/do
   else
     fail "missing: the docker client program, which the tests drive skepd with"
   fi
+fi
+
+# Scanners and cosign, which Debian lacks. Their tests are skipped without them.
+if [ $with_test = 1 ] && [ ! -x .cache/tools/bin/grype ] && command -v micromamba >/dev/null 2>&1; then
+  say "installing grype, trivy and cosign from conda-forge into .cache/tools"
+  micromamba create -y -q -p "$PWD/.cache/tools" -c conda-forge grype=0.110.0 trivy=0.70.0 cosign=3.0.4 >/dev/null ||
+    say "they could not be installed"
 fi
 
 # Two thirds of the packages are compilers, linters and clients, which only the tests need.

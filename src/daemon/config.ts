@@ -5,7 +5,7 @@ import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import { decodeText } from '#base/text-file.js'
 import { Endpoints } from '#engine/image/registry/endpoints.js'
 import { Proxies, type ProxySettings } from '#engine/image/registry/proxies.js'
-import { databaseFiles } from '#engine/scan/advisory-files.js'
+import { findDatabase } from '#engine/scan/database.js'
 import { parseLimit } from '#engine/scan/image-scans.js'
 import { validateLogConfig } from '#engine/log-drivers/options.js'
 import type { FlagTable } from '#base/flags.js'
@@ -340,7 +340,7 @@ function validate(config: DaemonConfig): void {
 /** A limit that cannot be checked would refuse everything, so it needs a database. */
 function checkScanSettings(config: DaemonConfig): void {
   const [database = '', limit = ''] = [config['vulnerability-database'], config['vulnerability-limit']]
-  if (database !== '') databaseFiles(database)
+  if (database !== '') findDatabase(database)
   if (limit === '') return
   parseLimit(limit)
   if (database === '') throw invalid('vulnerability-limit needs vulnerability-database')

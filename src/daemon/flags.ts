@@ -121,7 +121,7 @@ export const daemonFlags = {
   'userland-proxy': flag.bool('Use userland proxy for loopback traffic: not needed, accepted for compatibility'),
   'userns-remap': flag.string('User/Group setting for user namespaces', { valueName: 'default|user[:group]' }),
   validate: flag.bool('Validate daemon configuration and exit'),
-  'vulnerability-database': flag.string('Advisories for image scans: exports of osv.dev, or a folder with them', {
+  'vulnerability-database': flag.string('For image scans: the database of grype or Trivy, or exports of osv.dev', {
     valueName: 'path',
   }),
   'vulnerability-limit': flag.string(

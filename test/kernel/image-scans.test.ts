@@ -49,6 +49,12 @@ describe('scans of images', () => {
     await images.requireWithinLimit('app:1', undefined, signal)
     assert.deepEqual(scans.countsOf(id), { medium: 1 })
 
+    // A container may ask for a lower limit than that of the host, but not for a higher one.
+    const labelled = (limit: string) =>
+      images.requireWithinLimit('app:1', undefined, signal, { 'skep.vulnerability-limit': limit })
+    await assert.rejects(labelled('medium'), /\(1 medium\), and the label skep.vulnerability-limit is medium/)
+    await assert.rejects(labelled('hi'), /invalid severity "hi" in the label skep.vulnerability-limit/)
+
     // A container created after a change of the database is checked with the new one.
     writeFileSync(database, advisory('high'))
     utimesSync(database, 1, 1)
@@ -56,6 +62,7 @@ describe('scans of images', () => {
       images.requireWithinLimit('app:1', undefined, signal),
       /image app:1 was refused: it has vulnerabilities \(1 high\), and vulnerability-limit is high/,
     )
+    await assert.rejects(labelled('critical'), /and vulnerability-limit is high/)
     const found = await scans.scan('app:1', {}, signal)
     assert.deepEqual(
       [found.Id, found.Distribution, found.Packages, found.Database.Advisories, found.Vulnerabilities[0]?.ID],

@@ -49,7 +49,12 @@ export interface ImportOptions {
 /** Refuses images with severe vulnerabilities. */
 export interface VulnerabilityLimits {
   /** Throws `forbidden` for a refused image. May scan it first. */
-  requireWithinLimit(ref: string, platform: string | undefined, signal: AbortSignal): Promise<void>
+  requireWithinLimit(
+    ref: string,
+    platform: string | undefined,
+    signal: AbortSignal,
+    labels?: Record<string, string>,
+  ): Promise<void>
 }
 
 /** All image operations of the Engine API and the engine, on one store. */
@@ -80,8 +85,13 @@ export class Images {
     return image
   }
 
-  async requireWithinLimit(ref: string, platform: string | undefined, signal: AbortSignal): Promise<void> {
-    await this.limits?.requireWithinLimit(ref, platform, signal)
+  async requireWithinLimit(
+    ref: string,
+    platform: string | undefined,
+    signal: AbortSignal,
+    labels?: Record<string, string>,
+  ): Promise<void> {
+    await this.limits?.requireWithinLimit(ref, platform, signal, labels)
   }
 
   /** Whether the image exists on this host. Throws `invalid` for an invalid name. */

@@ -11,6 +11,8 @@ const recordBytesMax = 64 * 1024 * 1024
 /** For JSON files outside of an archive, which may have a list of records. */
 const listBytesMax = 512 * 1024 * 1024
 
+export const databaseAdvice = 'download the database of grype or Trivy, or all.zip of ecosystems from osv.dev'
+
 /** The files of a database: `path` itself, or the archives and JSON files in that folder. Throws `invalid`. */
 export function databaseFiles(path: string): { path: string; bytes: number; modifiedMs: number }[] {
   if (!existsSync(path)) throw invalid(`the vulnerability database ${path} does not exist`)
@@ -20,8 +22,7 @@ export function databaseFiles(path: string): { path: string; bytes: number; modi
         .sort()
         .map((name) => join(path, name))
     : [path]
-  if (paths.length === 0)
-    throw invalid(`the vulnerability database ${path} has no files: download all.zip of an ecosystem from osv.dev`)
+  if (paths.length === 0) throw invalid(`the vulnerability database ${path} has no files: ${databaseAdvice}`)
   return paths.map((one) => {
     const { size, mtimeMs } = statSync(one)
     return { path: one, bytes: size, modifiedMs: mtimeMs }

@@ -7,16 +7,19 @@ import type { Bucket } from '#base/key-value.js'
 import { RecentEntries } from '#base/recent-entries.js'
 import { Semaphore } from '#base/semaphore.js'
 import { onAbort } from '#base/abort.js'
-import type { ImageScan, Severity } from '#model/engine-api/image-scan.js'
+import { vulnerabilityLimitLabel, type ImageScan, type Severity } from '#model/engine-api/image-scan.js'
 import { holdImage } from '../build/copy-source.js'
 import type { PackageList } from '../build/package-list.js'
 import { errorOf } from '../file-threads/failure.js'
 import { formatPlatform } from '../image/descriptor.js'
 import type { ImageRecord } from '../image/image-record.js'
 import type { ImageStore } from '../image/image-store.js'
-import { databaseFiles } from './advisory-files.js'
+import { saveImageAs } from '../image/image-save.js'
+import { databaseAdvice } from './advisory-files.js'
+import { findDatabase, type Database } from './database.js'
 import { startScan, type FromScan, type ScanResult, type ScanWork } from './program.js'
 import { rank, uncoveredPackages } from './scan.js'
+import { runScanner } from './scanner-run.js'
 
 /** The number of vulnerabilities by severity. */
 export type SeverityCounts = Partial<Record<Severity, number>>
@@ -30,21 +33,27 @@ export interface ScanSummary {
 
 export interface ScanOptions {
   platform?: string
-  /** Called with the number of advisories read, while the index of a new database is made. */
-  see?: (records: number) => void
+  see?: See
 }
+
+/** Called with a line of progress, while a new database is read. */
+type See = (status: string) => void
+
+type Findings = ScanResult & Pick<ImageScan, 'Uncovered' | 'Scanner' | 'Warnings'>
 
 interface ImageScansDeps {
   store: ImageStore
   ids: IdSource
   clock: Clock
   bucket: Bucket<ScanSummary>
-  /** For the index of the database. */
+  /** For the index or copy of the database. */
   folder: string
   /** The file or folder of the database, or undefined. */
   database?: string
   /** Containers of images with a vulnerability of this severity or a higher one are refused. */
   limit?: Severity
+  /** Has the PATH in which scanners are searched. */
+  environment?: NodeJS.ProcessEnv
   /** Starts the thread of a scan. */
   start?: (work: ScanWork) => Worker
 }
@@ -63,12 +72,17 @@ export class ImageScans {
 
   /** Throws `notFound` for the image. */
   async packages(ref: string, platform: string | undefined, signal: AbortSignal): Promise<PackageList> {
-    return (await this.perform(this.deps.store.find(ref, platform), {}, () => undefined, signal)).list
+    const image = this.deps.store.find(ref, platform)
+    return (await this.atOnce.run(() => this.perform(image, {}, () => undefined, signal), signal)).list
   }
 
-  /** Throws `notFound` for the image, `unavailable` without a database, and `invalid` for an unreadable one. */
+  /**
+   * Throws `notFound` for the image, `unavailable` without a database or its scanner, and `invalid` for an unreadable
+   * database.
+   */
   async scan(ref: string, { platform, see }: ScanOptions, signal: AbortSignal): Promise<ImageScan> {
-    return await this.scanImage(this.deps.store.find(ref, platform), see, signal)
+    const image = this.deps.store.find(ref, platform)
+    return await this.atOnce.run(() => this.scanImage(image, see, signal), signal)
   }
 
   /** The result of an image's latest scan. Undefined if it was not scanned. */
@@ -76,83 +90,123 @@ export class ImageScans {
     return this.summaries.get(imageId)?.counts
   }
 
-  /** Scans an image unless it was scanned with the same database. Throws `forbidden` if it is above the limit. */
-  async requireWithinLimit(ref: string, platform: string | undefined, signal: AbortSignal): Promise<void> {
-    const { limit, database, store } = this.deps
-    if (limit === undefined || database === undefined) return
-    const image = store.find(ref, platform)
-    const isCurrent = this.summaries.get(image.id)?.source === sourceOf(database)
-    if (!isCurrent) await this.scanImage(image, undefined, signal)
+  /**
+   * Scans an image unless it was scanned with the same database. Throws `forbidden` if it is above the host's limit, or
+   * the one in a container's labels.
+   */
+  async requireWithinLimit(
+    ref: string,
+    platform: string | undefined,
+    signal: AbortSignal,
+    labels?: Readonly<Record<string, string>>,
+  ): Promise<void> {
+    const limit = lowestLimit(this.deps.limit, labels?.[vulnerabilityLimitLabel])
+    if (!limit) return
+    const image = this.deps.store.find(ref, platform)
+    const isCurrent = (): boolean => this.summaries.get(image.id)?.source === this.database().source
+    if (!isCurrent())
+      await this.atOnce.run(async () => {
+        // The tasks of a service come together, and need only one scan.
+        if (!isCurrent()) await this.scanImage(image, undefined, signal)
+      }, signal)
     const counts = this.countsOf(image.id) ?? {}
-    const severe = (Object.keys(counts) as Severity[]).filter((severity) => rank(severity) >= rank(limit))
+    const severe = (Object.keys(counts) as Severity[]).filter((severity) => rank(severity) >= rank(limit.severity))
     if (severe.length === 0) return
     const found = severe.map((severity) => `${counts[severity]} ${severity}`).join(', ')
     throw new StatusError(
       ErrorKind.forbidden,
-      `image ${ref} was refused: it has vulnerabilities (${found}), and vulnerability-limit is ${limit}. "skep image scan ${ref}" lists them`,
+      `image ${ref} was refused: it has vulnerabilities (${found}), and ${limit.setting} is ${limit.severity}. "skep image scan ${ref}" lists them`,
     )
   }
 
-  private async scanImage(
-    image: ImageRecord,
-    see: (records: number) => void = () => undefined,
-    signal: AbortSignal,
-  ): Promise<ImageScan> {
-    const { clock, database: path, folder } = this.deps
-    if (path === undefined)
-      throw unavailable(
-        'this host has no database of vulnerabilities: download all.zip of the ecosystems that you need from osv.dev, and set "vulnerability-database" in the daemon\'s configuration to their folder',
-      )
-    const source = sourceOf(path)
-    const work = { database: { path, index: join(folder, 'advisories') } }
-    const { list, found } = await this.perform(image, work, see, signal)
+  private database(): Database {
+    if (this.deps.database !== undefined) return findDatabase(this.deps.database)
+    throw unavailable(
+      `this host has no database of vulnerabilities: ${databaseAdvice}, and set "vulnerability-database" in the daemon's configuration to its path`,
+    )
+  }
+
+  private async scanImage(image: ImageRecord, see: See = () => undefined, signal: AbortSignal): Promise<ImageScan> {
+    const { scanner, ...database } = this.database()
+    const { list, found, ...more } = scanner
+      ? await this.askScanner(image, { ...database, scanner }, see, signal)
+      : await this.lookUp(image, database, see, signal)
     if (!found) throw internal('the scan has no result')
     const counts: SeverityCounts = {}
     for (const { Severity: severity } of found.Vulnerabilities) counts[severity] = (counts[severity] ?? 0) + 1
-    await this.summaries.put(image.id, { source, counts })
+    await this.summaries.put(image.id, { source: database.source, counts })
     const { id = '', version = '' } = list.distribution ?? {}
-    const uncovered = uncoveredPackages(list)
     return {
       Id: image.id,
       Platform: formatPlatform(image.config),
-      ScannedAt: rfc3339(clock.nowMs()),
+      ScannedAt: rfc3339(this.deps.clock.nowMs()),
       Distribution: `${id} ${version}`.trim(),
       Packages: list.packages.length,
-      ...(uncovered > 0 && { Uncovered: uncovered }),
+      ...more,
       ...found,
     }
   }
 
-  private perform(
+  private async lookUp(image: ImageRecord, { path }: Database, see: See, signal: AbortSignal): Promise<Findings> {
+    const work = { database: { path, index: join(this.deps.folder, 'advisories') } }
+    const result = await this.perform(image, work, see, signal)
+    const uncovered = uncoveredPackages(result.list)
+    return { ...result, ...(uncovered > 0 && { Uncovered: uncovered }) }
+  }
+
+  /** The image's packages are listed here too, because scanners pass over a list of packages that is damaged. */
+  private async askScanner(
+    image: ImageRecord,
+    database: Required<Database>,
+    see: See,
+    signal: AbortSignal,
+  ): Promise<Findings> {
+    const { store, clock, folder, environment = process.env } = this.deps
+    const { name } = database.scanner
+    await using run = await runScanner(
+      { clock, folder, environment },
+      database,
+      (limit) => saveImageAs(store, image.id, [], true, limit),
+      () => see(`Importing the database of ${name}`),
+      signal,
+    )
+    const result = await this.perform(image, { scanned: { name, paths: run.paths } }, see, signal)
+    return { ...result, Scanner: name, ...(run.warnings.length > 0 && { Warnings: run.warnings }) }
+  }
+
+  private async perform(
     image: ImageRecord,
     work: Omit<ScanWork, 'root'>,
-    see: (records: number) => void,
+    see: See,
     signal: AbortSignal,
   ): Promise<ScanResult> {
     const { store, ids, start = startScan } = this.deps
-    return this.atOnce.run(async () => {
-      await using held = await holdImage(image, { snapshots: store.snapshots, ids })
-      return await runScan(() => start({ ...work, root: held.root }), see, signal)
-    }, signal)
+    await using held = await holdImage(image, { snapshots: store.snapshots, ids })
+    return await runScan(() => start({ ...work, root: held.root }), see, signal)
   }
 }
 
-const sourceOf = (database: string): string => JSON.stringify(databaseFiles(database))
+function lowestLimit(ofHost?: Severity, label?: string): { severity: Severity; setting: string } | undefined {
+  const setting = `the label ${vulnerabilityLimitLabel}`
+  const asked = label === undefined ? undefined : parseLimit(label, ` in ${setting}`)
+  if (asked && (!ofHost || rank(asked) < rank(ofHost))) return { severity: asked, setting }
+  return ofHost && { severity: ofHost, setting: 'vulnerability-limit' }
+}
 
 /** Throws `invalid` for a severity that does not exist. */
-export function parseLimit(text: string): Severity {
+export function parseLimit(text: string, where = ''): Severity {
   if (text !== 'low' && text !== 'medium' && text !== 'high' && text !== 'critical')
-    throw invalid(`invalid severity ${JSON.stringify(text)}: low, medium, high or critical`)
+    throw invalid(`invalid severity ${JSON.stringify(text)}${where}: low, medium, high or critical`)
   return text
 }
 
-function runScan(start: () => Worker, see: (records: number) => void, signal: AbortSignal): Promise<ScanResult> {
+function runScan(start: () => Worker, see: See, signal: AbortSignal): Promise<ScanResult> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted()
     const worker = start()
     const aborted = onAbort(signal, () => void worker.terminate())
     worker.on('message', (message: FromScan) => {
-      if (message.kind === 'records') see(message.read)
+      if (message.kind === 'records') see(`Reading advisories: ${message.read.toLocaleString('en')}`)
       else if (message.kind === 'done') resolve(message.result)
       else reject(errorOf(message.failure))
     })

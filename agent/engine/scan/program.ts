@@ -1,11 +1,14 @@
 import { isMainThread, parentPort, Worker, workerData, type WorkerOptions } from 'node:worker_threads'
-import { invalid } from '#base/errors.js'
+import { internal, invalid, messageOf } from '#base/errors.js'
 import type { ImageScan } from '#model/engine-api/image-scan.js'
 import { ImageFiles } from '../build/image-files.js'
 import { findPackages, type PackageList } from '../build/package-list.js'
 import { failureOf, type Failure } from '../file-threads/failure.js'
+import { scanners } from './database.js'
 import { openIndex } from './index-writer.js'
 import { findVulnerabilities } from './scan.js'
+import { distinctFindings } from './scanners/findings.js'
+import type { ScannerName, ScannerReport, ScanPaths } from './scanners/scanner.js'
 
 /** A request to list the packages of an image, and to look them up if there is a database. */
 export interface ScanWork {
@@ -13,6 +16,8 @@ export interface ScanWork {
   root: string
   /** The database and its index. */
   database?: { path: string; index: string }
+  /** In place of `database`: a scanner that has written its report. */
+  scanned?: { name: ScannerName; paths: ScanPaths }
 }
 
 export interface ScanResult {
@@ -47,10 +52,11 @@ export function startScan(work: ScanWork): Worker {
     : new Worker(text, { ...options, eval: true })
 }
 
-async function scan({ root, database }: ScanWork, see: (records: number) => void): Promise<ScanResult> {
+async function scan({ root, database, scanned }: ScanWork, see: (records: number) => void): Promise<ScanResult> {
   const held = { root, [Symbol.asyncDispose]: () => Promise.resolve() }
   await using files = new ImageFiles(held, new AbortController().signal)
   const list = await findPackages(files)
+  if (scanned) return { list, found: readReport(scanned.name, scanned.paths) }
   if (!database) return { list }
   using index = await openIndex(database.path, database.index, see)
   const { advisories, modified } = index.description
@@ -61,6 +67,15 @@ async function scan({ root, database }: ScanWork, see: (records: number) => void
       Database: { Advisories: advisories, ModifiedAt: modified },
       Vulnerabilities: findVulnerabilities(list, index),
     },
+  }
+}
+
+function readReport(name: ScannerName, paths: ScanPaths): ScannerReport {
+  try {
+    const { Database: database, Vulnerabilities: found } = scanners[name].readReport(paths)
+    return { Database: database, Vulnerabilities: distinctFindings(found) }
+  } catch (thrown) {
+    throw internal(`the report of ${name} cannot be read: ${messageOf(thrown)}`, thrown)
   }
 }
 

@@ -21,13 +21,14 @@ export function findVulnerabilities({ packages, distribution }: PackageList, ind
       })
       return distinct(matches).map((match) => vulnerabilityOf(one, match, index))
     })
-    .sort(
-      (a, b) =>
-        rank(b.Severity) - rank(a.Severity) ||
-        (b.Score ?? 0) - (a.Score ?? 0) ||
-        order(`${a.Package} ${a.ID}`, `${b.Package} ${b.ID}`),
-    )
+    .sort(bySeverity)
 }
+
+/** The most severe ones first. */
+export const bySeverity = (a: Vulnerability, b: Vulnerability): number =>
+  rank(b.Severity) - rank(a.Severity) ||
+  (b.Score ?? 0) - (a.Score ?? 0) ||
+  order(`${a.Package} ${a.ID}`, `${b.Package} ${b.ID}`)
 
 /** How many packages are of a distribution that has no advisories in OSV, such as Fedora and Amazon Linux. */
 export const uncoveredPackages = ({ packages, distribution }: PackageList): number =>

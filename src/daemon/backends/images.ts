@@ -30,8 +30,7 @@ export function imagesBackend(
     inspect: (ref, options) => images.inspect(ref, options),
     attestations: (ref, options) => attestationsOf(images.store, ref, options),
     scan: (ref, platform, progress, signal) => {
-      const see = (records: number): void =>
-        progress({ id: 'database', status: `Reading advisories: ${records.toLocaleString('en')}` })
+      const see = (status: string): void => progress({ id: 'database', status })
       return scans.scan(ref, { see, ...(platform !== undefined && { platform }) }, signal)
     },
     packages: async (ref, format, platform, signal) => {

@@ -10,9 +10,14 @@ export interface ImageScan {
   Packages: number
   /** How many of them belong to a distribution without advisories in OSV, so that nothing is known about them. */
   Uncovered?: number
+  /** The program that did the scan: `grype` or `trivy`. Absent for advisories in the OSV format. */
+  Scanner?: string
+  /** Of that program, for example about a distribution that it does not know. */
+  Warnings?: string[]
   Database: {
+    /** 0 for the database of a scanner, which does not tell. */
     Advisories: number
-    /** When its newest advisory was changed. */
+    /** When it was built, or its newest advisory was changed. */
     ModifiedAt: string
   }
   /** The most severe ones first. */
@@ -43,3 +48,6 @@ export const packageFormats: readonly PackageFormat[] = ['spdx', 'cyclonedx']
 export type Severity = 'unknown' | 'low' | 'medium' | 'high' | 'critical'
 /** From the lowest to the highest. */
 export const severities: readonly Severity[] = ['unknown', 'low', 'medium', 'high', 'critical']
+
+/** A label of containers: a severity, as for the daemon's `vulnerability-limit`. The lower one of both counts. */
+export const vulnerabilityLimitLabel = 'skep.vulnerability-limit'

@@ -62,7 +62,7 @@ export async function createContainer(
   await checkDeviceRequests(context.cdi, hostConfig.DeviceRequests ?? [])
   // Only results of builds are scanned, not their steps.
   if (!options.withoutImageVolumes)
-    await context.images.requireWithinLimit(asked.Image, options.platform, context.ending)
+    await context.images.requireWithinLimit(asked.Image, options.platform, context.ending, asked.Labels)
   const image = context.images.forRun(asked.Image, options.platform)
   const config = mergeConfig(asked, image.config)
   if (options.withoutImageVolumes) config.Volumes = { ...asked.Volumes }

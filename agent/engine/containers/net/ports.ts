@@ -9,7 +9,12 @@ export interface ImageProvider {
   /** Throws `notFound` ("No such image: ..."), and if there is no image for the platform (`os[/arch[/variant]]`). */
   forRun(ref: string, platform?: string): ImageForRun
   /** Throws `forbidden` if containers of the image are refused because of its vulnerabilities. May scan it first. */
-  requireWithinLimit(ref: string, platform: string | undefined, signal: AbortSignal): Promise<void>
+  requireWithinLimit(
+    ref: string,
+    platform: string | undefined,
+    signal: AbortSignal,
+    labels?: Record<string, string>,
+  ): Promise<void>
   /** The size of an image's layers. 0 for a removed image. */
   bytesOf(imageId: string): number
   /** The image that it was built or committed from, if it exists on this host. */

@@ -118,12 +118,13 @@ async function scanned(context: Context, ref: string, wanted: string | undefined
   throw internal('the daemon ended the scan without a result')
 }
 
-function summaryOf(
-  { Packages: count, Uncovered: uncovered = 0, Distribution: system, Database: database }: ImageScan,
-  found: string,
-): string {
+function summaryOf(scan: ImageScan, found: string): string {
+  const { Uncovered: uncovered = 0, Distribution: system, Scanner: scanner, Warnings: warnings = [] } = scan
   const where = system === '' ? '' : ` (${system})`
-  const summary = `${count} packages${where}, vulnerabilities: ${found}; database of ${database.ModifiedAt.slice(0, 10)}`
-  if (uncovered === 0) return summary
-  return `${summary}\nWARNING: ${uncovered} packages were not checked: OSV has no advisories of their distribution`
+  const database = `${scanner === undefined ? '' : `${scanner} with its `}database of ${scan.Database.ModifiedAt.slice(0, 10)}`
+  const unchecked = `${uncovered} packages were not checked: OSV has no advisories of their distribution`
+  return [
+    `${scan.Packages} packages${where}, vulnerabilities: ${found}; ${database}`,
+    ...[...warnings, ...(uncovered > 0 ? [unchecked] : [])].map((text) => `WARNING: ${text}`),
+  ].join('\n')
 }

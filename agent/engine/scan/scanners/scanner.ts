@@ -1,0 +1,34 @@
+import type { ImageScan, Vulnerability } from '#model/engine-api/image-scan.js'
+
+export type ScannerName = 'grype' | 'trivy'
+
+/** Runs the scanner's program, and returns its standard error. Throws with that text if it fails. */
+export type RunScanner = (args: readonly string[], env?: Record<string, string>) => Promise<string>
+
+/** The paths of one scan. */
+export interface ScanPaths {
+  /** The folder with the scanner's own copy of its database. */
+  cache: string
+  /** An archive as of `docker save`. */
+  image: string
+  /** The file for the result. */
+  report: string
+}
+
+/** The result of a scanner, in our terms. */
+export interface ScannerReport {
+  Database: ImageScan['Database']
+  Vulnerabilities: Vulnerability[]
+}
+
+/** A program of others that finds vulnerabilities in images. */
+export interface Scanner {
+  /** Its files in the file or folder that the administrator has named. None if that is not a database of this scanner. */
+  databaseFiles(path: string): string[]
+  /** Fills the empty folder `cache` from these files, which stay unchanged. */
+  importDatabase(files: readonly string[], cache: string, run: RunScanner, signal: AbortSignal): Promise<void>
+  /** Writes the report, and returns the warnings. Throws if a part of the image could not be checked. */
+  scan(paths: ScanPaths, run: RunScanner): Promise<string[]>
+  /** Blocks for a large report. Throws if it has another format. */
+  readReport(paths: ScanPaths): ScannerReport
+}
