@@ -10,7 +10,7 @@ import type { MeasuredEngine } from './measured-engine.js'
 const foldersOutside = ['/run/containerd', '/run/docker', '/etc/docker']
 
 /**
- * The distribution's dockerd with its own containerd, on a host of the lab, whose clean-up includes its processes,
+ * The dockerd on the PATH with its own containerd, on a host of the lab, whose clean-up includes its processes,
  * mounts, namespaces and control groups. The few files elsewhere are removed, unless they existed before.
  */
 export class DockerEngine implements MeasuredEngine {
@@ -29,7 +29,7 @@ export class DockerEngine implements MeasuredEngine {
     const args = [
       ...['--data-root', host.dataRoot, '--exec-root', host.execRoot, '-H', `unix://${host.socketPath}`],
       ...['--pidfile', join(host.folder, 'dockerd.pid'), '--cgroup-parent', host.cgroupParent, '--log-level', 'warn'],
-      ...['--storage-driver', 'overlay2', ...this.furtherArgs],
+      ...this.furtherArgs,
     ]
     const child = host.spawn('dockerd', args, { stdio: ['ignore', log, log], cwd: host.folder, detached: true })
     this.child = child

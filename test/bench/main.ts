@@ -1,7 +1,7 @@
 /**
  * Runs benches and prints their figures as a table, then as one line of JSON. See `scripts/bench.sh`.
  *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd] [--compose PROGRAM] [--scale 0.2]
- *       [--project FOLDER]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
+ *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
  *       [--tasks 1000,10000] [--replicas 1000] [--profiles FOLDER] [--daemon PATH] [--json FILE]
  */
 import { spawnSync } from 'node:child_process'
@@ -56,7 +56,7 @@ const engineBenches: Readonly<Record<string, Bench>> = {
   stats: benchStats,
 }
 /** Benchmarks that measure how long the daemon's event loop was blocked. */
-const probedBenches: ReadonlySet<string> = new Set(['pull', 'large-pull', 'stalls', 'logs'])
+const probedBenches: ReadonlySet<string> = new Set(['copy', 'projects', 'pull', 'large-pull', 'stalls', 'logs'])
 const peers: Readonly<Record<string, (host: LabHost) => MeasuredEngine>> = {
   docker: (host) => new DockerEngine(host),
   buildah: (host) => new BuildahEngine(host),

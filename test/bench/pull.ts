@@ -16,6 +16,7 @@ import {
   type MeasuredEngine,
 } from './measured-engine.js'
 import type { Figure } from './report.js'
+import { stallFigures } from './stall-figures.js'
 import { rounded, summarise } from './statistics.js'
 
 const usualRounds = 3
@@ -83,27 +84,15 @@ async function measurePulls(context: BenchContext, size: ImageSize, kept: string
       }
     }
     const subject = `pull of ${size.bytes / 1e6} MB in ${size.layers} layers`
-    const figure = (name: string, unit: Figure['unit'], of: (one: Measured) => number | undefined): Figure => {
-      const values = [...measured].flatMap(([engine, one]): [string, number][] => {
-        const value = of(one)
-        return value === undefined ? [] : [[engine, rounded(value)]]
-      })
+    const figure = (name: string, unit: Figure['unit'], of: (one: Measured) => number): Figure => {
+      const values = [...measured].map(([engine, one]): [string, number] => [engine, rounded(of(one))])
       return { bench: 'pull', subject, figure: name, unit, ...paired(new Map(values)) }
     }
-    const longest = (stalls: readonly LoopStall[]): LoopStall | undefined =>
-      stalls.reduce<LoopStall | undefined>((one, other) => (one && one.wallMs > other.wallMs ? one : other), undefined)
-    const largest = (values: readonly number[]): number | undefined =>
-      values.length === 0 ? undefined : Math.max(...values)
     return [
       figure('median', 'ms', ({ tookMs }) => summarise(tookMs).median),
       figure("the daemon's CPU time", 'ms', ({ ranMs }) => summarise(ranMs).median),
-      figure('peak memory', 'MB', ({ peakMb }) => largest(peakMb)),
-      figure('longest stall of the event loop', 'ms', ({ stalls }) => longest(stalls)?.wallMs),
-      figure('CPU time within that stall', 'ms', ({ stalls }) => longest(stalls)?.wallRanMs),
-      figure('longest stall, without waiting for a CPU', 'ms', ({ stalls }) =>
-        largest(stalls.map(({ ownMs }) => ownMs)),
-      ),
-      figure('longest run of the event loop', 'ms', ({ stalls }) => largest(stalls.map(({ ranMs }) => ranMs))),
+      figure('peak memory', 'MB', ({ peakMb }) => Math.max(...peakMb)),
+      ...stallFigures('pull', subject, measured.get('skep')?.stalls ?? []),
     ]
   } finally {
     if (kept === undefined) rmSync(folder, { recursive: true, force: true })
