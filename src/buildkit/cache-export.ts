@@ -32,6 +32,11 @@ export function wantsInlineCache(caches: Caches, args: Readonly<Record<string, s
   return caches.some(({ type }) => type === 'inline') || isTrue(args['BUILDKIT_INLINE_CACHE'] ?? 'false')
 }
 
+/** Whether a cache gets the steps of stages that are not in the result. */
+export function wantsAllStages(caches: Caches): boolean {
+  return caches.some(({ attrs }) => attrs?.['mode'] === 'max')
+}
+
 /** Writes the caches of a build. Returns the metadata with which the client updates the index of a folder. */
 export async function exportCaches(
   backend: Pick<BuildKitBackend, 'writeCache' | 'findSession'>,

@@ -3,7 +3,7 @@ import { rfc3339, type Clock } from '#base/clock.js'
 import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
 import type { BuildCache } from '#model/engine-api/image.js'
 import type { BuildKitBackend } from './backend.js'
-import { exportCaches, requireCaches, wantsInlineCache } from './cache-export.js'
+import { exportCaches, requireCaches, wantsAllStages, wantsInlineCache } from './cache-export.js'
 import { clientCredentials } from './credentials.js'
 import { exportImage, requireExporters, type Export } from './exporter.js'
 import { buildkit } from './gen/buildkit.js'
@@ -35,6 +35,7 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
   ): Promise<{ exporterResponse: Record<string, string> }> => {
     const { ref, session, frontend, frontendAttrs } = request
     const wanted = exportersOf(request)
+    const caches = request.cache?.exports ?? []
     const startedMs = clock.nowMs()
     const build = async (job: Job): Promise<BuildResult> => {
       // The other calls of a refused build find this job, and need not wait.
@@ -54,7 +55,6 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
           : await solver.solve(job, frontend, frontendAttrs, await contexts(), call.signal)
       if (image === undefined) return { response: {}, statements: [] }
       const until = AbortSignal.any([call.signal, job.ended.signal])
-      const caches = request.cache?.exports ?? []
       const result = await backend.variant(image, { inlineCache: wantsInlineCache(caches, {}) }, until)
       const exported = await exportImage(backend, job, wanted, result, until)
       const credentials = (domain: string) => clientCredentials(backend, session, domain, until)
@@ -63,11 +63,15 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
       return { response: { ...exported, ...cached }, statements: backend.provenance(image) }
     }
     const description = { ref, frontend, attributes: frontendAttrs, exports: wanted }
-    return jobs.run(ref, session, async (job) => ({
-      exporterResponse: request.internal
-        ? (await build(job)).response
-        : await history.run(job, description, () => build(job)),
-    }))
+    return jobs.run(ref, session, async (job) => {
+      // Before the job's gateway can get a request.
+      job.exportsAllStages = wantsAllStages(caches)
+      return {
+        exporterResponse: request.internal
+          ? (await build(job)).response
+          : await history.run(job, description, () => build(job)),
+      }
+    })
   }
 
   async function* prune({

@@ -28,6 +28,8 @@ export class Job {
   request: { frontend: string; attributes: Readonly<Record<string, string>> } | undefined
   /** The attestations that the last build of this client wants. */
   attestations: Attestations = {}
+  /** See `BuildOptions`. */
+  exportsAllStages = false
   /** Aborted when the build ends. */
   readonly ended = new AbortController()
   /** Builds of one client's gateway run one after another, because they share one progress. */

@@ -209,6 +209,7 @@ export class Solver {
         attestations: plan.attestations,
         cacheImports: plan.cacheImports.map((source) => cacheImport(this.backend, job.session, source, until)),
         inlineCache: wantsInlineCache([], plan.options.args),
+        exportsAllStages: job.exportsAllStages,
         tags: [],
         steps: true,
         session: job.session,

@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -131,6 +132,7 @@ describe('skep build', function () {
   it('reports errors, with the exit code of the failed command', async () => {
     const failed = await tryBuild(['-'], { input: lines('FROM busybox', 'RUN exit 7') })
     assert.equal(failed.code, 7)
+    assert.equal(await host.docker('ps', '-aq'), '')
     assert.match(
       failed.stderr,
       /^Dockerfile:2$[^]*^ {3}2 \| >>> RUN exit 7$[^]*^ERROR: .* did not complete successfully: exit code: 7$/m,
@@ -583,6 +585,60 @@ describe('skep build', function () {
       Number(await host.docker('image', 'inspect', '--format', '{{len .RootFS.Layers}}', name))
     assert.equal(await layers('squashed'), (await layers('busybox')) + 1)
     assert.equal(await run('squashed', 'sh', '-c', 'cat /when; ls -d /file /d/* 2>/dev/null; true'), `${when}\n/d/g`)
+  })
+
+  it('packs the layers of a stage only when they leave the host, and runs its steps once all the same', async () => {
+    const folder = context({
+      Dockerfile: lines(
+        'FROM busybox AS tools',
+        'RUN cat /proc/sys/kernel/random/uuid > /made; rm /bin/vi',
+        'ENV KEPT=yes',
+        'COPY file /file',
+        'FROM tools AS compiler',
+        'RUN head -c 3000001 /dev/urandom > /large; ln /large /same; md5sum /large >> /made',
+        'FROM busybox',
+        'COPY --from=compiler /made /made',
+      ),
+      file: 'x',
+    })
+    const blobs = join(host.dataRoot, 'content/blobs/sha256')
+    const largeBlobs = (): number =>
+      readdirSync(blobs).filter((name) => Math.floor(statSync(join(blobs, name)).size / 100_000) === 30).length
+    await build(['-t', 'small', folder])
+    const made = await run('small', 'cat', '/made')
+    assert.equal(largeBlobs(), 0)
+
+    await build(['-t', 'tools', '--target', 'tools', folder])
+    const id = await build(['-q', '-t', 'compiler', '--target', 'compiler', folder])
+    assert.equal(largeBlobs(), 1)
+    assert.equal(await build(['-q', '--target', 'compiler', folder]), id)
+    await build(['--cache-to', `type=local,dest=${join(lab.folder, 'stages')},mode=max`, folder])
+    const archive = join(lab.folder, 'compiler.tar')
+    await host.docker('save', '-o', archive, 'compiler')
+    await host.docker('rmi', 'small', 'compiler', 'tools')
+    await host.docker('builder', 'prune', '-af')
+    assert.equal(largeBlobs(), 0)
+    await host.docker('load', '-i', archive)
+    const check = 'head -n 1 /made; md5sum /large; cat /file; echo $KEPT; test ! -e /bin/vi -a /large -ef /same'
+    assert.equal(await run('compiler', 'sh', '-c', check), `${made}\nxyes`)
+  })
+
+  it('keeps a layer for steps that change nothing, as BuildKit does and the classic builder does not', async () => {
+    const folder = context({ Dockerfile: lines('FROM busybox', 'WORKDIR /bin', 'RUN : nothing', 'WORKDIR /') })
+    const layers = async (name: string): Promise<string[]> =>
+      JSON.parse(await host.docker('image', 'inspect', '--format', '{{json .RootFS.Layers}}', name)) as string[]
+    const base = await layers('busybox')
+    const empty = `sha256:${createHash('sha256').update(Buffer.alloc(1024)).digest('hex')}`
+    const cache = join(lab.folder, 'empty-layers')
+    await build(['-t', 'idle', '--cache-to', `type=local,dest=${cache}`, folder])
+    assert.deepEqual(await layers('idle'), [...base, empty, empty])
+    await host.docker('rmi', 'idle')
+    await host.docker('builder', 'prune', '-af')
+    const restored = await build(['-t', 'idle', '--cache-from', `type=local,src=${cache}`, folder])
+    assert.match(restored, /RUN : nothing\n#\d+ CACHED/)
+    assert.deepEqual(await layers('idle'), [...base, empty, empty])
+    await build(['-t', 'idle', '--no-cache', folder], classic)
+    assert.deepEqual(await layers('idle'), base)
   })
 
   it('uses the later one of ARG and ENV, and gives folders that WORKDIR makes to the user', async () => {

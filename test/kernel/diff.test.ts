@@ -130,7 +130,7 @@ describe('changes of a container', () => {
     const places = new Set(['/etc/hostname', '/etc/resolv.conf'])
     const names = async (): Promise<string[]> => {
       const { upper, lowers } = snapshots.view('c')
-      const reader = new TarReader(layerOf(upper, places, lowers))
+      const reader = new TarReader(layerOf({ upper, mountPoints: places, lowers }))
       const found: string[] = []
       for (let entry = await reader.next(); entry; entry = await reader.next()) found.push(entry.name)
       return found
@@ -144,7 +144,7 @@ describe('changes of a container', () => {
     const merged = await change()
     const pack = async (): Promise<Buffer> => {
       const pieces: Buffer[] = []
-      for await (const piece of layerOf(snapshots.view('c').upper)) pieces.push(piece)
+      for await (const piece of layerOf({ upper: snapshots.view('c').upper })) pieces.push(piece)
       return Buffer.concat(pieces)
     }
     const tar = await pack()

@@ -79,7 +79,7 @@ describe('the image of a build step', () => {
     const packed: PackedLayer = { entries: 0, bytes: 0, omitted: [] }
     const image = await make(built, {
       parent: parent as ImageRecord,
-      layer: layerOf(upper, new Set(['/etc/resolv.conf']), lowers, undefined, packed),
+      layer: layerOf({ upper, mountPoints: new Set(['/etc/resolv.conf']), lowers }, packed),
       unpacked: { key: 'step', packed },
     })
     server.close()
@@ -105,7 +105,7 @@ describe('the image of a build step', () => {
     const nothing: PackedLayer = { entries: 0, bytes: 0, omitted: [] }
     const idle = await make(built, {
       parent: image,
-      layer: layerOf(snapshots.view('idle').upper, new Set(), [], undefined, nothing),
+      layer: layerOf({ upper: snapshots.view('idle').upper }, nothing),
       unpacked: { key: 'idle', packed: nothing },
     })
     assert.equal(idle.layers.length, image.layers.length)

@@ -12,6 +12,7 @@ import { NotCachedError, type BuildDeps, type Emit, type Pull, type RunOptions }
 import { RemoteCaches, type RemoteCache } from './remote-caches.js'
 import { ContextSource, FolderSource, ImageSource, type CopySource } from './copy-source.js'
 import { parseTrigger, type Dockerfile, type Instruction, type Stage } from './dockerfile.js'
+import { HeldImages } from './held-images.js'
 import { gitAddress } from '#sys/git-source.js'
 import type { Material } from './provenance.js'
 import { imageName, NamedContexts, type NamedContext } from './named-contexts.js'
@@ -20,9 +21,18 @@ import { fetchGit } from './remote-sources.js'
 import { SharedSteps } from './shared-steps.js'
 import { squash } from './squash.js'
 import { StageBuilder, type StageSurroundings } from './stage-builder.js'
-import { errorAtLine, findStage, neededStages, sourcesOf, sourceStage } from './stage-plan.js'
+import {
+  errorAtLine,
+  findStage,
+  neededStages,
+  sourcesOf,
+  sourceStage,
+  stagesOfImage,
+  type PlanOptions,
+} from './stage-plan.js'
 import { classicOutput, laneOutput, StepNames, stepEvent, triggerName } from './stage-steps.js'
 import { StepCache } from './step-cache.js'
+import { withArchives } from './unpacked-steps.js'
 import { expand } from '../image/words.js'
 
 /** A crash of the daemon costs a long build at most about this much of its work. */
@@ -66,9 +76,9 @@ export class BuildRun {
   private readonly materials = new Map<string, Material>()
   private folders = 0
   private savedMs: number
-  /** The images of all steps. */
-  readonly steps = new Set<string>()
-  private readonly held: Disposable[] = []
+  readonly held: HeldImages
+  /** The stages whose layers are in the result, or in a cache that the build writes. */
+  private exported: readonly Stage[] = []
 
   constructor(
     private readonly deps: BuildDeps,
@@ -85,6 +95,7 @@ export class BuildRun {
     private readonly shownPlatform?: string,
   ) {
     this.savedMs = deps.clock.nowMs()
+    this.held = new HeldImages(deps.store)
     this.platform =
       options.platform === undefined || options.platform === '' ? hostPlatform() : parsePlatform(options.platform)
     const stage = options.target || dockerfile.stages.at(-1)?.name
@@ -105,11 +116,8 @@ export class BuildRun {
 
   /** Builds the stages that the target needs, and returns its image. Throws `invalid` with the line of a mistake. */
   async image(): Promise<ImageRecord> {
-    try {
-      return await this.run()
-    } finally {
-      for (const pin of this.held) pin[Symbol.dispose]()
-    }
+    using _held = this.held
+    return await this.run()
   }
 
   /** The properties of the result, once the build is complete. */
@@ -128,12 +136,15 @@ export class BuildRun {
     const { globals, stages, escape } = this.dockerfile
     const { labels, target } = this.options
     for (const one of globals) await atLine(one, () => this.declareGlobals(one))
-    const needed = neededStages(stages, {
+    const plan: PlanOptions = {
       ...(target !== undefined && { target }),
       baseOf: (stage) => expand(stage.base, this.args.global, escape),
       isReplaced: (name) => this.named.find(name) !== undefined,
       all: this.options.steps !== true,
-    })
+    }
+    const needed = neededStages(stages, plan)
+    // The classic builder shows the image of each step to its client.
+    this.exported = plan.all || this.options.exportsAllStages ? stages : stagesOfImage(stages, needed.at(-1), plan)
     const withLabels = Object.keys(labels).length > 0
     this.stepsTotal = globals.length + needed.reduce((sum, stage) => sum + stepsOf(stage), 0) + (withLabels ? 1 : 0)
     const classic = classicOutput(this.emit)
@@ -172,6 +183,8 @@ export class BuildRun {
     // The first failure, because of which the others were cancelled.
     if (settled.some(({ status }) => status === 'rejected')) throw this.firstFailure
     const lastRun = runs.at(-1)
+    // Cached steps may be from a build that did not need their archives.
+    for (const [stage, run] of this.stages) if (this.exported.includes(stage)) await this.addArchives(run)
     let image = (await lastRun?.done)?.image
     this.fixedLayers = lastRun?.fixedLayers ?? 0
     if (!image) throw invalid('No image was generated. Is your Dockerfile empty?')
@@ -180,6 +193,12 @@ export class BuildRun {
     if (unused.length > 0)
       await this.emit({ stream: `[Warning] One or more build-args [${unused.join(' ')}] were not consumed\n` })
     return image
+  }
+
+  private async addArchives(run: StageRun): Promise<void> {
+    const builder = await run.done
+    builder.image &&= await withArchives(builder.image, this.held, this.signal)
+    run.base &&= await withArchives(run.base, this.held, this.signal)
   }
 
   private start(
@@ -231,7 +250,7 @@ export class BuildRun {
     const { image: base, args, stage: below } = await atLine(stage.from, () => this.baseOf(stage, emit))
     run.base = base
     run.fixedLayers = below ? (this.stages.get(below)?.fixedLayers ?? 0) : (base?.layers.length ?? 0)
-    if (base) this.hold(base)
+    if (base) this.held.hold(base)
     await emit({ stream: ` ---> ${base ? shortId(base.id) : ''}\n` })
     const builder = new StageBuilder(this.surroundings(stage, args, emit), base)
     const reset = stage.from.flags.get('reset')
@@ -286,8 +305,8 @@ export class BuildRun {
       shared,
       escape: dockerfile.escape,
       saveSteps: () => this.saveSteps(),
-      hold: (image) => this.hold(image),
-      steps: this.steps,
+      held: this.held,
+      needsArchives: this.exported.includes(stage),
       newFolder: () => join(this.folder, String(this.folders++)),
       sourceOf: (from) => this.sourceOf(from, stage, emit),
       session: session === undefined ? undefined : () => deps.sessions.find(session, signal),
@@ -300,10 +319,6 @@ export class BuildRun {
     this.savedMs = nowMs
     // The end of the build reports a failure.
     this.deps.store.save().catch(() => undefined)
-  }
-
-  private hold(image: ImageRecord): void {
-    this.held.push(this.deps.store.pinImage(image))
   }
 
   /** Resolves `--from`: first named contexts, then stages, then images. */
@@ -336,7 +351,7 @@ export class BuildRun {
   }
 
   private imageSource(image: ImageRecord | undefined): CopySource {
-    if (image) this.hold(image)
+    if (image) this.held.hold(image)
     const { store, ids, digests, files } = this.deps
     return new ImageSource(image, { snapshots: store.snapshots, ids, digests, files }, this.signal)
   }

@@ -38,6 +38,7 @@ import { scanWith } from './sbom-scanner.js'
 import { BuildSessions } from './session.js'
 import { StatementFiles } from './statement-files.js'
 import { StepImages } from './step-images.js'
+import { lacksArchives } from './unpacked-steps.js'
 
 /** The parts that a builder needs. */
 export interface BuilderOptions extends Omit<BuildDeps, 'cache' | 'sessions' | 'digests' | 'proxies'> {
@@ -185,7 +186,7 @@ export class Builder implements Disposable {
     try {
       return (await run.image()).id
     } finally {
-      this.steps.used(run.steps)
+      this.steps.used(run.held.steps)
       this.gc.schedule()
       await store.save()
     }
@@ -237,8 +238,8 @@ export class Builder implements Disposable {
       {
         deps: this.deps,
         contexts: this.contexts,
-        ended: ({ steps }) => {
-          this.steps.used(steps)
+        ended: ({ held }) => {
+          this.steps.used(held.steps)
           this.gc.schedule()
         },
         keepFacts: (imageId, facts) => this.keepFacts(imageId, facts),
@@ -351,7 +352,9 @@ export class Builder implements Disposable {
     const { store } = this.deps
     const results = this.imagesOf(imageId).map(({ image }) => image)
     const stages = all ? results.flatMap(({ id }) => this.facts.get(id)?.stages ?? []) : []
-    return cachedSteps(store, [...stages.flatMap((id) => store.byId(id) ?? []), ...results])
+    // Another build with the same result may have replaced the facts of this one.
+    const packed = stages.flatMap((id) => store.byId(id) ?? []).filter((image) => !lacksArchives(image))
+    return cachedSteps(store, [...packed, ...results])
   }
 
   private async scan(image: ImageRecord, generator: string, signal: AbortSignal): Promise<Predicate[]> {

@@ -10,6 +10,7 @@ export async function workingFolderInstruction(stage: StageBuilder, given: strin
   const folder = posix.join(stage.absolute(given), '.').replace(/(?<=.)\/$/, '')
   stage.config.WorkingDir = folder
   const line = { key: `/bin/sh -c #(nop) WORKDIR ${folder}`, words: `WORKDIR ${folder}` }
+  if (folder === '/') return stage.commit(line)
   if (await stage.useCached(line)) return
   const { User: user = '' } = stage.config
   const { epochMs } = stage.around.args

@@ -1,12 +1,11 @@
-import { piecesUnlessAborted } from '#base/abort.js'
+import { must } from '#base/assert.js'
 import { composeManifest } from '../image/archive-plan.js'
 import { chainIds, digestOf, MediaType } from '../image/descriptor.js'
 import { addLayer } from '../image/image-make.js'
 import type { ImageLayer, ImageRecord } from '../image/image-record.js'
 import type { ImageStore } from '../image/image-store.js'
+import { packChanges } from '../image/layer-packer.js'
 import { documentBytesMax, isObject, parseImageConfig, parseObject } from '../image/manifest.js'
-import { noPaths } from '../snapshot/diff.js'
-import { layerOf } from '../snapshot/layer-archive.js'
 
 /**
  * Adds an image like `original` with another configuration file, and with other layers if they are given. The original
@@ -54,16 +53,14 @@ export async function clampTimes(
   const pins = [store.pin([...image.layers.map(({ digest }) => digest), ...chainIds(image.config.rootfs.diff_ids)])]
   using _held = { [Symbol.dispose]: () => pins.forEach((pin) => pin[Symbol.dispose]()) }
   for (const chainId of chainIds(image.config.rootfs.diff_ids).slice(fixed)) {
-    const archive = layerOf(store.snapshots.layer(chainId).folder, noPaths, [], newestMs)
-    const blob = await store.content.ingest(piecesUnlessAborted(archive, signal))
+    const { layer: blob } = await packChanges(store, { upper: store.snapshots.layer(chainId).folder, newestMs }, signal)
     try {
       const below = chainIds(layers.map(({ diffId }) => diffId)).at(-1)
-      const added = await addLayer(store, blob, below, signal)
-      if (added) {
-        pins.push(added.pin)
-        await blob.commit()
-        layers.push(added.layer)
-      } else layers.push(...image.layers.slice(layers.length, layers.length + 1))
+      const added = await addLayer(store, blob, below, signal, { keepsEmpty: true })
+      const { layer, pin } = must(added, 'an empty layer is kept')
+      pins.push(pin)
+      await blob.commit()
+      layers.push(layer)
     } finally {
       await blob.discard()
     }

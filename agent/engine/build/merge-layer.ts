@@ -8,7 +8,7 @@ import { opaqueMark, TreeWriter, WhiteoutMode, whiteoutPrefix } from '../snapsho
 
 /** Applies the layer in `layerFolder`, with its whiteouts, to the file system at `root`. */
 export async function mergeLayer(root: string, layerFolder: string, signal: AbortSignal): Promise<void> {
-  const reader = new TarReader(layerOf(layerFolder))
+  const reader = new TarReader(layerOf({ upper: layerFolder }))
   const writer = new TreeWriter(root, WhiteoutMode.plain)
   const slice = new TimeSlice()
   const read = async (): Promise<Buffer | undefined> => {

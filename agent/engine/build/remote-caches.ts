@@ -72,7 +72,7 @@ export class RemoteCaches {
     await cache.bring(wanted, signal)
     const { digest, size } = wanted
     const blob = { path: store.content.path(digest), digest, size }
-    const added = await addLayer(store, blob, parent && topChain(parent), signal)
+    const added = await addLayer(store, blob, parent && topChain(parent), signal, { keepsEmpty: true })
     if (added?.layer.diffId === wanted.diffId)
       return { layer: added.layer, [Symbol.dispose]: () => added.pin[Symbol.dispose]() }
     added?.pin[Symbol.dispose]()

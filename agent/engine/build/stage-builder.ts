@@ -11,13 +11,14 @@ import { topChain } from '../image/image-store.js'
 import { packChanges } from '../image/layer-packer.js'
 import { jsonList } from '../image/json-list.js'
 import { defaultPath } from '../runtime/bundle/process.js'
-import type { ByteString } from '../snapshot/paths.js'
+import type { LayerChanges } from '../snapshot/layer-archive.js'
 import { argWords, type ArgWord, type BuildArgs, type StageArgs } from './build-args.js'
 import { NotCachedError, type BuildDeps, type Emit, type RunOptions } from './build-options.js'
 import { copyInstruction } from './copy-instruction.js'
 import type { CopySource } from './copy-source.js'
 import type { Instruction } from './dockerfile.js'
 import { requireVolumeFolders, workingFolderInstruction } from './folder-instructions.js'
+import type { HeldImages } from './held-images.js'
 import { isHeredocMark, type Heredoc } from './logical-lines.js'
 import { runInstruction } from './run-instruction.js'
 import { scriptsFolder } from './run-mounts.js'
@@ -26,6 +27,7 @@ import type { SharedSteps, StepClaim } from './shared-steps.js'
 import { stepEvent } from './stage-steps.js'
 import type { StepCache } from './step-cache.js'
 import { healthWords, historyLine, settingStep, type StepLine } from './step-line.js'
+import { addUnpackedLayer, lacksArchives } from './unpacked-steps.js'
 import { resetFields, unsetSettings } from './unset-settings.js'
 import { expand, parsePairs, splitWords, type LookUp } from '../image/words.js'
 
@@ -42,12 +44,11 @@ export interface StageSurroundings {
   platform: Platform
   emit: Emit
   signal: AbortSignal
-  /** The ids of the images of all steps of the build. */
-  steps: Set<string>
+  held: HeldImages
   /** Called after each new step. The build makes all steps durable at its end, and a long one also on the way. */
   saveSteps(): void
-  /** Keeps an image's content during the build, even if it is pruned. */
-  hold(image: ImageRecord): void
+  /** Whether the stage's layers may leave this host. See `unpacked-steps.ts`. */
+  needsArchives: boolean
   /** The stage may create folders here, which are removed with the build. */
   newFolder(): string
   /** The files for `--from`: an earlier stage, an image or a named context. By default, the context. */
@@ -59,12 +60,8 @@ export interface StageSurroundings {
 const defaultShell = ['/bin/sh', '-c']
 
 /** The writable layer with the changes of a step. */
-export interface StepChanges {
+export interface StepChanges extends LayerChanges {
   key: string
-  upper: string
-  /** See `layerOf`. */
-  mountPoints?: ReadonlySet<ByteString>
-  lowers?: readonly string[]
   isContainer?: boolean
   /** Somebody still needs the layer. Otherwise its files become those of the image. */
   kept?: boolean
@@ -379,7 +376,8 @@ export class StageBuilder {
       {
         ...(this.image && { parent: this.image }),
         ...(written && { written }),
-        ...(changed && (await this.pack(changed))),
+        ...(changed && (await this.layerOf(changed))),
+        keepsEmptyLayer: this.isBuildKit,
         config: structuredClone(this.config),
         platform: this.image?.config ?? platform,
         step: historyLine(line, this.isBuildKit),
@@ -398,22 +396,29 @@ export class StageBuilder {
   }
 
   /** The layer of a step's changes. */
-  private async pack({
+  private async layerOf({
     key,
     kept,
-    upper,
-    mountPoints,
-    lowers,
-  }: StepChanges): Promise<Pick<ImageToMake, 'layer' | 'unpacked'>> {
-    const { deps, signal } = this.around
-    const changes = { upper, ...(mountPoints && { mountPoints }), ...(lowers && { lowers }) }
-    const { layer, packed } = await packChanges(deps.store, changes, signal)
+    isContainer: _isContainer,
+    ...changes
+  }: StepChanges): Promise<Pick<ImageToMake, 'layer' | 'unpacked' | 'presentLayer'>> {
+    const { deps, signal, needsArchives } = this.around
+    const { store } = deps
+    // On top of a layer without an archive, this one would have to be packed again anyway.
+    if (!kept && (!needsArchives || (this.image && lacksArchives(this.image)))) {
+      const packed = await store.layerWork.measureLayer(changes, signal)
+      const added = packed.entries > 0 && (await addUnpackedLayer(store, { key, packed }, this.image, signal))
+      if (added) {
+        this.around.held.keep(added.pin)
+        return { presentLayer: added.layer }
+      }
+    }
+    const { layer, packed } = await packChanges(store, changes, signal)
     return { layer, ...(!kept && { unpacked: { key, packed } }) }
   }
 
   private moveTo(image: ImageRecord): void {
-    this.around.hold(image)
-    this.around.steps.add(image.id)
+    this.around.held.holdStep(image)
     this.image = image
     this.claim?.finish(image)
     this.claim = undefined

@@ -77,6 +77,14 @@ export function neededStages(stages: readonly Stage[], { target, baseOf, isRepla
   return stages.filter((stage) => needed.has(stage))
 }
 
+/** The stages whose layers are in the image of a stage: itself, and those that it is based on. */
+export function stagesOfImage(stages: readonly Stage[], stage: Stage | undefined, plan: PlanOptions): Stage[] {
+  if (!stage) return []
+  const base = plan.baseOf(stage)
+  const below = plan.isReplaced(base) ? undefined : findStage(stages, base, stage.index)
+  return [...stagesOfImage(stages, below, plan), stage]
+}
+
 /** The names in `--from` and in mounts. */
 export function sourcesOf({ keyword, flags, mounts }: Instruction): string[] {
   const from = keyword === 'COPY' ? flags.get('from') : undefined

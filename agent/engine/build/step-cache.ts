@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ImageConfig } from '#model/engine-api/image.js'
-import type { Platform } from '../image/descriptor.js'
+import type { Digest, Platform } from '../image/descriptor.js'
 import { makeImage } from '../image/image-make.js'
 import type { ImageLayer, ImageRecord } from '../image/image-record.js'
 import { topChain, type ImageStore } from '../image/image-store.js'
@@ -9,6 +9,7 @@ import type { BuildArgs } from './build-args.js'
 import { stepKey } from './cache-config.js'
 import type { RemoteCaches } from './remote-caches.js'
 import { historyLine, keyOf, type StepLine } from './step-line.js'
+import { lacksArchives } from './unpacked-steps.js'
 
 /** A step on top of an image. */
 export interface Step {
@@ -86,16 +87,24 @@ export class StepCache {
           one.config.author === author
         )
       })
+      .filter(({ packedFrom }) => packedFrom === undefined || !this.isContinued(packedFrom, parent))
       .filter((one) => isDeepStrictEqual(plain(one.config.config ?? {}), wanted))
       .filter((one) => one.layers.length === 0 || store.snapshots.has(topChain(one) ?? ''))
       .sort((a, b) => b.addedAtMs - a.addedAtMs)
   }
 
+  /** Whether a step that was packed is still there on top of `parent`. Later steps are on top of it, not of its copy. */
+  private isContinued(original: Digest, parent: ImageRecord | undefined): boolean {
+    const step = this.store.byId(original)
+    return step !== undefined && step.parent === parent?.id
+  }
+
   /** Images of the same step whose history has the words of the other builder. */
   private inOtherWords({ parent, line, buildKit }: Step): ImageRecord[] {
     const depth = (parent?.config.history?.length ?? 0) + 1
-    return this.store.list().filter(({ config: { history } }) => {
-      const last = history?.length === depth ? history.at(-1) : undefined
+    return this.store.list().filter((image) => {
+      const { history } = image.config
+      const last = history?.length === depth && !lacksArchives(image) ? history.at(-1) : undefined
       return last !== undefined && (last['skep.step'] !== undefined) !== buildKit && keyOf(last) === line.key
     })
   }

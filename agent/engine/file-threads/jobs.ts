@@ -1,6 +1,7 @@
 import { removeTreeHere } from '#sys/remove-tree.js'
 import { filesHere, type BuildFiles, type Described } from '../build/file-work.js'
 import type { AppliedLayer } from '../image/layer-apply.js'
+import type { LayerChanges, PackedLayer } from '../snapshot/layer-archive.js'
 import type { WrittenLayer } from '../snapshot/layer-tree.js'
 import { packHere, type PackedArchive, type PackJob } from '../image/layer-packer.js'
 import { unpackHere, type LayerFile } from '../image/layer-unpacker.js'
@@ -9,11 +10,12 @@ import { unpackHere, type LayerFile } from '../image/layer-unpacker.js'
 export type FileJob =
   | { kind: 'layer'; layer: LayerFile }
   | { kind: 'packLayer'; job: PackJob }
+  | { kind: 'measureLayer'; changes: LayerChanges }
   | { kind: 'removeTree'; path: string }
   | { [K in keyof BuildFiles]: { kind: K; build: Parameters<BuildFiles[K]>[0] } }[keyof BuildFiles]
 
 /** The result of a job. */
-export type FileResult = AppliedLayer | Described | WrittenLayer | PackedArchive | undefined | void
+export type FileResult = AppliedLayer | Described | WrittenLayer | PackedArchive | PackedLayer | undefined | void
 
 /** Runs a job on the calling thread. `see` is called with the number of bytes that were read from a layer's archive. */
 export async function perform(job: FileJob, see: (bytes: number) => void, signal: AbortSignal): Promise<FileResult> {
@@ -30,6 +32,8 @@ export async function perform(job: FileJob, see: (bytes: number) => void, signal
       return filesHere.copyToLayer(job.build, signal)
     case 'packLayer':
       return packHere.packLayer(job.job, signal)
+    case 'measureLayer':
+      return packHere.measureLayer(job.changes, signal)
     case 'describe':
       return filesHere.describe(job.build, signal)
     case 'mergeLayer':

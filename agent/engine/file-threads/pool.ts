@@ -8,6 +8,7 @@ import type { BuildFiles, ContextJob, CopyJob, Described, DescribeJob, LayerCopy
 import type { AppliedLayer } from '../image/layer-apply.js'
 import type { LayerPacker, PackedArchive, PackJob } from '../image/layer-packer.js'
 import type { LayerFile, LayerUnpacker } from '../image/layer-unpacker.js'
+import type { LayerChanges, PackedLayer } from '../snapshot/layer-archive.js'
 import type { WrittenLayer } from '../snapshot/layer-tree.js'
 import type { FileJob, FileResult } from './jobs.js'
 import { errorOf } from './failure.js'
@@ -85,6 +86,10 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
 
   packLayer(job: PackJob, signal: AbortSignal): Promise<PackedArchive> {
     return this.perform({ kind: 'packLayer', job }, signal) as Promise<PackedArchive>
+  }
+
+  measureLayer(changes: LayerChanges, signal: AbortSignal): Promise<PackedLayer> {
+    return this.perform({ kind: 'measureLayer', changes }, signal) as Promise<PackedLayer>
   }
 
   describe(build: DescribeJob, signal: AbortSignal): Promise<Described> {

@@ -3,18 +3,18 @@ import { piecesUnlessAborted } from '#base/abort.js'
 import { internal, invalid } from '#base/errors.js'
 import type { ImageConfig } from '#model/engine-api/image.js'
 import { removeTree } from '#sys/remove-tree.js'
-import type { PackedLayer } from '../snapshot/layer-archive.js'
+import type { LayerChanges, PackedLayer } from '../snapshot/layer-archive.js'
 import { byteString, osPath } from '../snapshot/paths.js'
 import type { LayerDraft } from '../snapshot/snapshotter.js'
 import { TarError } from '#base/tar/header.js'
 import { composeManifest } from './archive-plan.js'
 import { asLayer, Compression, decompressed } from './compression.js'
 import { readBlob, type Ingested } from './content-store.js'
-import { chainIds, digestOf, MediaType, type Digest, type Platform } from './descriptor.js'
+import { chainIds, digestOf, MediaType, type Descriptor, type Digest, type Platform } from './descriptor.js'
 import type { AppliedLayer } from './layer-apply.js'
 import type { ImageLayer, ImageRecord } from './image-record.js'
 import { topChain, type ImageStore } from './image-store.js'
-import { packChanges, type LayerChanges } from './layer-packer.js'
+import { packChanges } from './layer-packer.js'
 import type { HistoryEntry, ImageConfigFile } from './manifest.js'
 import type { Reference } from './reference.js'
 
@@ -30,6 +30,8 @@ export interface ImageToMake {
   unpacked?: UnpackedLayer
   /** A complete new layer, instead of `layer`. */
   written?: NewLayerFiles
+  /** An empty new layer stays, as in BuildKit. By default, the step then has no layer, as in Docker's classic builder. */
+  keepsEmptyLayer?: boolean
   /** An existing layer on top of the parent's, instead of `layer`. */
   presentLayer?: ImageLayer
   config: ImageConfig
@@ -40,6 +42,8 @@ export interface ImageToMake {
   /** The time that the image says it was made at. By default, now. */
   createdMs?: number
   names: readonly Reference[]
+  /** See `ImageRecord`. */
+  packedFrom?: Digest
   /** The caller makes it durable, together with others (`ImageStore.save`). Only for an image without names. */
   saveLater?: boolean
 }
@@ -78,9 +82,8 @@ export async function makeImage(store: ImageStore, image: ImageToMake, signal: A
   const { layer = image.written?.blob } = image
   const blob = layer && (await blobOf(store, layer, signal))
   try {
-    const added =
-      blob &&
-      (await addLayer(store, blob, image.parent && topChain(image.parent), signal, image.unpacked ?? image.written))
+    const options = { unpacked: image.unpacked ?? image.written, keepsEmpty: image.keepsEmptyLayer }
+    const added = blob && (await addLayer(store, blob, image.parent && topChain(image.parent), signal, options))
     using _layerPin = added?.pin
     if (added) await blob?.commit()
     else await blob?.discard()
@@ -106,33 +109,35 @@ async function blobOf(
   return store.content.ingest(piecesUnlessAborted(await asLayer(layer, () => store.content.freeBytes()), signal))
 }
 
+interface AddLayerOptions {
+  /** The files of the archive, which saves unpacking it. */
+  unpacked?: UnpackedLayer | NewLayerFiles | undefined
+  keepsEmpty?: boolean | undefined
+}
+
 /**
  * Unpacks an archive as a layer on top of `below`, and keeps both until `pin` is disposed. Undefined for an empty
- * archive, unless it is the lowest. Throws `TarError` for a damaged one, and leaves nothing then.
+ * archive, unless it is the lowest or is to be kept. Throws `TarError` for a damaged one, and leaves nothing then.
  */
 export async function addLayer(
   store: ImageStore,
-  blob: Pick<Ingested, 'path' | 'digest' | 'size'>,
+  blob: Pick<Ingested, 'path' | 'digest' | 'size'> | Descriptor,
   below: Digest | undefined,
   signal: AbortSignal,
-  unpacked?: UnpackedLayer | NewLayerFiles,
+  { unpacked, keepsEmpty = false }: AddLayerOptions = {},
 ): Promise<{ layer: ImageLayer; pin: Disposable } | undefined> {
   const draft = unpacked && 'draft' in unpacked ? unpacked.draft : await store.snapshots.draft()
   let pin: Disposable | undefined
   try {
+    const path = 'path' in blob ? blob.path : store.content.path(blob.digest)
     const applied = unpacked
       ? await moveLayer(store, draft, blob.digest, unpacked)
-      : await store.layerWork.unpack(
-          { path: blob.path, folder: draft.folder, verified: blob.digest },
-          () => undefined,
-          signal,
-        )
-    // Nothing has changed, so the step has no layer, as in Docker.
-    if (applied.entries === 0 && below !== undefined) {
+      : await store.layerWork.unpack({ path, folder: draft.folder, verified: blob.digest }, () => undefined, signal)
+    if (applied.entries === 0 && below !== undefined && !keepsEmpty) {
       await draft.discard()
       return undefined
     }
-    const mediaType = await mediaTypeOf(blob)
+    const mediaType = 'path' in blob ? await mediaTypeOf(blob) : blob.mediaType
     const chainId = below === undefined ? applied.diffId : digestOf(`${below} ${applied.diffId}`)
     // Keep it from now until the image has its record.
     pin = store.pin([blob.digest, chainId])
@@ -219,6 +224,7 @@ async function record(
     layers,
     config,
     ...(image.parent && { parent: image.parent.id }),
+    ...(image.packedFrom !== undefined && { packedFrom: image.packedFrom }),
     addedAtMs: store.clock.nowMs(),
   }
   if (image.saveLater) store.addLater(made)

@@ -13,6 +13,8 @@ export interface ImageRecord {
   config: ImageConfigFile
   /** The local image on which it is based, through a commit or build. */
   parent?: Digest
+  /** The step of a build with the same files, some of whose layers have no archive. */
+  packedFrom?: Digest
   addedAtMs: number
   taggedAtMs?: number
   /** The latest builds that had it as their result, by the clients' references. */

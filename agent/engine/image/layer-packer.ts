@@ -1,15 +1,7 @@
 import { rm } from 'node:fs/promises'
 import { HashedFile, type HashedResult } from '../snapshot/hashed-file.js'
-import { layerOf, type PackedLayer } from '../snapshot/layer-archive.js'
-import type { ByteString } from '../snapshot/paths.js'
+import { writeLayerArchive, type LayerChanges, type PackedLayer } from '../snapshot/layer-archive.js'
 import type { ContentStore, Ingested } from './content-store.js'
-
-/** The folders of a writable layer. See `layerOf`. */
-export interface LayerChanges {
-  upper: string
-  mountPoints?: ReadonlySet<ByteString>
-  lowers?: readonly string[]
-}
 
 /** A writable layer to pack. */
 export interface PackJob extends LayerChanges {
@@ -25,19 +17,18 @@ export interface PackedArchive {
 export interface LayerPacker {
   /** Writes the archive of a writable layer to `archivePath`. The caller removes an incomplete one. */
   packLayer(job: PackJob, signal: AbortSignal): Promise<PackedArchive>
+  /** Finds out what the archive would have, without reading any file. */
+  measureLayer(changes: LayerChanges, signal: AbortSignal): Promise<PackedLayer>
 }
 
 /** Packs on the calling thread, in slices of time. */
 export const packHere: LayerPacker = {
-  async packLayer({ upper, mountPoints, lowers, archivePath }, signal) {
+  async packLayer({ archivePath, ...changes }, signal) {
     using file = new HashedFile(archivePath)
-    const packed: PackedLayer = { entries: 0, bytes: 0, omitted: [] }
-    for await (const piece of layerOf(upper, mountPoints, lowers, undefined, packed)) {
-      signal.throwIfAborted()
-      file.write(piece)
-    }
+    const packed = await writeLayerArchive(changes, file, signal)
     return { archive: file.finish(), packed }
   },
+  measureLayer: (changes, signal) => writeLayerArchive(changes, undefined, signal),
 }
 
 /** Packs a writable layer into a blob that is not in the store yet. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { closeSync, openSync, writeSync } from 'node:fs'
+import { closeSync, openSync, readSync, writeSync } from 'node:fs'
 import { blockBytes, type TarEntry } from '#base/tar/header.js'
 import { encodeHeader, writeHeader } from '#base/tar/writer.js'
 
@@ -36,6 +36,16 @@ export class HashedFile implements Disposable {
     if (this.used + piece.length > gatheredBytes) this.flush()
     if (piece.length > gatheredBytes) this.store(piece)
     else this.used += piece.copy(this.gathered, this.used)
+  }
+
+  /** Adds the next part of an open file, and returns its size: at most `bytesMax`. After the file's end, zeros follow. */
+  readFrom(fd: number, bytesMax: number): number {
+    if (this.used === gatheredBytes) this.flush()
+    const room = Math.min(bytesMax, gatheredBytes - this.used)
+    const bytes = readSync(fd, this.gathered, this.used, room, null)
+    if (bytes === 0) this.pad(room)
+    this.used += bytes
+    return bytes || room
   }
 
   /** Adds zeros. */

@@ -19,44 +19,58 @@ import { encodeHeader, paddingFor } from '#base/tar/writer.js'
 
 const inlineReadBytesMax = 128 * 1024
 
+/** The entry of a file, and an open descriptor if content follows it. The caller closes that. */
+export interface OpenedEntry {
+  entry: TarEntry
+  fd?: number
+}
+
 /**
- * The entry of anything but a folder, with its content. `linked` finds the first name of a file with several. Undefined
- * if it disappeared or changed its type since `stat`. `users` as in `entryOf`.
+ * The entry of anything but a folder. `linked` finds the first name of a file with several. Undefined if it disappeared
+ * or changed its type since `stat`. `users` as in `entryOf`.
  */
-export async function* packFile(
+export function openEntry(
   name: ByteString,
   full: ByteString,
   stat: BigIntStats,
   linked: Map<string, ByteString>,
   users?: IdMapping,
-): AsyncGenerator<Buffer, void, undefined> {
-  const key = `${stat.dev}:${stat.ino}`
-  const first = stat.nlink > 1n ? linked.get(key) : undefined
+): OpenedEntry | undefined {
+  const key = stat.nlink > 1n ? `${stat.dev}:${stat.ino}` : undefined
+  const first = key === undefined ? undefined : linked.get(key)
   const entry = vanishing(() => entryOf(name, full, stat, users))
-  if (!entry) return
-  if (first !== undefined) {
-    yield encodeHeader({ ...entry, type: TarType.link, linkName: first, size: 0, xattrs: new Map() })
-    return
-  }
-  if (entry.type === TarType.file) {
-    // Without blocking, because it may have become a FIFO.
-    const fd = vanishing(() => openSync(osPath(full), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK))
-    if (fd === undefined) return
-    yield* packContent(entry, fd)
-  } else {
-    yield encodeHeader(entry)
-  }
-  if (stat.nlink > 1n) linked.set(key, name)
+  if (!entry) return undefined
+  if (first !== undefined)
+    return { entry: { ...entry, type: TarType.link, linkName: first, size: 0, xattrs: new Map() } }
+  const opened = entry.type === TarType.file ? withContent(entry, full) : { entry }
+  if (opened && key !== undefined) linked.set(key, name)
+  return opened
 }
 
-/** Takes ownership of the descriptor. */
-async function* packContent(entry: TarEntry, fd: number): AsyncGenerator<Buffer, void, undefined> {
-  let own = true
+function withContent(entry: TarEntry, full: ByteString): OpenedEntry | undefined {
+  // Without blocking, because it may have become a FIFO.
+  const fd = vanishing(() => openSync(osPath(full), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK))
+  if (fd === undefined) return undefined
+  let opened: OpenedEntry | undefined
   try {
     const now = fstatSync(fd)
-    if (!now.isFile()) return
-    const size = now.size
-    yield encodeHeader({ ...entry, size })
+    entry.size = now.size
+    if (now.isFile()) opened = { entry, fd }
+    return opened
+  } finally {
+    if (!opened) closeSync(fd)
+  }
+}
+
+/** The header and content of an entry, if there is one. Takes ownership of the descriptor. */
+export async function* packEntry(opened: OpenedEntry | undefined): AsyncGenerator<Buffer, void, undefined> {
+  if (!opened) return
+  const { entry, fd } = opened
+  if (fd === undefined) return yield encodeHeader(entry)
+  let own = true
+  try {
+    const { size } = entry
+    yield encodeHeader(entry)
     let left = size
     if (size > 0 && size <= inlineReadBytesMax) {
       const whole = Buffer.allocUnsafe(size)

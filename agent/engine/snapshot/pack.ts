@@ -2,7 +2,7 @@ import { lstatSync, type BigIntStats } from 'node:fs'
 import { invalid } from '#base/errors.js'
 import { TimeSlice } from '../kernel/time-slice.js'
 import { HeldFolder, type Place, type Tree } from './held-folder.js'
-import { entryOf, packFile, vanishing } from './pack-file.js'
+import { entryOf, openEntry, packEntry, vanishing } from './pack-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'
 import { encodeHeader, endOfArchive } from '#base/tar/writer.js'
 
@@ -66,7 +66,7 @@ async function* pieces(
       // A separate descriptor, because this one is closed here, and the other by its owner.
       levels.push(level(place.folder.folder('.'), place.path === '/' ? '' : place.path, name))
     } else if (place.leaf !== undefined) {
-      yield* packFile(name, place.leaf, place.stat, linked, tree.users)
+      yield* packEntry(openEntry(name, place.leaf, place.stat, linked, tree.users))
     }
     for (let at = levels.at(-1); at; at = levels.at(-1)) {
       const next = at.names.pop()
@@ -85,7 +85,7 @@ async function* pieces(
       if (!stat) continue
       setTime(stat, timeMs)
       if (!stat.isDirectory()) {
-        yield* packFile(entryName, full, stat, linked, tree.users)
+        yield* packEntry(openEntry(entryName, full, stat, linked, tree.users))
         continue
       }
       if (levels.length >= foldersDeepMax) throw invalid(`${textOf(path)} is more than ${foldersDeepMax} folders deep`)

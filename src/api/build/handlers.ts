@@ -240,7 +240,8 @@ function readOptions(exchange: Exchange): BuildRequest {
     ...(query.text('version') === '2' && { steps: true }),
     squash: query.flag('squash'),
     remove: query.flag('rm', true),
-    removeAlways: query.flag('forcerm'),
+    // BuildKit leaves no container of a failed step.
+    removeAlways: query.flag('forcerm') || (query.text('version') === '2' && query.flag('rm', true)),
     hostConfig: hostConfigOf(query),
     outputs: (readJson(query, 'outputs', listOf(entry)) ?? []).map(partOf),
     auths: typeof config === 'string' && config !== '' ? readAuths(config) : {},

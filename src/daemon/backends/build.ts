@@ -4,7 +4,7 @@ import { invalid } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { BuildBackend } from '#api/build/backend.js'
 import type { BuildKitBackend } from '#buildkit/backend.js'
-import { exportCaches, requireCaches, wantsInlineCache } from '#buildkit/cache-export.js'
+import { exportCaches, requireCaches, wantsAllStages, wantsInlineCache } from '#buildkit/cache-export.js'
 import { cacheImport, cacheSource } from '#buildkit/cache-import.js'
 import { clientContext } from '#buildkit/client-context.js'
 import { exportImage, requireExporters } from '#buildkit/exporter.js'
@@ -68,6 +68,7 @@ export function buildBackend(
         quiet: options.quiet && !options.steps,
         cacheBesides: found.images,
         inlineCache: wantsInlineCache(caches, options.args),
+        exportsAllStages: wantsAllStages(caches),
       }
       const shown: Emit = (message) => (options.quiet && message.aux === undefined ? Promise.resolve() : emit(message))
       const pull = pullWith(registries, credentials)

@@ -69,6 +69,8 @@ export interface BuildOptions {
   cacheBesides?: readonly string[]
   /** Add the steps to the image's configuration, for later builds. */
   inlineCache?: boolean
+  /** A cache of the build will be written that has the layers of all stages. */
+  exportsAllStages?: boolean
   /** Give files and history that are newer than SOURCE_DATE_EPOCH its time. */
   rewriteTimestamps?: boolean
   additions?: ResultAdditions

@@ -13,6 +13,7 @@ import { BuildArgs } from '../build-args.js'
 import type { BuildDeps, Emit, RunOptions } from '../build-options.js'
 import { ImageSource, type CopySource } from '../copy-source.js'
 import { ownerIn, type Owner } from '../owner.js'
+import { HeldImages } from '../held-images.js'
 import { SharedSteps } from '../shared-steps.js'
 import { StageBuilder } from '../stage-builder.js'
 import { laneOutput, stepEvent } from '../stage-steps.js'
@@ -32,10 +33,8 @@ const graphBytesMax = 16 * 1024 * 1024
 export class GraphRun {
   private readonly done = new Map<number, Promise<Files[]>>()
   private readonly args: BuildArgs
-  private readonly held: Disposable[] = []
   private folders = 0
-  /** The images of all steps. */
-  readonly steps = new Set<string>()
+  readonly held: HeldImages
 
   constructor(
     private readonly deps: BuildDeps,
@@ -48,6 +47,7 @@ export class GraphRun {
     private readonly depth = 0,
   ) {
     this.args = new BuildArgs({})
+    this.held = new HeldImages(deps.store)
   }
 
   /** Returns an image with the files of the result. Throws `invalid` if a step fails. */
@@ -58,7 +58,7 @@ export class GraphRun {
       return files ?? (await this.emptyImage())
     } finally {
       await Promise.allSettled(this.done.values())
-      for (const pin of this.held) pin[Symbol.dispose]()
+      this.held[Symbol.dispose]()
     }
   }
 
@@ -127,8 +127,8 @@ export class GraphRun {
         const args = [this.options, this.client, folder, this.emit, this.signal, this.depth + 1] as const
         const nested = new GraphRun(this.deps, graph, ...args)
         const image = await nested.image()
-        this.hold(image)
-        for (const id of nested.steps) this.steps.add(id)
+        this.held.hold(image)
+        for (const id of nested.held.steps) this.held.steps.add(id)
         return [image]
       }
       case 'file':
@@ -243,8 +243,7 @@ export class GraphRun {
           },
           this.signal,
         )
-        this.hold(made)
-        this.steps.add(made.id)
+        this.held.holdStep(made)
         stage.image = made
       }
       image = stage.image
@@ -254,19 +253,18 @@ export class GraphRun {
 
   /** The same files without the configuration, which commands of a graph do not get. */
   private async bare(image: ImageRecord): Promise<ImageRecord> {
-    this.hold(image)
+    this.held.hold(image)
     const createdMs = Date.parse(image.config.created ?? '') || 0
     const config = { config: {}, platform: image.config, names: [], createdMs }
     const made = await makeImage(this.deps.store, { parent: image, ...config }, this.signal)
-    this.hold(made)
-    this.steps.add(made.id)
+    this.held.holdStep(made)
     return made
   }
 
   private async emptyImage(): Promise<ImageRecord> {
     const image = { config: {}, platform: this.platform, names: [], createdMs: 0 }
     const made = await makeImage(this.deps.store, image, this.signal)
-    this.hold(made)
+    this.held.hold(made)
     return made
   }
 
@@ -295,8 +293,8 @@ export class GraphRun {
         saveSteps: () => undefined,
         options: { ...options, noCache: options.noCache || ignoreCache },
         cache: new StepCache(deps.store, undefined, [], args),
-        hold: (one) => this.hold(one),
-        steps: this.steps,
+        held: this.held,
+        needsArchives: true,
         newFolder: () => this.newFolder(),
         sourceOf: (from) => Promise.resolve(this.sourceOf(inputs[Number(from)])),
         session: session === undefined ? undefined : () => deps.sessions.find(session, signal),
@@ -314,9 +312,5 @@ export class GraphRun {
 
   private newFolder(): string {
     return join(this.folder, `graph-${this.depth}-${this.folders++}`)
-  }
-
-  private hold(image: ImageRecord): void {
-    this.held.push(this.deps.store.pinImage(image))
   }
 }

@@ -122,7 +122,7 @@ describe('COPY straight into a layer', () => {
         if (!made) return undefined
         const pieces: Buffer[] = []
         const packed = { entries: 0, bytes: 0, omitted: [] }
-        for await (const piece of layerOf(target.folder, undefined, [], undefined, packed)) pieces.push(piece)
+        for await (const piece of layerOf({ upper: target.folder }, packed)) pieces.push(piece)
         const archive = readFileSync(target.archivePath)
         assert.ok(Buffer.concat(pieces).equals(archive), 'the archive is that of the folder')
         assert.deepEqual(made, {
