@@ -10,7 +10,7 @@ const pieceBytes = 1024 * 1024
 
 /**
  * A part of containerd's content service (github.com/containerd/containerd: api/services/content/v1/content.proto), from
- * which clients read the statements about builds.
+ * which clients read the statements about builds, and their traces.
  */
 export function contentProcedures(history: Pick<BuildHistory, 'blob'>): Procedure[] {
   const find = (digest: string): Uint8Array => {

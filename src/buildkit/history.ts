@@ -8,6 +8,7 @@ import { GrpcFrameReader, grpcFrame } from '#base/grpc-frame.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
 import type { Statement } from './backend.js'
+import { traceOf, traceType, type Span } from './build-spans.js'
 import { digestOf } from './digest.js'
 import type { Export } from './exporter.js'
 import { buildkit } from './gen/buildkit.js'
@@ -38,6 +39,8 @@ interface BuildRecord extends BuildDescription {
   /** The answer to the client. */
   response: Readonly<Record<string, string>>
   steps: { total: number; completed: number; cached: number }
+  /** Records of earlier releases have none. */
+  spans?: readonly Span[]
   statements: readonly Statement[]
   pinned: boolean
 }
@@ -50,7 +53,7 @@ export interface BuildResult {
 
 /** The parts of a running build that its record needs. */
 export interface RecordedJob {
-  readonly progress: { readonly counts: BuildRecord['steps'] }
+  readonly progress: { readonly counts: BuildRecord['steps']; readonly spans: readonly Span[] }
   /** Gets every message of the progress. */
   record: ((message: Buffer) => void) | undefined
   /** What the client asked a frontend for meanwhile. */
@@ -63,6 +66,8 @@ export class BuildHistory {
   private readonly logs: Bucket<Uint8Array>
   private readonly ended = new Map<string, BuildRecord>()
   private readonly running = new Map<string, { record: BuildRecord; job: RecordedJob }>()
+  /** The traces that clients were told of. Their data is made on demand. */
+  private readonly traces = new WeakMap<BuildRecord, buildkit.control.IDescriptor>()
   private readonly listeners = new Set<() => void>()
 
   constructor(
@@ -99,7 +104,8 @@ export class BuildHistory {
       const endedMs = this.clock.nowMs()
       try {
         const steps = { ...job.progress.counts }
-        await this.keep({ ...begun, ...job.request, ...result, endedMs, steps }, Buffer.concat(log))
+        const spans = [...job.progress.spans]
+        await this.keep({ ...begun, ...job.request, ...result, endedMs, steps, spans }, Buffer.concat(log))
       } catch (err) {
         // The build itself has its result.
         this.logger.error('cannot save the record of a build', { build: ref, err })
@@ -178,8 +184,10 @@ export class BuildHistory {
     this.tell()
   }
 
-  /** A statement about a build, by its digest. */
+  /** A statement about a build, or its trace, by its digest. */
   blob(digest: string): Uint8Array | undefined {
+    const traced = [...this.ended.values()].find((record) => this.traces.get(record)?.digest === digest)
+    if (traced) return traceData(traced)
     for (const { statements } of this.ended.values())
       for (const { data } of statements) if (digestOf(data) === digest) return data
     return undefined
@@ -231,12 +239,26 @@ export class BuildHistory {
       ...(more.length > 0 && {
         results: Object.fromEntries([...results].map(([platform, attestations]) => [platform, { attestations }])),
       }),
+      ...(endedMs !== undefined && { trace: this.traceDescriptor(record) }),
       pinned,
       cachedSteps: steps.cached,
       totalSteps: steps.total,
       completedSteps: steps.completed,
     }
   }
+
+  private traceDescriptor(record: BuildRecord): buildkit.control.IDescriptor {
+    const known = this.traces.get(record)
+    if (known) return known
+    const data = traceData(record)
+    const descriptor = { mediaType: traceType, digest: digestOf(data), size: data.length }
+    this.traces.set(record, descriptor)
+    return descriptor
+  }
+}
+
+function traceData({ ref, startedMs, endedMs = startedMs, error, spans = [] }: BuildRecord): Buffer {
+  return traceOf(ref, { name: 'build', startedMs, completedMs: endedMs, ...(error && { error: error.message }) }, spans)
 }
 
 /** Keys of the store are shorter than a client's reference may be. */

@@ -2,6 +2,7 @@ import protobuf from 'protobufjs/minimal.js'
 import type { Clock } from '#base/clock.js'
 import { shortWarning, type BuildWarnings } from '#model/build-warning.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
+import type { Span } from './build-spans.js'
 import { digestOf } from './digest.js'
 import { buildkit } from './gen/buildkit.js'
 
@@ -23,6 +24,10 @@ export const definitionStep = '[internal] load build definition'
 /** With each warning, clients get the Dockerfile to show its lines, unless it is longer. */
 const warnedTextCharactersMax = 64 * 1024
 
+/** The record of a build has this many steps, with this much of their names and errors. */
+const spansMax = 500
+const spanTextMax = 200
+
 /** States of a layer in which nothing is transferred yet. */
 const idleStates = /^(Pulling from |Pulling fs layer$|Waiting$|Verifying Checksum$|Preparing$)/
 const endStates = / complete$|^Already exists$|^Pushed$|^Layer already exists$|^Mounted from /
@@ -39,6 +44,8 @@ export class BuildProgress {
   /** The digest of the step that gets the Dockerfile. */
   private definition: string | undefined
   readonly counts = { total: 0, completed: 0, cached: 0 }
+  /** The first completed steps, for the trace. */
+  readonly spans: Span[] = []
   /** When transfers started, by lane and id. */
   private readonly transfers = new Map<string, number>()
 
@@ -114,7 +121,17 @@ export class BuildProgress {
     if (vertex) this.counts.completed++
     if (vertex?.cached) this.counts.cached++
     for (const key of this.transfers.keys()) if (key.startsWith(`${lane}\n`)) this.transfers.delete(key)
-    return vertex && { ...vertex, completedMs: this.clock.nowMs(), ...(error !== undefined && { error }) }
+    if (!vertex) return undefined
+    const ended = { completedMs: this.clock.nowMs(), ...(error !== undefined && { error }) }
+    if (this.spans.length < spansMax)
+      this.spans.push({
+        name: vertex.name.slice(0, spanTextMax),
+        startedMs: vertex.startedMs,
+        completedMs: ended.completedMs,
+        cached: vertex.cached,
+        ...(error !== undefined && { error: error.slice(0, spanTextMax) }),
+      })
+    return { ...vertex, ...ended }
   }
 
   private log(lane: string, text: string, output: 'stdout' | 'stderr' | undefined): Buffer[] {

@@ -96,6 +96,21 @@ describe('pulling', function () {
     }
   })
 
+  it('takes manifests without a schemaVersion, as containerd does', async () => {
+    const { id, manifest, layers } = registry.addImage('app', undefined, app)
+    const described = (mediaType: string, digest: string): object => ({
+      mediaType: `application/vnd.oci.image.${mediaType}`,
+      digest,
+      size: registry.blobs.get(digest)?.length,
+    })
+    registry.putManifest('app', 'bare', manifest.mediaType, {
+      config: described('config.v1+json', id),
+      layers: layers.map((digest) => described('layer.v1.tar+gzip', digest)),
+    })
+    await host.pull(name('app:bare'))
+    assert.equal(host.images.forRun(name('app:bare')).id, id)
+  })
+
   it('chooses by platform, and pulls by digest and all tags', async () => {
     const amd64 = registry.addImage('app', undefined, app)
     const arm = registry.addImage('app', undefined, {

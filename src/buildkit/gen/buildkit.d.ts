@@ -4780,6 +4780,9 @@ export namespace buildkit {
             /** BuildHistoryRecord results. */
             results: { [k: string]: buildkit.control.BuildResult.$Properties };
 
+            /** BuildHistoryRecord trace. */
+            trace?: (buildkit.control.Descriptor.$Properties|null);
+
             /** BuildHistoryRecord pinned. */
             pinned: boolean;
 
@@ -4853,6 +4856,9 @@ export namespace buildkit {
 
                 /** BuildHistoryRecord results */
                 results?: ({ [k: string]: buildkit.control.BuildResult.$Properties }|null);
+
+                /** BuildHistoryRecord trace */
+                trace?: (buildkit.control.Descriptor.$Properties|null);
 
                 /** BuildHistoryRecord pinned */
                 pinned?: (boolean|null);

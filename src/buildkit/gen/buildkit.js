@@ -7230,6 +7230,7 @@ export const buildkit = $root.buildkit = (() => {
             BuildHistoryRecord.prototype.exporterResponse = $util.emptyObject;
             BuildHistoryRecord.prototype.result = null;
             BuildHistoryRecord.prototype.results = $util.emptyObject;
+            BuildHistoryRecord.prototype.trace = null;
             BuildHistoryRecord.prototype.pinned = false;
             BuildHistoryRecord.prototype.cachedSteps = 0;
             BuildHistoryRecord.prototype.totalSteps = 0;
@@ -7272,6 +7273,8 @@ export const buildkit = $root.buildkit = (() => {
                         writer.uint32(90).fork().uint32(10).string(keys[i]);
                         $root.buildkit.control.BuildResult.encode(message.results[keys[i]], writer.uint32(18).fork(), _depth + 1).ldelim().ldelim();
                     }
+                if (message.trace != null && $Object.hasOwnProperty.call(message, "trace"))
+                    $root.buildkit.control.Descriptor.encode(message.trace, writer.uint32(106).fork(), _depth + 1).ldelim();
                 if (message.pinned != null && $Object.hasOwnProperty.call(message, "pinned") && message.pinned !== false)
                     writer.uint32(112).bool(message.pinned);
                 if (message.cachedSteps != null && $Object.hasOwnProperty.call(message, "cachedSteps") && message.cachedSteps !== 0)
@@ -7469,6 +7472,12 @@ export const buildkit = $root.buildkit = (() => {
                             if (key === "__proto__")
                                 $util.makeProp(message.results, key);
                             message.results[key] = value || new $root.buildkit.control.BuildResult();
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.trace = $root.buildkit.control.Descriptor.decode(reader, reader.size(), $undefined, _depth + 1, message.trace);
                             continue;
                         }
                     case 14: {

@@ -15,7 +15,10 @@ describe('the history of builds', () => {
   const open = (): BuildHistory => new BuildHistory(db, systemClock, nullLogger)
   const describing = (ref: string) => ({ ref, frontend: '', attributes: {}, exports: [] })
   const newJob = (): RecordedJob => ({
-    progress: { counts: { total: 3, completed: 3, cached: 1 } },
+    progress: {
+      counts: { total: 3, completed: 3, cached: 1 },
+      spans: [{ name: 'RUN x', startedMs: 1000, completedMs: 2500, cached: true }],
+    },
     record: undefined,
     request: { frontend: 'dockerfile.v0', attributes: { target: 'x' } },
   })
@@ -51,6 +54,15 @@ describe('the history of builds', () => {
     assert.deepEqual((await later.log('one'))?.map(String), ['first', 'second'])
     const digest = whole?.record?.result?.attestations?.[0]?.digest ?? ''
     assert.deepEqual(Buffer.from(later.blob(digest) ?? []), data)
+    const trace = Buffer.from(later.blob(failed?.record?.trace?.digest ?? '') ?? [])
+    assert.equal(trace.length, failed?.record?.trace?.size)
+    type Span = { Name: string; EndTime: string; Status: object } & Record<'SpanContext' | 'Parent', object>
+    const [build, step] = String(trace)
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line) as Span)
+    assert.deepEqual(build?.Status, { Code: 'Error', Description: 'no such file' })
+    assert.deepEqual([step?.Name, Date.parse(step?.EndTime ?? ''), step?.Parent], ['RUN x', 2500, build.SpanContext])
 
     await later.update('one', { pinned: false, remove: true })
     assert.deepEqual([(await list(later, 'one')).length, await later.log('one')], [0, undefined])
