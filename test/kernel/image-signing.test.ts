@@ -8,8 +8,10 @@ import { imagesBackend } from '#daemon/backends/images.js'
 import { hostPlatform } from '#engine/image/descriptor.js'
 import { ImageTrust, type Proof } from '#engine/image/trust/image-trust.js'
 import { readPolicy } from '#engine/image/trust/policy.js'
+import { execOk } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
 import { FakeDaemon, fakeDeps } from '../support/fake-backends.js'
+import { toolOrSkip } from '../support/field-tools.js'
 import { ociLayout } from '../support/image-archive.js'
 import { MemoryKeyValue } from '../support/memory-key-value.js'
 import { RegistryHost } from '../support/registry-host.js'
@@ -95,6 +97,29 @@ describe('signing an image', function () {
     assert.match(accepted.stderr, /team\/app:1 \(sha256:[0-9a-f]{64}\): accepted/)
     await host.pull(name)
     assert.ok(host.images.forRun(name))
+  })
+
+  it('works in both directions with the program cosign', async function () {
+    const program = await toolOrSkip(this, 'cosign')
+    const env = { HOME: folder, COSIGN_PASSWORD: 'secret' }
+    const [key, publicKey] = [signatureFile('team.key'), signatureFile('team.pub')]
+    const skep = (line: string) => runLine(line, { host: daemon.host, environment: env })
+    const pushed = async (path: string): Promise<string> => {
+      await host.images.tag(`${registry.host}/team/app:1`, `${registry.host}/${path}`, '1')
+      await host.registries.push({ domain: registry.host, path, tag: '1' }, {}, () => undefined, AbortSignal.any([]))
+      return `${registry.host}/${path}:1`
+    }
+    const ours = await pushed('ours')
+    await skep(`image sign --key ${key} ${ours}`)
+    for (const bundles of [true, false]) {
+      const format = `--new-bundle-format=${bundles}`
+      await execOk(program, ['verify', '--key', publicKey, '--insecure-ignore-tlog', format, ours], { env })
+      const theirs = await pushed(`theirs-${bundles}`)
+      const offline = ['--use-signing-config=false', '--tlog-upload=false']
+      await execOk(program, ['sign', '--yes', '--key', key, ...offline, format, theirs], { env })
+      const found = await skep(`image verify --key ${publicKey} ${theirs}`)
+      assert.equal(found.code, 0, found.stderr)
+    }
   })
 
   it('with another key does not help, and both are shown', async () => {

@@ -6,13 +6,12 @@ import { digestOf, MediaType, type Descriptor } from '../descriptor.js'
 import { isObject } from '../manifest.js'
 import type { RegistryClient } from '../registry/client.js'
 import { uploadData, uploadManifest } from '../registry/upload.js'
-import { fetchIfPresent, fetchReferrers, referrersTag } from './referrers.js'
+import { emptyType, fetchIfPresent, fetchReferrers, referrersTag } from './referrers.js'
 import { fetchBundles, Mark, payloadType, signatureTag } from './signatures.js'
 import { newBundleType } from './sigstore-bundle.js'
 import { isSigned, spkiOf, type TrustedKey } from './trusted-key.js'
 
 const emptyConfig = Buffer.from('{}')
-const emptyType = 'application/vnd.oci.empty.v1+json'
 const subjectHeader = 'oci-subject'
 
 /** A text and its signature. */

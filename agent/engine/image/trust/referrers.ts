@@ -8,6 +8,8 @@ import { readBody } from '../registry/transport.js'
 /** The statuses by which registries say that they do not list referrers. */
 const unsupported = [400, 404, 405, 406, 501]
 
+export const emptyType = 'application/vnd.oci.empty.v1+json'
+
 /** A manifest that is attached to another one, such as a signature of it. */
 export interface Referrer {
   descriptor: Descriptor
@@ -65,6 +67,7 @@ function listed(index: Record<string, unknown>): Referrer[] {
   )
   return parseIndex(index, 'the list of referrers').manifests.map((descriptor) => {
     const type = types.get(descriptor.digest)
-    return { descriptor, artifactType: typeof type === 'string' ? type : '' }
+    // In the lists that cosign 3 keeps under a tag, each entry has the type of its empty configuration in this place.
+    return { descriptor, artifactType: typeof type === 'string' && type !== emptyType ? type : '' }
   })
 }
