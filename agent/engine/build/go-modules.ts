@@ -20,18 +20,26 @@ export async function findGoModules(file: AsyncIterable<Uint8Array>): Promise<{ 
     isFirst = false
     kept = Buffer.concat([kept, piece])
     if (!found) {
-      const at = kept.indexOf(mark)
+      const at = headIn(kept)
       found = at >= 0
-      // The mark may be divided between two pieces.
-      kept = Buffer.from(kept.subarray(found ? at : Math.max(0, kept.length - mark.length)))
+      // The head may be divided between two pieces.
+      kept = Buffer.from(kept.subarray(found ? at : Math.max(0, kept.length - headBytes)))
     }
     if (found && kept.length >= infoBytesMax) break
   }
   return found ? modulesOf(kept) : []
 }
 
+/** The position of the head, or -1. Programs that read other Go programs also have the mark alone, among their texts. */
+function headIn(data: Buffer): number {
+  for (let at = data.indexOf(mark); at >= 0 && at + headBytes <= data.length; at = data.indexOf(mark, at + 1)) {
+    const [, flags = 0, ...unused] = data.subarray(at + mark.length, at + headBytes)
+    if ((flags & inlineFlag) !== 0 && unused.every((byte) => byte === 0)) return at
+  }
+  return -1
+}
+
 function modulesOf(data: Buffer): { name: string; version: string }[] {
-  if (((data[mark.length + 1] ?? 0) & inlineFlag) === 0) return []
   let at = headBytes
   const text = (): Buffer => {
     let length = 0
@@ -47,9 +55,12 @@ function modulesOf(data: Buffer): { name: string; version: string }[] {
   const [, release] = /^go(\S+)/.exec(text().toString()) ?? []
   // The list has 16 bytes before and after it.
   const lines = text().subarray(16, -16).toString().split('\n')
-  const modules = lines.flatMap((line) => {
+  const modules: { name: string; version: string }[] = []
+  for (const line of lines) {
     const [kind, name = '', version = ''] = line.split('\t')
-    return kind === 'dep' || kind === 'mod' || kind === '=>' ? [{ name, version }] : []
-  })
+    if (kind === 'dep' || kind === 'mod') modules.push({ name, version })
+    // Another module replaces the one before it. If a folder does, its version is the best that is known.
+    else if (kind === '=>' && !/^[./]/.test(name)) modules.splice(-1, 1, { name, version })
+  }
   return release === undefined ? modules : [...modules, { name: 'stdlib', version: release }]
 }

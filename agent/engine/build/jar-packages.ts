@@ -1,5 +1,6 @@
 import { buffer } from 'node:stream/consumers'
 import { fromBufferPromise, type Entry } from 'yauzl'
+import { packageOfName } from './jar-names.js'
 import type { FoundPackage } from './package-list.js'
 
 const propertiesBytesMax = 64 * 1024
@@ -11,31 +12,53 @@ const innerBytesTotalMax = 1024 * 1024 * 1024
 const entriesMax = 500_000
 
 /**
- * The Java packages in a JAR, WAR or EAR archive that were built by Maven or Gradle. Empty for a damaged archive.
+ * The Java packages in a JAR, WAR or EAR archive with this path. Empty for a damaged archive.
  * Archives in it are read while they fit into `bytesLeft`.
  */
-export async function readJar(content: Buffer, bytesLeft: number = innerBytesTotalMax): Promise<FoundPackage[]> {
-  return readArchive(content, { bytesLeft }, 1)
+export async function readJar(
+  content: Buffer,
+  path: string,
+  bytesLeft: number = innerBytesTotalMax,
+): Promise<FoundPackage[]> {
+  return readArchive(content, path, { bytesLeft }, 1)
 }
 
-async function readArchive(content: Buffer, budget: { bytesLeft: number }, depth: number): Promise<FoundPackage[]> {
-  const found: FoundPackage[] = []
+async function readArchive(
+  content: Buffer,
+  path: string,
+  budget: { bytesLeft: number },
+  depth: number,
+): Promise<FoundPackage[]> {
+  const own: FoundPackage[] = []
+  const inner: FoundPackage[] = []
+  let classFolder: string[] | undefined
   try {
     const archive = await fromBufferPromise(content)
     let entries = 0
     for await (const entry of archive.eachEntry()) {
       if (++entries > entriesMax) break
       const read = async (): Promise<Buffer> => buffer(await archive.openReadStreamPromise(entry))
-      if (isProperties(entry)) found.push(...readProperties((await read()).toString()))
+      if (isProperties(entry)) own.push(...readProperties((await read()).toString()))
+      else if (isClass(entry)) classFolder = commonStart(entry.fileName.split('/').slice(0, -1), classFolder)
       else if (depth < depthMax && isArchive(entry) && entry.uncompressedSize <= budget.bytesLeft) {
         budget.bytesLeft -= entry.uncompressedSize
-        found.push(...(await readArchive(await read(), budget, depth + 1)))
+        inner.push(...(await readArchive(await read(), entry.fileName, budget, depth + 1)))
       }
     }
   } catch {
     // Test data of packages may have broken archives. What was found before the damage counts.
   }
-  return found
+  // Only Maven describes a package in its archive, and the descriptions may be those of libraries that were merged into it.
+  const named = classFolder && packageOfName(path, classFolder)
+  if (named && !own.some(({ version }) => version === named.version)) own.push(named)
+  return [...own, ...inner]
+}
+
+const isClass = ({ fileName }: Entry): boolean => /^(?!(META|BOOT|WEB)-INF\/).*\/.*\.class$/.test(fileName)
+
+function commonStart(parts: string[], others = parts): string[] {
+  const at = parts.findIndex((part, index) => part !== others[index])
+  return at < 0 ? parts : parts.slice(0, at)
 }
 
 function isArchive({ fileName, uncompressedSize }: Entry): boolean {

@@ -53,7 +53,7 @@ interface Reader {
   bytesMax: number
   /** Whether it lists the distribution's packages. An unreadable one is an error, or the image would look safe. */
   needed?: boolean
-  read(content: Buffer, log?: Buffer): FoundPackage[] | Promise<FoundPackage[]>
+  read(content: Buffer, file: { path: string; log: Buffer | undefined }): FoundPackage[] | Promise<FoundPackage[]>
 }
 
 const textReader = (read: (text: string) => FoundPackage[]): Reader['read'] => {
@@ -72,7 +72,7 @@ const readers: readonly Reader[] = [
     path: /^(var\/lib|usr\/lib\/sysimage|usr\/share)\/rpm\/(rpmdb\.sqlite|Packages(\.db)?)$/,
     bytesMax: rpmBytesMax,
     needed: true,
-    read: readRpm,
+    read: (content, { log }) => readRpm(content, log),
   },
   {
     path: /^var\/lib\/rpmmanifest\/container-manifest-2$/,
@@ -86,11 +86,17 @@ const readers: readonly Reader[] = [
     read: textReader(readNpm),
   },
   {
-    path: /\.(dist-info\/METADATA|egg-info\/PKG-INFO|egg-info)$/,
+    // Applications, and programs that were installed without npm, such as Yarn in the images of Node.js.
+    path: /^(?!(.*\/)?node_modules\/)(.*\/)?package\.json$/,
+    bytesMax: manifestBytesMax,
+    read: textReader((text) => readNpm(text, true)),
+  },
+  {
+    path: /\.(dist-info\/METADATA|egg-info\/PKG-INFO|egg-info|egg\/EGG-INFO\/PKG-INFO)$/,
     bytesMax: manifestBytesMax,
     read: textReader(readPython),
   },
-  { path: /\.[jwe]ar$/i, bytesMax: jarBytesMax, read: (content) => readJar(content) },
+  { path: /\.[jwe]ar$/i, bytesMax: jarBytesMax, read: (content, { path }) => readJar(content, path) },
 ]
 
 /** SQLite keeps changes in a file with this suffix until it merges them into the database. */
@@ -114,21 +120,25 @@ export async function findPackages(files: ScannedFiles): Promise<PackageList> {
   const logs = new Set<string>()
   const programs: BuiltFile[] = []
   const releases: string[] = []
+  const sizes = new Map<string, number>()
   for await (const file of files.entries()) {
-    if (file.kind !== 'file') continue
+    // Installers such as pnpm and uv link the files of packages to those in their caches.
+    if (file.kind !== 'file' && file.kind !== 'hardlink') continue
     const reader = readers.find(({ path }) => path.test(file.path))
-    if (reader && file.size <= reader.bytesMax) lists.push([file, reader])
+    if (file.kind === 'file') sizes.set(file.path, file.size)
+    const size = file.kind === 'file' ? file.size : (sizes.get(file.target) ?? 0)
+    if (reader && size <= reader.bytesMax) lists.push([file, reader])
     else if (reader?.needed) throw unreadable(file, `it has over ${reader.bytesMax} bytes`)
     else if (file.path.endsWith(logSuffix) && file.size > 0 && file.size <= rpmBytesMax) logs.add(file.path)
-    else if ((file.mode & 0o111) !== 0) programs.push(file)
-    if (releaseFiles.includes(file.path) && file.size <= manifestBytesMax) releases.push(file.path)
+    else if (file.kind === 'file' && (file.mode & 0o111) !== 0) programs.push(file)
+    if (releaseFiles.includes(file.path) && size <= manifestBytesMax) releases.push(file.path)
   }
   for (const [file, reader] of lists) {
     const logPath = `${file.path}${logSuffix}`
     const content = await contentOf(files, file.path)
     const log = logs.has(logPath) ? await contentOf(files, logPath) : undefined
     try {
-      add(await reader.read(content, log))
+      add(await reader.read(content, { path: file.path, log }))
     } catch (thrown) {
       throw unreadable(file, messageOf(thrown), thrown)
     }

@@ -2,7 +2,7 @@ import type { FoundPackage } from './package-list.js'
 
 /** Fields of a text like an e-mail's head. Continued lines are dropped. */
 function fieldsOf(text: string): Map<string, string> {
-  const pairs = text.split('\n').flatMap((line): [string, string][] => {
+  const pairs = text.split(/\r?\n/).flatMap((line): [string, string][] => {
     const [, name = '', value = ''] = /^([A-Za-z-]+):\s*(.*)$/.exec(line) ?? []
     return name === '' ? [] : [[name.toLowerCase(), value.trim()]]
   })
@@ -14,7 +14,7 @@ export function readDpkg(text: string): FoundPackage[] {
   return text.split(/\n\n+/).flatMap((paragraph) => {
     const fields = fieldsOf(paragraph)
     // dpkg also lists removed packages whose configuration files are still there.
-    if (!(fields.get('status') ?? 'installed').endsWith('installed')) return []
+    if (/ (config-files|not-installed)$/.test(fields.get('status') ?? '')) return []
     const [name = '', version = ''] = [fields.get('package'), fields.get('version')]
     // The source's version is there only if it differs: `openssl (3.0.11-1)`.
     const [, source = name, sourceVersion = version] = /^(\S+)(?: \((.*)\))?$/.exec(fields.get('source') ?? '') ?? []
@@ -40,9 +40,11 @@ export function readApk(text: string): FoundPackage[] {
   })
 }
 
-export function readNpm(text: string): FoundPackage[] {
+/** With `publishedOnly`, leaves out a private package, whose name may be that of a stranger's in the registry. */
+export function readNpm(text: string, publishedOnly = false): FoundPackage[] {
   try {
-    const { name, version, license } = JSON.parse(text) as Record<string, unknown>
+    const { name, version, license, private: isPrivate } = JSON.parse(text) as Record<string, unknown>
+    if (publishedOnly && isPrivate) return []
     if (typeof name !== 'string' || typeof version !== 'string') return []
     return [{ type: 'npm', name, version, ...(typeof license === 'string' && { license }) }]
   } catch {

@@ -13,12 +13,16 @@ export function foundPackageUrl(one: FoundPackage, distribution?: Distribution):
     ['distro', id === '' || release === '' ? id : `${id}-${release}`],
     ['epoch', epoch],
     // Scanners look up advisories by the source package.
-    [
-      'upstream',
-      type === 'rpm' && one.source && `${one.source.name}-${one.source.version.replace(/^\d+:/, '')}.src.rpm`,
-    ],
+    ['upstream', upstreamOf(one)],
   ].flatMap(([key, value]) => (value ? [`${key}=${encodeURIComponent(value)}`] : []))
   const vendor = id === '' ? '' : `${encodeURIComponent(id)}/`
   const query = qualifiers.length === 0 ? '' : `?${qualifiers.join('&')}`
   return `pkg:${type}/${vendor}${path}@${encodeURIComponent(version)}${query}`
+}
+
+/** The source package, as syft writes it and grype reads it. */
+function upstreamOf({ type, version, source }: FoundPackage): string | undefined {
+  if (!source) return undefined
+  if (type === 'rpm') return `${source.name}-${source.version.replace(/^\d+:/, '')}.src.rpm`
+  return source.version === version ? source.name : `${source.name}@${source.version}`
 }

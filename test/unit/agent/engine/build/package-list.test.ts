@@ -73,8 +73,61 @@ describe('the list of packages of an image', () => {
     const { packages: listed } = content as { packages: { externalRefs?: { referenceLocator: string }[] }[] }
     assert.deepEqual(
       [3, 6, 8].map((at) => listed[at]).map((one) => one?.externalRefs?.[0]?.referenceLocator),
-      ['pkg:deb/debian/libc6@2.36-9?distro=debian-12', 'pkg:golang/golang.org/x/net@v0.1.0', 'pkg:npm/%40a/b@1.0.0'],
+      [
+        'pkg:deb/debian/libc6@2.36-9?distro=debian-12&upstream=glibc',
+        'pkg:golang/golang.org/x/net@v0.1.0',
+        'pkg:npm/%40a/b@1.0.0',
+      ],
     )
+  })
+
+  const listed = async (files: ScannedFiles): Promise<string[]> =>
+    (await findPackages(files)).packages.map(({ name, version }) => `${name} ${version}`)
+
+  it('has packages in less usual forms and places', async () => {
+    const replaced = 'dep\ta.test/old\tv1.0.0\n=>\ta.test/new\tv2.0.0\ndep\ta.test/own\tv3.0.0\n=>\t../own\t(devel)\n'
+    const files = filesOf({
+      'var/lib/dpkg/status':
+        'Package: a\nStatus: install ok unpacked\nVersion: 1\n\nPackage: gone\nStatus: purge ok not-installed\n',
+      'lib/pip-23.2.1.dist-info/METADATA': 'Name: pip\r\nVersion: 23.2.1\r\n\r\nMade on Windows',
+      'lib/six-1.0-py3.egg/EGG-INFO/PKG-INFO': 'Name: six\nVersion: 1.0\n',
+      'opt/yarn/package.json': '{"name":"yarn","version":"1.22.22"}',
+      'app/package.json': '{"name":"shop","version":"1.0.0","private":true}',
+      'bin/reads-go': Buffer.concat([
+        Buffer.from('\x7fELF\xff Go buildinf:and the next text of the program', 'latin1'),
+        Buffer.from('\xff Go buildinf:\x08\x02', 'latin1'),
+        ...[Buffer.alloc(16), text('go1.22.1'), text(`${'-'.repeat(16)}${replaced}${'-'.repeat(16)}`)],
+      ]),
+    })
+    assert.deepEqual(await listed(files), [
+      ...['a 1', 'a.test/new v2.0.0', 'a.test/own v3.0.0', 'stdlib 1.22.1'],
+      ...['yarn 1.22.22', 'pip 23.2.1', 'six 1.0'],
+    ])
+  })
+
+  it('has packages whose files are hard links into a cache', async () => {
+    const cache = filesOf({ 'a/cache/1f': '{"name":"c","version":"2.0.0"}' })
+    async function* entries(): AsyncGenerator<BuiltFile> {
+      yield* cache.entries()
+      yield { path: 'b/node_modules/c/package.json', kind: 'hardlink', target: 'a/cache/1f', size: 0 } as BuiltFile
+    }
+    assert.deepEqual(await listed({ entries, read: () => cache.read('a/cache/1f') }), ['c 2.0.0'])
+  })
+
+  it('has Java libraries that only the names of their files describe', async () => {
+    const classes = (...names: string[]): Buffer => zipOf(Object.fromEntries(names.map((one) => [`${one}.class`, ''])))
+    const application = zipOf({
+      'BOOT-INF/classes/shop/Main.class': '',
+      'BOOT-INF/lib/spring-beans-5.3.17.jar': classes('module-info', 'org/springframework/beans/A'),
+      'BOOT-INF/lib/spring-security-core-6.2.2.jar': classes('org/springframework/security/A'),
+      'BOOT-INF/lib/lucene-core-9.1.0.jar': classes('org/apache/lucene/a/A', 'org/apache/lucene/b/B'),
+      'BOOT-INF/lib/unknown.jar': classes('a/A'),
+    })
+    assert.deepEqual(await listed(filesOf({ 'app.jar': application })), [
+      'org.apache.lucene:lucene-core 9.1.0',
+      'org.springframework.security:spring-security-core 6.2.2',
+      'org.springframework:spring-beans 5.3.17',
+    ])
   })
 
   it('has the libraries inside Java applications', async () => {
@@ -99,7 +152,7 @@ describe('the list of packages of an image', () => {
     const application = zipOf({ 'b.jar': library('b'), 'c.jar': library('c') })
     const bytes = library('b').length
     const namesFor = async (limit: number): Promise<string[]> =>
-      (await readJar(application, limit)).map(({ name }) => name)
+      (await readJar(application, 'a.jar', limit)).map(({ name }) => name)
     assert.deepEqual([await namesFor(bytes * 2), await namesFor(bytes * 2 - 1)], [['a:b', 'a:c'], ['a:b']])
   })
 })
