@@ -3,6 +3,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { checkTemplate, type TemplateFields } from '#base/template/check.js'
 import { standardFunctions } from '#base/template/functions.js'
 import { compileTemplate } from '#base/template/template.js'
+import { templateTime, timeFields } from '#base/template/time.js'
 import type { LogOptions } from './options.js'
 import { goPattern } from './pattern.js'
 
@@ -41,17 +42,18 @@ const tagFields = {
   ContainerArgs: ({ command }) => command.slice(1),
   ContainerImageID: ({ imageId }) => imageId,
   ContainerImageName: ({ imageRef }) => imageRef,
-  // As Go prints a time.
-  ContainerCreated: ({ createdMs }) => new Date(createdMs).toISOString().replace('T', ' ').replace('Z', ' +0000 UTC'),
+  ContainerCreated: ({ createdMs }) => templateTime(createdMs),
   ContainerLabels: ({ labels }) => new Map(Object.entries(labels)),
   ContainerEnv: ({ env }) => env,
   LogPath: () => '',
+  // A method: `{{(.ExtraAttributes nil).tier}}`.
+  ExtraAttributes: (context, options) => () => new Map(Object.entries(extraAttributes(context, options))),
 } satisfies Readonly<Record<string, (context: LogContext, options: LogOptions) => unknown>>
 
-/** The fields with several values: any name may follow, as in `{{.ContainerLabels.tier}}`. */
-const mapFields: readonly string[] = ['Config', 'ContainerLabels']
+/** The fields that have fields. Any name may follow a map, as in `{{.ContainerLabels.tier}}`. */
+const innerFields: TemplateFields = { Config: 'map', ContainerLabels: 'map', ContainerCreated: timeFields }
 const knownFields: TemplateFields = Object.fromEntries(
-  Object.keys(tagFields).map((name) => [name, mapFields.includes(name) ? 'map' : 'text']),
+  Object.keys(tagFields).map((name) => [name, innerFields[name] ?? 'text']),
 )
 
 /** Throws `invalid` for a template that could never be filled in. */
@@ -77,6 +79,16 @@ export function tagOf(context: LogContext, options: LogOptions, standard = '{{.I
   // Some drivers need it for every message.
   tags.set(context, { template, text })
   return text
+}
+
+/** Throws `invalid` if the tag cannot be filled in for this container, whose lines could then never be sent. */
+export function requireTag(context: LogContext, driver: string, options: LogOptions): void {
+  if (!options['tag'] || !['json-file', 'syslog', 'journald', 'gelf', 'fluentd'].includes(driver)) return
+  try {
+    tagOf(context, options)
+  } catch (thrown) {
+    throw invalid(`failed to initialize logging driver: tag ${options['tag']}: ${messageOf(thrown)}`, thrown)
+  }
 }
 
 /** The attributes that `labels`, `labels-regex`, `env` and `env-regex` select. Later sources have priority. */

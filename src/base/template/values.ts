@@ -39,6 +39,8 @@ export function printed(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(printed).join(' ')}]`
   if (typeof value === 'function') return printed((value as () => unknown)())
   if (typeof value === 'object') {
+    // As in Go, a value may say how it is printed.
+    if ('String' in value && typeof value.String === 'function') return printed(value.String)
     const pairs = sortedEntries(value).map(([key, item]) => `${key}:${printed(item)}`)
     return `map[${pairs.join(' ')}]`
   }

@@ -12,7 +12,7 @@ import type { LogPlugins } from '../../log-drivers/plugins.js'
 import type { LogWriter } from '../../log-drivers/read.js'
 import { LogSegments } from '../../log-drivers/segments.js'
 import { LogShipper } from '../../log-drivers/shipper.js'
-import { detailsText, type LogContext } from '../../log-drivers/tag.js'
+import { detailsText, requireTag, type LogContext } from '../../log-drivers/tag.js'
 import { openTarget } from '../../log-drivers/targets/factory.js'
 import { reopenLog } from '../../runtime/conmon.js'
 import type { Container } from '../container.js'
@@ -101,10 +101,11 @@ export class ContainerLogs {
     }
   }
 
-  /** The supervisor's log options: where to write, and when to start a new file by itself. */
+  /** The supervisor's log options: where to write, and when to start a new file by itself. Throws for a wrong tag. */
   supervisorLog(container: Container): { path: string; bytesMax?: number } | undefined {
-    const { driver } = configOf(container.record)
+    const { driver, options } = configOf(container.record)
     if (driver === 'none') return undefined
+    requireTag(contextOf(container.record), driver, options)
     const { fileBytesMax } = this.of(container).segments.limits
     return {
       path: this.deps.paths.log(container.id),

@@ -48,7 +48,6 @@ function fluentdBatch(
     const record = {
       ...common,
       source: line.stream,
-      log: line.data.toString('utf8'),
       ...(line.part && {
         partial_message: 'true',
         partial_id: line.part.id,
@@ -56,12 +55,29 @@ function fluentdBatch(
         partial_last: String(line.part.last),
       }),
     }
-    return [precise ? new EventTime(seconds, nanoseconds) : seconds, record]
+    return encodeEntry(precise ? new EventTime(seconds, nanoseconds) : seconds, record, line.data)
   })
-  return encode(
-    [tagOf(context, options), entries, { size: entries.length, ...(chunkId !== undefined && { chunk: chunkId }) }],
-    { extensionCodec: extensions },
-  )
+  const listHead = Buffer.of(Format.array32, 0, 0, 0, 0)
+  listHead.writeUInt32BE(entries.length, 1)
+  const option = { size: entries.length, ...(chunkId !== undefined && { chunk: chunkId }) }
+  const tag = encode(tagOf(context, options))
+  return Buffer.concat([Buffer.of(Format.arrayOfThree), tag, listHead, ...entries, encode(option)])
+}
+
+/** First bytes of values in MessagePack (github.com/msgpack/msgpack, spec.md). */
+const Format = { arrayOfThree: 0x93, array32: 0xdd, bin8: 0xc4, str8: 0xd9 } as const
+
+/**
+ * `[time, record]`, with the bytes of the line unchanged as the text `log`: a part of a long line may end within a
+ * character, which the receiver gets back when it joins the parts. The library writes only whole characters as text. So
+ * the line is written as binary data at the end, and its type is then changed to the text with the same size of length.
+ */
+function encodeEntry(time: EventTime | number, record: Record<string, string>, data: Uint8Array): Uint8Array {
+  const { log: _attribute, ...others } = record
+  const entry = encode([time, { ...others, log: data }], { extensionCodec: extensions })
+  const at = entry.length - data.length - (data.length < 2 ** 8 ? 2 : data.length < 2 ** 16 ? 3 : 5)
+  entry[at] = (entry[at] ?? 0) - Format.bin8 + Format.str8
+  return entry
 }
 
 /**

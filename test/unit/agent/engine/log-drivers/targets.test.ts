@@ -14,7 +14,14 @@ import type { LogOptions } from '#engine/log-drivers/options.js'
 import { LogSegments } from '#engine/log-drivers/segments.js'
 import { LogShipper } from '#engine/log-drivers/shipper.js'
 import { syslogMessage } from '#engine/log-drivers/syslog-message.js'
-import { checkTagTemplate, detailsText, extraAttributes, tagOf, type LogContext } from '#engine/log-drivers/tag.js'
+import {
+  checkTagTemplate,
+  detailsText,
+  requireTag,
+  extraAttributes,
+  tagOf,
+  type LogContext,
+} from '#engine/log-drivers/tag.js'
 import { openTarget } from '#engine/log-drivers/targets/factory.js'
 import { gelfChunks } from '#engine/log-drivers/targets/gelf.js'
 import { journaldTarget } from '#engine/log-drivers/targets/journald.js'
@@ -336,6 +343,18 @@ describe('a log driver', () => {
     )
   })
 
+  it('sends the bytes of a line to fluentd unchanged, also half a character', async () => {
+    const server = await streamServer(undefined, (data) =>
+      Buffer.from(encode({ ack: (decode(data) as [string, unknown, { chunk: string }])[2].chunk })),
+    )
+    const half = Buffer.from('café').subarray(0, -1)
+    const options = { 'fluentd-address': `127.0.0.1:${server.port}`, 'fluentd-request-ack': 'true' }
+    await send('fluentd', options, [line('', { data: half }), line('x'.repeat(300)), line('')])
+    assert.ok(server.received().includes(Buffer.concat([Buffer.from('log'), Buffer.of(0xd9, 4), half])))
+    const [, entries] = decode(server.received()) as [string, [number, { log: unknown }][]]
+    assert.deepEqual([entries[1]?.[1].log, entries[2]?.[1].log], ['x'.repeat(300), ''])
+  })
+
   it('sends to fluentd, and checks the acknowledgement', async () => {
     const server = await streamServer(undefined, (data) =>
       Buffer.from(encode({ ack: (decode(data) as [string, unknown, { chunk: string }])[2].chunk })),
@@ -390,6 +409,19 @@ describe('a log driver', () => {
         },
       ),
       `nginx -g 1970-01-01 00:00:00.000 +0000 UTC A ${hostname()}`,
+    )
+    const filled = (tag: string): string => {
+      checkTagTemplate(tag)
+      return tagOf({ ...context, createdMs: Date.UTC(2026, 2, 7, 16, 8, 9, 120) }, { tag, labels: 'tier' })
+    }
+    assert.equal(filled('{{(.ExtraAttributes nil).tier}} {{.ContainerCreated.Unix}}'), 'front 1772899689')
+    assert.equal(
+      filled('{{.ContainerCreated.UTC.Format "2006-01-02T15:04:05.999Z07:00 Mon January _2 06 3:4PM .0000 -07:00"}}'),
+      '2026-03-07T16:08:09.12Z Sat March  7 26 4:8PM .1200 +00:00',
+    )
+    assert.throws(
+      () => requireTag(context, 'fluentd', { tag: '{{index .ContainerArgs 7}}' }),
+      /failed to initialize logging driver: tag .*index out of range: 7/,
     )
     assert.throws(() => checkTagTemplate('{{.Foo}}'), /there is no field .Foo; use .ID, /)
     assert.throws(() => checkTagTemplate('{{.Name'), /unclosed action/)
