@@ -5,6 +5,7 @@ import type { Container } from '#engine/containers/container.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { unpackDevice } from '#engine/kernel/mknod.js'
 import { parseNetDev } from '#engine/containers/view/stats.js'
+import type { LayerSizes } from './layer-sizes.js'
 import { MetricsWriter, type Labels } from './metrics-writer.js'
 
 /** How many containers are read in one turn of the event loop. */
@@ -18,12 +19,14 @@ const never = new AbortController().signal
 export async function containerMetrics(
   engine: Pick<Engine, 'all' | 'stats' | 'taskStates' | 'context'>,
   dataRoot: string,
+  layers: LayerSizes,
 ): Promise<string> {
   const writer = new MetricsWriter()
   const { host, clock } = engine.context
   writer.add('machine_cpu_cores', {}, host.cpus)
   writer.add('machine_memory_bytes', {}, host.memoryBytes)
-  const dataDevice = addHost(writer, dataRoot)
+  const { device: dataDevice, diskBytes } = addHost(writer, dataRoot)
+  const sizes = layers.known([...engine.all()].filter(({ isUp }) => isUp).map(({ id }) => id))
   let inTurn = 0
   for (const container of engine.all()) {
     if (!container.isUp) continue
@@ -37,6 +40,11 @@ export async function containerMetrics(
         writer.add('container_last_seen', labels, Math.floor(clock.nowMs() / 1000))
         addContainer(writer, container, labels, sample)
         addTransfers(writer, labels, dataDevice, sample.blkio_stats ?? {})
+        const size = sizes.get(container.id)
+        if (size !== undefined) {
+          writer.add('container_fs_usage_bytes', { ...labels, device: dataDevice }, size)
+          writer.add('container_fs_limit_bytes', { ...labels, device: dataDevice }, diskBytes)
+        }
         for (const [state, count] of Object.entries(engine.taskStates(container.id)))
           writer.add('container_tasks_state', { ...labels, state }, Number(count))
       }
@@ -163,8 +171,8 @@ function addNetworks(writer: MetricsWriter, labels: Labels, networks: Record<str
 
 const nsPerTick = 10_000_000
 
-/** The host, which cAdvisor shows as the container `/`. Returns the device of the data folder. */
-function addHost(writer: MetricsWriter, dataRoot: string): string {
+/** The host, which cAdvisor shows as the container `/`. Returns the disk of the data folder. */
+function addHost(writer: MetricsWriter, dataRoot: string): { device: string; diskBytes: number } {
   const labels = { id: '/' }
   // The numbers of the first line are user, nice, system, idle, iowait, irq and softirq: proc(5).
   const [user = 0, nice = 0, system = 0, , , irq = 0, softirq = 0] = (
@@ -190,7 +198,7 @@ function addHost(writer: MetricsWriter, dataRoot: string): string {
   writer.add('container_fs_limit_bytes', { ...labels, device }, blocks * bsize)
   writer.add('container_fs_usage_bytes', { ...labels, device }, (blocks - bfree) * bsize)
   addNetworks(writer, labels, parseNetDev(readFileSync('/proc/net/dev', 'latin1')))
-  return device
+  return { device, diskBytes: blocks * bsize }
 }
 
 const deviceNames = new Map<string, string>()

@@ -3,6 +3,7 @@ import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom
 import { taskStateName } from '#model/task-state.js'
 import { Role } from '#manager/raft/core/ready.js'
 import { containerMetrics } from './container-metrics.js'
+import { LayerSizes } from './layer-sizes.js'
 import type { HostParts } from '../host-parts.js'
 import type { MetricsText } from './server.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -25,9 +26,15 @@ const loopPeriodMs = 100
  */
 export class DaemonMetrics {
   private readonly registry = new Registry()
+  private readonly layers: LayerSizes
   private asked = false
 
   constructor(private readonly deps: MetricsDeps) {
+    const { engine } = deps.parts
+    this.layers = new LayerSizes(
+      engine.context.clock,
+      async (id) => (await engine.inspect(id, { size: true })).SizeRw ?? undefined,
+    )
     this.engine()
     this.cluster()
   }
@@ -38,7 +45,10 @@ export class DaemonMetrics {
     if (!this.asked) collectDefaultMetrics({ register: this.registry, eventLoopMonitoringPrecision: loopPeriodMs })
     this.asked = true
     const { parts, dataRoot } = this.deps
-    const [own, containers] = [await this.registry.metrics(), await containerMetrics(parts.engine, dataRoot)]
+    const [own, containers] = [
+      await this.registry.metrics(),
+      await containerMetrics(parts.engine, dataRoot, this.layers),
+    ]
     return { contentType: this.registry.contentType, text: own + containers }
   }
 

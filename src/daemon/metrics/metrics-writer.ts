@@ -29,7 +29,7 @@ export const help: Readonly<Record<string, string>> = {
   container_spec_cpu_period: 'The period of the limit of processor time, in microseconds',
   container_spec_cpu_quota: 'The processor time in each period, in microseconds',
   container_fs_limit_bytes: 'The size of the file system',
-  container_fs_usage_bytes: 'How much of the file system is in use',
+  container_fs_usage_bytes: 'How much of the file system is in use, or what a container has written outside of volumes',
   container_fs_reads_bytes_total: 'The number of bytes read from a device',
   container_fs_writes_bytes_total: 'The number of bytes written to a device',
   container_fs_reads_total: 'The number of reads from a device',

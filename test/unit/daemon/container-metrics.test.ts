@@ -5,6 +5,8 @@ import type { Container } from '#engine/containers/container.js'
 import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
 import { containerMetrics } from '#daemon/metrics/container-metrics.js'
 import { taskStates } from '#engine/containers/view/task-states.js'
+import { LayerSizes } from '#daemon/metrics/layer-sizes.js'
+import { ManualClock } from '#test/support/manual-clock.js'
 import { help } from '#daemon/metrics/metrics-writer.js'
 
 const examples = join(import.meta.dirname, '../../../examples/monitoring')
@@ -45,9 +47,22 @@ function engineWith(count: number): Metered {
   } as unknown as Metered
 }
 
+const noSizes = (): LayerSizes => new LayerSizes(new ManualClock(), () => Promise.resolve(undefined))
+
 describe('the metrics of containers', () => {
+  it('have the size of the writable layer, which is measured in the background once a minute', async () => {
+    const clock = new ManualClock()
+    let bytes = 0
+    const layers = new LayerSizes(clock, () => Promise.resolve((bytes += 100)))
+    const size = async (): Promise<string | undefined> =>
+      /^container_fs_usage_bytes\{.*name="web0".* (\d+)$/m.exec(await containerMetrics(engineWith(2), '/', layers))?.[1]
+    assert.deepEqual([await size(), await size(), await size()], [undefined, '100', '100'])
+    await clock.advance(60_000)
+    assert.deepEqual([await size(), await size()], ['100', '200'])
+  })
+
   it('have the names and labels that dashboards for cAdvisor ask for', async () => {
-    const text = await containerMetrics(engineWith(2), '/')
+    const text = await containerMetrics(engineWith(2), '/', noSizes())
     const own = `id="/docker/${'0'.repeat(64)}",image="nginx:1",name="web0",container_label_com_docker_swarm_service_name="web",container_label_quoted="a \\"b\\" \\\\ c\\nd"`
     for (const [name, value, more = ''] of [
       ['container_cpu_usage_seconds_total', '3', ',cpu="total"'],
@@ -75,7 +90,7 @@ describe('the metrics of containers', () => {
   })
 
   it('are in the text format of Prometheus: each metric once, with its type before its samples', async () => {
-    const lines = (await containerMetrics(engineWith(30), '/')).trimEnd().split('\n')
+    const lines = (await containerMetrics(engineWith(30), '/', noSizes())).trimEnd().split('\n')
     const seen = new Set<string>()
     let current = ''
     for (const line of lines) {
