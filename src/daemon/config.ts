@@ -49,6 +49,17 @@ export const fileKeys: Readonly<Record<string, keyof DaemonFlags>> = {
 export const flagOnly: readonly (keyof DaemonFlags)[] = ['config-file', 'validate', 'version']
 /** Keys that dockerd ignores since they lost their meaning. */
 const ignoredKeys: readonly string[] = ['allow-nondistributable-artifacts', 'deprecated-key-path']
+/** Values that stand for the default in dockerd, and are in the sample file of its manual. */
+const unsetValues: Readonly<Record<string, unknown>> = {
+  bip: '',
+  ip: '',
+  'log-driver': '',
+  'log-format': '',
+  'log-level': '',
+  'metrics-addr': '',
+  mtu: 0,
+  'storage-driver': '',
+}
 const proxyKeys: readonly string[] = ['http-proxy', 'https-proxy', 'no-proxy']
 const configBytesMax = 1024 * 1024
 
@@ -76,7 +87,7 @@ export function loadConfig(flags: DaemonFlags, given: ReadonlySet<string>): Daem
   const unknown: string[] = []
   const twice: string[] = []
   for (const [key, value] of fileEntries(others)) {
-    if (ignoredKeys.includes(key)) continue
+    if (ignoredKeys.includes(key) || (Object.hasOwn(unsetValues, key) && value === unsetValues[key])) continue
     const name = fileKeys[key] ?? key
     if (key === 'host-gateway-ip' && 'host-gateway-ips' in file)
       throw invalid('"host-gateway-ip" and "host-gateway-ips" cannot both be in the configuration file')
@@ -282,7 +293,8 @@ function validate(config: DaemonConfig): void {
     throw invalid(`invalid log format: ${config['log-format']} (text or json)`)
   checkCompatible(config)
   seccompProfile(config['seccomp-profile'])
-  if (config['storage-driver'] !== 'overlay2')
+  // dockerd calls it overlayfs since containerd stores its images.
+  if (!['overlay2', 'overlayfs'].includes(config['storage-driver']))
     throw invalid(`unknown storage driver ${config['storage-driver']}: overlay2 is the one there is`)
   for (const [flag, choices] of Object.entries(defaultModes)) {
     const mode = config[flag as keyof typeof defaultModes] ?? ''

@@ -88,6 +88,13 @@ describe('the daemon’s configuration', () => {
     assert.throws(() => load({ rootless: true, nonsense: 1 }), /option: rootless, nonsense\n"rootless" of dockerd is/)
   })
 
+  it('takes the empty values of the sample file of dockerd for the defaults', () => {
+    const empty = { bip: '', ip: '', 'log-driver': '', 'log-level': '', 'metrics-addr': '', 'storage-driver': '' }
+    const config = load({ ...empty, mtu: 0 })
+    assert.deepEqual([config.mtu, config.bip, config['log-driver']], [1500, undefined, 'json-file'])
+    assert.doesNotThrow(() => load({ 'storage-driver': 'overlayfs' }))
+  })
+
   it('takes over files of dockerd whose settings describe what skep does anyway', () => {
     const file = {
       'exec-opts': ['native.cgroupdriver=systemd'],
