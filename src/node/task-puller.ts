@@ -1,11 +1,12 @@
 import { onAbort, unlessAborted } from '#base/abort.js'
 import { registryAuth } from '#api/registry-auth.js'
-import { messageOf } from '#base/errors.js'
+import { ErrorKind, kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { TaskError } from '#agent/executor/controller.js'
 import type { ImagePuller } from '#agent/executor/task-engine.js'
 import { familiarName, parseReference, withDefaultTag } from '#engine/image/reference.js'
 import { credentialsOf } from '#daemon/backends/images.js'
+import { RegistryError } from '#engine/image/registry/errors.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 
 interface Shared {
@@ -37,6 +38,9 @@ export class TaskPuller implements ImagePuller {
       await unlessAborted(shared.work, signal)
     } catch (thrown) {
       signal.throwIfAborted()
+      // The image exists, and the signature policy says why it may not run.
+      if (kindOf(thrown) === ErrorKind.forbidden && !(thrown instanceof RegistryError))
+        throw new TaskError(messageOf(thrown))
       throw new TaskError(`No such image: ${name}: ${messageOf(thrown)}`)
     } finally {
       if (--shared.waiting === 0) shared.controller.abort(new Error('no task waits for this image any more'))

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
-import { notFound } from '#base/errors.js'
+import { ErrorKind, notFound, StatusError } from '#base/errors.js'
 import { familiarName, type Reference } from '#engine/image/reference.js'
 import type { PullOptions } from '#engine/image/registry/registries.js'
 
@@ -37,6 +37,13 @@ describe('image pulls for tasks', () => {
     await Promise.all(both)
     void puller.pull('web', undefined, signal)
     assert.equal(pulls.length, 2)
+  })
+
+  it('do not call an image missing that the signature policy refuses', async () => {
+    const pulled = puller.pull('web', undefined, new AbortController().signal)
+    const message = 'image web:latest was refused: it has no signature'
+    pulls[0]?.reject(new StatusError(ErrorKind.forbidden, message))
+    await assert.rejects(pulled, { message })
   })
 
   it('continue until the last waiting task is removed', async () => {

@@ -6,12 +6,14 @@ import type { CdiDevices, CdiRegistry } from './registry.js'
 import { requestedDevices } from './requests.js'
 import type { ContainerEdits } from './spec-file.js'
 
+const problemsShownMax = 3
+
 /**
  * Refuses requests that this host cannot satisfy. The devices themselves may appear later, until the start. Throws
  * `invalid`.
  */
 export async function checkDeviceRequests(registry: CdiRegistry, requests: readonly DeviceRequest[]): Promise<void> {
-  if (requests.length > 0) requestedDevices(requests, kindsOf(await registry.read()))
+  if (requests.length > 0) namesOf(requests, await registry.read())
 }
 
 /** Adds the requested devices to a container's specification. Throws `invalid` if one does not exist. */
@@ -22,14 +24,30 @@ export async function withRequestedDevices(
   hostDevice: HostDevice,
 ): Promise<OciSpec> {
   const found = await registry.read()
-  const names = requestedDevices(requests, kindsOf(found))
+  const names = namesOf(requests, found)
   const missing = names.filter((name) => !found.devices.has(name))
   try {
-    if (missing.length > 0) throw new Error(`unresolvable CDI devices ${missing.join(', ')}`)
+    if (missing.length > 0) throw new Error(`unresolvable CDI devices ${missing.join(', ')}${unusableFiles(found)}`)
     return withContainerEdits(spec, editsOf(names, found), hostDevice)
   } catch (thrown) {
     throw invalid(`CDI device injection failed: ${messageOf(thrown)}`, thrown)
   }
+}
+
+function namesOf(requests: readonly DeviceRequest[], found: CdiDevices): string[] {
+  try {
+    return requestedDevices(requests, kindsOf(found))
+  } catch (thrown) {
+    throw invalid(`${messageOf(thrown)}${unusableFiles(found)}`, thrown)
+  }
+}
+
+/** A missing device may be described in one of them. */
+function unusableFiles({ problems }: CdiDevices): string {
+  return problems
+    .slice(0, problemsShownMax)
+    .map(({ path, reason }) => `; ${path} cannot be used: ${reason}`)
+    .join('')
 }
 
 /** The shared additions of a file come once, before those of the first device that needs them. */

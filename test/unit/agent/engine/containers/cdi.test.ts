@@ -167,5 +167,7 @@ describe('devices of the Container Device Interface', () => {
     await assert.rejects(inject('nope'), refusal('unresolvable CDI devices vendor.com/device=nope'))
     await assert.rejects(inject('gone'), refusal('failed to stat CDI host device "/dev/gone": there is no such device'))
     await assert.rejects(inject('eth'), refusal('this engine cannot move the network interface eth9 into a container'))
+    write('broken.json', '{')
+    await assert.rejects(inject('nope'), /device=nope; \/tmp\/.*\/broken.json cannot be used: /)
   })
 })
