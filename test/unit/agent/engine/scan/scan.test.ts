@@ -190,7 +190,7 @@ describe('vulnerabilities of packages', () => {
   it('need a database that can be read', async () => {
     const open = (path: string) => openIndex(path, indexPath(), () => undefined)
     await assert.rejects(open(join(folder, 'none')), /the vulnerability database \S+none does not exist/)
-    await assert.rejects(open(folder), /has no files: download all.zip/)
+    await assert.rejects(open(folder), /has no files: download .* all.zip/)
     writeFileSync(join(folder, 'a.zip'), 'not a zip')
     await assert.rejects(open(folder), /the vulnerability database \S+a.zip cannot be read/)
     writeFileSync(join(folder, 'a.zip'), zipOf({ 'X-1.json': '{' }))
