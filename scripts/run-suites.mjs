@@ -150,7 +150,7 @@ function ended(child, report, limitMs) {
 const endToEndBesideOthers = [
   [
     ...['churn', 'autolock', 'network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
-    ...['root-rotation', 'membership'],
+    ...['root-rotation', 'membership', 'ipam-plugin'],
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],

@@ -1,9 +1,9 @@
-import { isPluginDriver, vniOption } from '#model/network.js'
+import { ipamPluginOf, isPluginDriver, vniOption } from '#model/network.js'
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { defaults } from '#model/defaults.js'
 import type { Cluster } from '#model/cluster.js'
-import type { Network } from '#model/network.js'
+import type { IpamConfig, Network } from '#model/network.js'
 import type { Node } from '#model/node.js'
 import type { Endpoint, Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -95,7 +95,10 @@ export class Allocations {
       spec.name,
       hostSubnetsOf(nodes),
     )
-    const ipam = { driver: spec.ipam?.driver ?? { name: 'default', options: {} }, configs }
+    const ipam = {
+      driver: spec.ipam?.driver ?? { name: 'default', options: {} },
+      configs: ipamPluginOf(spec) === undefined ? configs : configs.map(withoutFreeAddresses),
+    }
     if (isPluginDriver(spec.driver.name)) return { ...network, ipam }
     const asked = spec.driver.options[vniOption]
     try {
@@ -119,19 +122,29 @@ export class Allocations {
   /**
    * The service's endpoint with its ports and one virtual IP per address family on each of `networks` (IPv4 only on the
    * ingress network, where nobody resolves names). What the service has already is kept. Throws without changing
-   * anything.
+   * anything. `leased` has the addresses on networks with an IPAM plugin; without it, the service gets none there.
    */
-  allocateEndpoint(service: Service, spec: Endpoint['spec'], networks: readonly Network[], nowMs: number): Endpoint {
+  allocateEndpoint(
+    service: Service,
+    spec: Endpoint['spec'],
+    networks: readonly Network[],
+    nowMs: number,
+    leased?: (network: Network, family: 4 | 6) => string,
+  ): Endpoint {
     const owner = serviceOwner(service.id)
     const held = service.endpoint?.virtualIps ?? []
     const added: { networkId: string; address: string }[] = []
     try {
       const virtualIps = networks.flatMap((network) => {
         const { id } = network
-        return this.vipFamilies(network).map((family) => {
+        return this.vipFamilies(network).flatMap((family) => {
           const kept = held.find(({ networkId, address }) => networkId === id && familyOf(address) === family)
           if (kept) return kept
-          const [address = ''] = this.ipam.allocate(id, owner, nowMs, [family])
+          const [address] =
+            ipamPluginOf(network.spec) === undefined
+              ? this.ipam.allocate(id, owner, nowMs, [family])
+              : [leased && this.ipam.claim(id, leased(network, family), owner)]
+          if (address === undefined) return []
           const vip = { networkId: id as string, address }
           added.push(vip)
           return vip
@@ -164,7 +177,10 @@ export class Allocations {
     }
   }
 
-  /** Allocates addresses for a task on all of its networks, or on none: then throws with the reason. */
+  /**
+   * Allocates addresses for a task on all of its networks, or on none: then throws with the reason. On a network with an
+   * IPAM plugin, it gets only those in `asked`.
+   */
   attach(
     taskId: string,
     wanted: readonly Omit<NetworkAttachment, 'addresses'>[],
@@ -180,6 +196,7 @@ export class Allocations {
         if (!isAllocated(attachment.network)) attached.push({ ...attachment, addresses: [] })
         else if (addresses.length > 0)
           attached.push({ ...attachment, addresses: addresses.map((one) => this.ipam.claim(id, one, owner)) })
+        else if (ipamPluginOf(attachment.network.spec) !== undefined) attached.push({ ...attachment, addresses: [] })
         else attached.push({ ...attachment, addresses: this.ipam.allocate(id, owner, nowMs) })
       })
       return attached
@@ -232,6 +249,11 @@ function vniIn({ driverState }: Pick<Network, 'driverState'>): number | undefine
 }
 
 const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4)
+
+/** Leaves the built-in allocator only the gateway, which it never gives away: see `Network.ipam`. */
+function withoutFreeAddresses(config: IpamConfig): IpamConfig {
+  return { ...config, range: `${config.gateway}/${familyOf(config.gateway) === 4 ? 32 : 128}` }
+}
 
 function poolsOf(cluster: Cluster | undefined): readonly string[] {
   return cluster && cluster.defaultAddressPool.length > 0 ? cluster.defaultAddressPool : defaults.addressPool

@@ -3,12 +3,16 @@ import { messageOf } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import { isPluginDriver, type Network } from '#model/network.js'
 import type { Service } from '#model/service.js'
+import { overlaps, parseSubnet } from '#model/subnet.js'
 import { TaskState } from '#model/task-state.js'
 import { pendingScheduling, type NetworkAttachment, type Task } from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { Allocations } from './allocations.js'
+import { hostSubnetsOf } from './ipam.js'
+import { findNetwork, ingressNetwork, isUnused } from './network-lookup.js'
+import { hasLeasedAddresses, PluginAddresses } from './plugin-addresses.js'
 import { PluginNetworks, type NetworkPluginCalls } from './plugin-networks.js'
 import type { ReleasedAddresses } from './released-addresses.js'
 import { attachmentConfigs, endpointSpecOf, isAllocated, isReady, publishesIngress, virtualIpNetworks } from './vip.js'
@@ -35,10 +39,11 @@ class Allocator implements LoopHandler {
   private readonly networks = new Set<string>()
   private readonly services = new Set<string>()
   private readonly tasks = new Set<string>()
-  /** Why a network or service could not be allocated, by id. */
+  /** Why a network or service could not be allocated, by id. Empty for a short wait that is not worth telling. */
   private readonly problems = new Map<string, string>()
   private readonly stuckTasks = new Set<string>()
   private plugins = new PluginNetworks(undefined, () => undefined)
+  private readonly leases: PluginAddresses
   private timer: Timer | undefined
   private budget = batchMax
 
@@ -46,10 +51,26 @@ class Allocator implements LoopHandler {
     private readonly deps: AllocatorDeps,
     private readonly wake: () => void,
     private readonly released?: ReleasedAddresses,
-  ) {}
+  ) {
+    this.leases = new PluginAddresses({
+      ...deps,
+      plugin: (name) => deps.networkPlugins?.ipam(name),
+      isTaken: (subnet, networkId) =>
+        (this.state.ipam.holderOf(subnet) ?? networkId) !== networkId ||
+        hostSubnetsOf(deps.store.view().list('node')).some(
+          ({ block, down }) => !down && overlaps(block, parseSubnet(subnet)),
+        ),
+      onNews: (holder) => {
+        if (!holder) this.retry()
+        else (holder.table === 'task' ? this.tasks : this.services).add(holder.id)
+        this.wake()
+      },
+    })
+  }
 
   reset(tx: ReadTx): void {
-    this.stop()
+    this.cancelRetry()
+    this.leases.keepOnly((id) => tx.get('network', id) !== undefined)
     this.problems.clear()
     this.stuckTasks.clear()
     this.state = new Allocations(tx.list('cluster')[0])
@@ -75,6 +96,7 @@ class Allocator implements LoopHandler {
       if (change.action === 'remove' || task.status.state > TaskState.running) this.releaseTask(task, nowMs)
       else if (task.status.state === TaskState.new && !this.stuckTasks.has(task.id)) this.tasks.add(task.id)
     } else if (change.table === 'service') {
+      this.leases.sweepSoon()
       if (change.action === 'remove') {
         this.state.releaseService(change.object, nowMs)
         this.problems.delete(change.object.id)
@@ -83,7 +105,10 @@ class Allocator implements LoopHandler {
         this.services.add(change.object.id)
       }
     } else if (change.table === 'network') {
+      // Each address from a plugin changes the network's leases, which concerns nobody who waits.
+      if (change.old?.leases && isReady(change.old) && change.old.pendingDelete === change.object.pendingDelete) return
       if (change.action === 'remove') {
+        this.leases.removed(change.object.id)
         this.plugins.removed(change.object)
         this.state.removeNetwork(change.object.id)
         this.problems.delete(change.object.id)
@@ -110,6 +135,11 @@ class Allocator implements LoopHandler {
   }
 
   stop(): void {
+    this.leases.keepOnly(() => false)
+    this.cancelRetry()
+  }
+
+  private cancelRetry(): void {
     this.timer?.cancel()
     this.timer = undefined
   }
@@ -123,18 +153,20 @@ class Allocator implements LoopHandler {
   private allocateNetwork(tx: WriteTx, id: string): void {
     const network = tx.get('network', id)
     if (!network) return
-    if (network.pendingDelete && this.isUnused(tx, id)) return tx.remove('network', id)
-    if (isReady(network)) return void this.problems.delete(id)
     try {
+      // A network that has pools of a plugin is removed when these are back.
+      const hasPools = this.leases.tend(network)
+      if (network.pendingDelete && isUnused(tx, id)) return hasPools ? undefined : tx.remove('network', id)
+      if (isReady(network)) return void this.problems.delete(id)
       this.checkPredecessor(tx, network)
       const { state } = this
       const nodes = tx.list('node')
       const allocated = isPluginDriver(network.spec.driver.name)
         ? this.plugins.take(network, {
-            allocate: (one) => state.allocateNetwork(one, nodes),
+            allocate: (one) => state.allocateNetwork(this.leases.withSubnets(one), nodes),
             release: (networkId) => state.ipam.removeNetwork(networkId),
           })
-        : state.allocateNetwork(network, nodes)
+        : state.allocateNetwork(this.leases.withSubnets(network), nodes)
       tx.update('network', allocated)
       this.solved(id)
     } catch (thrown) {
@@ -154,13 +186,6 @@ class Allocator implements LoopHandler {
     }
   }
 
-  private isUnused(tx: ReadTx, networkId: string): boolean {
-    return (
-      !tx.tasksUsing('network', networkId).some((task) => task.status.state <= TaskState.running) &&
-      tx.servicesUsing('network', networkId).length === 0
-    )
-  }
-
   private allocateService(tx: WriteTx, id: string): void {
     const service = tx.get('service', id)
     if (!service || service.pendingDelete) return
@@ -175,7 +200,13 @@ class Allocator implements LoopHandler {
       const networks = virtualIpNetworks(service, (target) => findNetwork(tx, target), ingress)
       for (const network of networks) if (!isReady(network)) throw new Error(this.waitingFor(network))
       if (this.isCurrent(service, networks)) return this.problems.has(id) ? this.solved(id) : undefined
-      const endpoint = this.state.allocateEndpoint(service, spec, networks, this.deps.clock.monotonicMs())
+      const endpoint = this.state.allocateEndpoint(
+        service,
+        spec,
+        networks,
+        this.deps.clock.monotonicMs(),
+        (network, family) => this.leases.virtualIp(network, id, family),
+      )
       tx.update('service', { ...service, endpoint })
       this.solved(id)
     } catch (thrown) {
@@ -242,12 +273,14 @@ class Allocator implements LoopHandler {
   ): { wanted: Omit<NetworkAttachment, 'addresses'>[]; asked: string[][] } {
     const wanted: Omit<NetworkAttachment, 'addresses'>[] = []
     const asked: string[][] = []
-    const add = (network: Network, settings: Omit<(typeof wanted)[number], 'network'>, addresses: string[]) => {
+    const add = (found: Network, settings: Omit<(typeof wanted)[number], 'network'>, addresses: string[]) => {
+      const isLeased = hasLeasedAddresses(found)
+      const network = isLeased ? this.withoutLeases(found) : found
       // The task keeps a copy of the network, which has no version while it is being written.
       if (!isReady(network) || network.meta.version < 0) throw new Error(this.waitingFor(network))
       if (wanted.some((other) => other.network.id === network.id)) return
       wanted.push({ network, ...settings })
-      asked.push(addresses)
+      asked.push(isLeased ? this.leases.ofTask(network, task.id, addresses) : addresses)
     }
     if (service && publishesIngress(endpointSpecOf(service))) {
       const ingress = ingressNetwork(tx)
@@ -262,6 +295,12 @@ class Allocator implements LoopHandler {
     return { wanted, asked }
   }
 
+  /** The committed network, because its leases are being written most of the time while tasks wait for addresses. */
+  private withoutLeases(network: Network): Network {
+    const { leases: _, ...rest } = this.deps.store.view().get('network', network.id) ?? network
+    return rest
+  }
+
   private waitingFor(network: Network): string {
     return this.problems.get(network.id) ?? `waiting for network ${network.spec.name} to be allocated`
   }
@@ -269,8 +308,12 @@ class Allocator implements LoopHandler {
   private releaseTask(task: Task, nowMs: number): void {
     this.tasks.delete(task.id)
     this.stuckTasks.delete(task.id)
-    for (const { network } of task.networks)
+    // It may have waited for addresses on any network.
+    if (task.networks.length === 0) this.leases.sweepSoon()
+    for (const { network } of task.networks) {
+      this.leases.sweepSoon(network.id)
       if (this.deps.store.view().get('network', network.id)?.pendingDelete) this.networks.add(network.id)
+    }
     if (!task.networks.some(({ network }) => isAllocated(network))) return
     this.state.detach(task.id, task.networks, nowMs)
     // A fixed address is free for the next task at once.
@@ -280,8 +323,8 @@ class Allocator implements LoopHandler {
   }
 
   private problem(id: string, why: string): void {
-    if (this.problems.get(id) !== why) this.deps.log.warn(`allocator: ${why}`)
     const isNew = this.problems.get(id) !== why
+    if (isNew && why !== '') this.deps.log.warn(`allocator: ${why}`)
     this.problems.set(id, why)
     if (isNew) this.retryTasks()
   }
@@ -311,14 +354,6 @@ class Allocator implements LoopHandler {
       this.wake()
     })
   }
-}
-
-function ingressNetwork(tx: ReadTx): Network | undefined {
-  return tx.list('network').find(({ spec }) => spec.ingress)
-}
-
-function findNetwork(tx: ReadTx, target: string): Network | undefined {
-  return tx.get('network', target) ?? tx.byName('network', target)
 }
 
 function* take(set: Set<string>, limit: number): Generator<string> {

@@ -1,6 +1,7 @@
 import { messageOf } from '#base/errors.js'
 import { isPluginDriver, type Network } from '#model/network.js'
 import type { NetworkId } from '#model/ids.js'
+import type { IpamPlugin } from './lease-book.js'
 
 /** The network plugins of this manager's host. */
 export interface NetworkPluginCalls {
@@ -10,6 +11,8 @@ export interface NetworkPluginCalls {
   allocate(network: Network): Promise<Record<string, string>>
   /** The network was removed. Never rejects. */
   free(network: Network): Promise<void>
+  /** The IPAM plugin of this name, whether or not there is one. */
+  ipam(name: string): IpamPlugin
 }
 
 /** Gives a network of a plugin its subnets, and takes them back. */
@@ -45,7 +48,11 @@ export class PluginNetworks {
     const { id, spec } = network
     const answer = this.answers.get(id)
     this.answers.delete(id)
-    if (answer && 'network' in answer) return answer.network
+    // The stored network may have changed since the plugin was asked.
+    if (answer && 'network' in answer) {
+      const { driverState, ipam } = answer.network
+      return { ...network, ...(driverState && { driverState }), ...(ipam && { ipam }) }
+    }
     if (!answer && !this.asked.has(id)) void this.ask(network, subnets)
     throw new Error(this.problems.get(id) ?? `waiting for plugin ${spec.driver.name} to allocate the network`)
   }

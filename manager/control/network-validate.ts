@@ -1,5 +1,7 @@
-import { conflict, invalid, StatusError } from '#base/errors.js'
+import { conflict, invalid, StatusError, unavailable } from '#base/errors.js'
 import {
+  ipamDriverType,
+  ipamPluginOf,
   isPluginDriver,
   mtuMax,
   mtuMin,
@@ -55,12 +57,6 @@ export function validateNetwork(spec: NetworkSpec): void {
     const kind = spec.configFrom === '' ? 'a network of the swarm' : "a network with each node's own configuration"
     throw invalid(`network driver "${spec.driver.name}" is not supported for ${kind}: use ${possible.join(', ')}`)
   }
-  const { name: allocator = '' } = spec.ipam?.driver ?? {}
-  if (allocator !== '' && allocator !== 'default')
-    throw new StatusError(
-      'unsupported',
-      `IPAM driver "${allocator}" cannot allocate addresses for a network of the swarm: leave it out`,
-    )
   validateMtu(spec)
   spec.ipam?.configs.forEach((config) => validateIpam(config))
   const subnets = subnetsOf(spec)
@@ -74,13 +70,34 @@ export function validateNetwork(spec: NetworkSpec): void {
 /** Throws `invalid` for a driver that no node of the cluster has. The scheduler knows which ones have it. */
 export function checkDriver({ driver: { name } }: NetworkSpec, nodes: readonly Node[]): void {
   if (!isPluginDriver(name)) return
-  const isThere = nodes.some(({ description }) =>
-    description?.plugins.some((one) => one.type === 'Network' && (one.name === name || one.name === `${name}:latest`)),
-  )
-  if (!isThere)
+  if (!nodes.some((node) => hasPlugin(node, 'Network', name)))
     throw invalid(
       `network driver "${name}" is not supported for a network of the swarm: use ${drivers.join(', ')}, or install the plugin ${name} on the nodes`,
     )
+}
+
+/**
+ * Throws `unavailable` for an IPAM plugin while a manager has an older release, and `invalid` if no manager has the
+ * plugin. For a network that each node has for itself, one of the nodes has to have it.
+ */
+export function checkIpamDriver(spec: NetworkSpec, nodes: readonly Node[]): void {
+  const name = ipamPluginOf(spec)
+  if (name === undefined) return
+  const managers = nodes.filter(({ managerStatus }) => managerStatus)
+  const old = managers.find(({ description }) => description?.plugins.every(({ type }) => type !== ipamDriverType))
+  if (old)
+    throw unavailable(
+      `manager ${nodeName(old)} has an older skepd, which cannot ask IPAM plugins for addresses: upgrade it first`,
+    )
+  const isOverlay = spec.driver.name === '' || drivers.includes(spec.driver.name)
+  if (!(isOverlay ? managers : nodes).some((node) => hasPlugin(node, ipamDriverType, name)))
+    throw invalid(
+      `error during lookup of plugin ${name}: no ${isOverlay ? 'manager' : 'node'} has an IPAM driver of that name; install it on all of them, or leave it out. A plugin that skepd does not run is noticed within 30 seconds`,
+    )
+}
+
+function hasPlugin({ description }: Node, type: string, name: string): boolean {
+  return description?.plugins.some((one) => one.type === type && [name, `${name}:latest`].includes(one.name)) === true
 }
 
 /** Otherwise a node would find out when it creates the devices for a task. */

@@ -11,6 +11,7 @@ import type { ControlDeps } from './deps.js'
 import {
   checkDriver,
   checkHostNetworks,
+  checkIpamDriver,
   checkNodeAddresses,
   checkSubnets,
   checkVni,
@@ -44,6 +45,7 @@ export class NetworkControl {
       checkVni(spec, networks)
       const nodes = tx.list('node')
       checkDriver(spec, nodes)
+      checkIpamDriver(spec, nodes)
       checkNodeAddresses(spec, nodes)
       checkHostNetworks(spec, nodes)
       tx.create('network', { id, spec, pendingDelete: false })
@@ -55,9 +57,9 @@ export class NetworkControl {
     await this.deps.store.update((tx) => {
       const network = resolveNetwork(tx, ref)
       checkUnused(tx, network)
-      // The allocator releases its addresses after the last task on it is gone.
+      // The allocator releases its addresses after the last task on it is gone, and gives back what is a plugin's.
       const last = tx.tasksUsing('network', network.id).some((task) => task.status.state <= TaskState.running)
-      if (last) tx.update('network', { ...network, pendingDelete: true })
+      if (last || network.leases) tx.update('network', { ...network, pendingDelete: true })
       else tx.remove('network', network.id)
     })
   }

@@ -1,5 +1,6 @@
 import type { Annotations, Driver, Meta } from './object.js'
 import type { NetworkId } from './ids.js'
+import { overlaps, parseSubnet } from './subnet.js'
 
 /** A subnet of a network. The allocator chooses values for empty texts. */
 export interface IpamConfig {
@@ -33,8 +34,64 @@ export interface Network {
   spec: NetworkSpec
   /** Set by the allocator. */
   driverState?: Driver
+  /**
+   * With an IPAM plugin, each range is the gateway alone. That leaves the managers' own allocator nothing to give, also
+   * in older releases, which would not ask the plugin. `askedIpam` has the ranges for users.
+   */
   ipam?: { driver: Driver; configs: IpamConfig[] }
   pendingDelete: boolean
+  /** Absent without an IPAM plugin. */
+  leases?: Leases
+}
+
+/** What a network has from its IPAM plugin, and has to give back. */
+export interface Leases {
+  pools: LeasedPool[]
+  /** Single addresses and runs such as `10.1.0.1-10.1.0.200`, gateways included. */
+  addresses: string[]
+}
+
+/** A request to an IPAM plugin. It chooses the subnet if that is empty. */
+export interface PoolRequest extends Pick<IpamConfig, 'subnet' | 'range'> {
+  addressSpace: string
+  family: 4 | 6
+  options: Record<string, string>
+}
+
+/** A subnet from an IPAM plugin. */
+export interface GivenPool {
+  /** What the plugin calls it. */
+  id: string
+  addressSpace: string
+  subnet: string
+  /** Empty until the plugin has given one. */
+  gateway: string
+}
+
+export interface LeasedPool extends GivenPool {
+  /** The network cannot use it, and gives it back once it has another. */
+  refused: boolean
+}
+
+/** The name of the built-in allocator of addresses. */
+export const builtInIpam = 'default'
+
+/** The type of IPAM drivers among a node's plugins, as in Docker. Older releases list none, not even the built-in one. */
+export const ipamDriverType = 'ipamdriver'
+
+/** The name of the plugin that gives a network its addresses. Undefined for the built-in allocator. */
+export function ipamPluginOf({ ipam }: NetworkSpec): string | undefined {
+  const name = ipam?.driver.name
+  return name === '' || name === builtInIpam ? undefined : name
+}
+
+/** The allocated subnets of a network, with the ranges that its user asked for. */
+export function askedIpam({ spec, ipam }: Pick<Network, 'spec' | 'ipam'>): Network['ipam'] {
+  if (!ipam || ipamPluginOf(spec) === undefined) return ipam
+  const rangeIn = (subnet: string): string =>
+    spec.ipam?.configs.find(({ range }) => range !== '' && overlaps(parseSubnet(range), parseSubnet(subnet)))?.range ??
+    ''
+  return { ...ipam, configs: ipam.configs.map((config) => ({ ...config, range: rangeIn(config.subnet) })) }
 }
 
 /** The network drivers that every node has. All others are plugins. */

@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { builtInIpam, ipamDriverType } from '#model/network.js'
 import type { NodeDescription } from '#model/node.js'
 import { gpuResource, type GenericResource } from '#model/resources.js'
 import type { DaemonConfig } from '#daemon/config.js'
@@ -17,10 +18,11 @@ export async function offersOf(
   parts: Pick<HostParts, 'volumes' | 'networks' | 'plugins' | 'engine'>,
   config: Pick<DaemonConfig, 'node-generic-resource'>,
 ): Promise<HostOffers> {
-  const [volumeDrivers, networkDrivers, logPlugins, generic] = await Promise.all([
+  const [volumeDrivers, networkDrivers, logPlugins, ipamPlugins, generic] = await Promise.all([
     parts.volumes.driverNames({ own: true }),
     parts.networks.pluginNames({ own: true }),
     parts.plugins.listed('LogDriver'),
+    parts.plugins.listed('IpamDriver'),
     genericResources(parts, config),
   ])
   const named = (type: string, names: readonly string[]) => names.map((name) => ({ type, name }))
@@ -29,6 +31,7 @@ export async function offersOf(
       ...named('Log', [...usableLogDrivers(), ...logPlugins.map(({ client }) => client.name)]),
       ...named('Network', ['bridge', 'host', 'null', 'overlay', ...networkDrivers]),
       ...named('Volume', volumeDrivers),
+      ...named(ipamDriverType, [builtInIpam, ...ipamPlugins.map(({ client }) => client.name)]),
     ],
     generic,
   }

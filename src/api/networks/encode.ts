@@ -2,7 +2,7 @@ import { rfc3339 } from '#base/clock.js'
 import { isAddress, isSubnet } from '#model/address-text.js'
 import type { SwarmIpam, SwarmNetwork } from '#model/engine-api/extensions.js'
 import type { Network as NetworkJson, NetworkServiceInfo, PeerInfo } from '#model/engine-api/network.js'
-import type { IpamConfig, Network, NetworkSpec } from '#model/network.js'
+import { askedIpam, type IpamConfig, type Network, type NetworkSpec } from '#model/network.js'
 import { driver as driverSchema, type Driver } from '#model/object.js'
 import type { NetworkEndpoint, NetworkRows, NetworkService } from '#model/network-table.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
@@ -11,7 +11,7 @@ import type { NetworkCreateBody } from './backend.js'
 /** A cluster network in the output of `GET /networks`. */
 export function encodeClusterNetwork(network: Network): NetworkJson {
   const { spec } = network
-  const ipam = network.ipam ?? spec.ipam
+  const ipam = askedIpam(network) ?? spec.ipam
   return {
     Name: spec.name,
     Id: network.id,
@@ -47,6 +47,7 @@ export function encodeClusterNetwork(network: Network): NetworkJson {
 /** A cluster network as part of a task. */
 export function encodeSwarmNetwork(network: Network): SwarmNetwork {
   const { spec } = network
+  const ipam = askedIpam(network)
   return {
     ...encodeMeta(network.id, network.meta),
     Spec: {
@@ -63,7 +64,7 @@ export function encodeSwarmNetwork(network: Network): SwarmNetwork {
       ...omitEmpty({ Scope: spec.scope }),
     },
     ...(network.driverState && { DriverState: driverSchema.toJson(network.driverState) }),
-    ...(network.ipam && { IPAMOptions: encodeIpam(network.ipam) }),
+    ...(ipam && { IPAMOptions: encodeIpam(ipam) }),
   }
 }
 

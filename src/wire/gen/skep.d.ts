@@ -9914,6 +9914,9 @@ export namespace skep {
             /** Network pendingDelete. */
             pendingDelete: boolean;
 
+            /** Network leases. */
+            leases?: (skep.v1.Leases.$Properties|null);
+
             /**
              * Creates a new Network instance using the specified properties.
              * @param [properties] Properties to set
@@ -9964,12 +9967,175 @@ export namespace skep {
                 /** Network pendingDelete */
                 pendingDelete?: (boolean|null);
 
+                /** Network leases */
+                leases?: (skep.v1.Leases.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Network. */
             type $Shape = skep.v1.Network.$Properties;
+        }
+
+        /**
+         * Properties of a Leases.
+         * @deprecated Use skep.v1.Leases.$Properties instead.
+         */
+        interface ILeases extends skep.v1.Leases.$Properties {
+        }
+
+        /** Represents a Leases. */
+        class Leases {
+
+            /**
+             * Constructs a new Leases.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Leases.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Leases pools. */
+            pools: skep.v1.LeasedPool.$Properties[];
+
+            /** Leases addresses. */
+            addresses: string[];
+
+            /**
+             * Creates a new Leases instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Leases instance
+             */
+            static create(properties: skep.v1.Leases.$Shape): skep.v1.Leases & skep.v1.Leases.$Shape;
+            static create(properties?: skep.v1.Leases.$Properties): skep.v1.Leases;
+
+            /**
+             * Encodes the specified Leases message. Does not implicitly {@link skep.v1.Leases.verify|verify} messages.
+             * @param message Leases message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Leases.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Leases message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Leases & skep.v1.Leases.$Shape} Leases
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Leases & skep.v1.Leases.$Shape;
+        }
+
+        namespace Leases {
+
+            /** Properties of a Leases. */
+            interface $Properties {
+
+                /** Leases pools */
+                pools?: (skep.v1.LeasedPool.$Properties[]|null);
+
+                /** Leases addresses */
+                addresses?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Leases. */
+            type $Shape = skep.v1.Leases.$Properties;
+        }
+
+        /**
+         * Properties of a LeasedPool.
+         * @deprecated Use skep.v1.LeasedPool.$Properties instead.
+         */
+        interface ILeasedPool extends skep.v1.LeasedPool.$Properties {
+        }
+
+        /** Represents a LeasedPool. */
+        class LeasedPool {
+
+            /**
+             * Constructs a new LeasedPool.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LeasedPool.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LeasedPool id. */
+            id: string;
+
+            /** LeasedPool addressSpace. */
+            addressSpace: string;
+
+            /** LeasedPool subnet. */
+            subnet: string;
+
+            /** LeasedPool gateway. */
+            gateway: string;
+
+            /** LeasedPool refused. */
+            refused: boolean;
+
+            /**
+             * Creates a new LeasedPool instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LeasedPool instance
+             */
+            static create(properties: skep.v1.LeasedPool.$Shape): skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape;
+            static create(properties?: skep.v1.LeasedPool.$Properties): skep.v1.LeasedPool;
+
+            /**
+             * Encodes the specified LeasedPool message. Does not implicitly {@link skep.v1.LeasedPool.verify|verify} messages.
+             * @param message LeasedPool message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LeasedPool.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LeasedPool message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape} LeasedPool
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LeasedPool & skep.v1.LeasedPool.$Shape;
+        }
+
+        namespace LeasedPool {
+
+            /** Properties of a LeasedPool. */
+            interface $Properties {
+
+                /** LeasedPool id */
+                id?: (string|null);
+
+                /** LeasedPool addressSpace */
+                addressSpace?: (string|null);
+
+                /** LeasedPool subnet */
+                subnet?: (string|null);
+
+                /** LeasedPool gateway */
+                gateway?: (string|null);
+
+                /** LeasedPool refused */
+                refused?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LeasedPool. */
+            type $Shape = skep.v1.LeasedPool.$Properties;
         }
 
         /**

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import type { Cluster } from '#model/cluster.js'
 import type { CsiDriver } from '#model/csi.js'
 import type { EncryptionKey } from '#model/network-table.js'
-import type { Network, NetworkSpec } from '#model/network.js'
+import type { LeasedPool, Leases, Network, NetworkSpec } from '#model/network.js'
 import * as nodeSchema from '#model/node.js'
 import { CertificateState, NodeRole, NodeState, Reachability, type Node } from '#model/node.js'
 import { driver as driverSchema, type Annotations, type Meta } from '#model/object.js'
@@ -124,9 +124,14 @@ export const anyNetwork = record<Network>(
     driverState: driver,
     ipam,
     pendingDelete: flag,
+    leases: record<Leases>({
+      pools: list(record<LeasedPool>({ id: text, addressSpace: text, subnet: text, gateway: text, refused: flag })),
+      addresses: list(text),
+    }),
   },
   'driverState',
   'ipam',
+  'leases',
 )
 
 export const anyService = record<Service>(

@@ -1,9 +1,11 @@
-import { isPluginDriver, type Network } from '#model/network.js'
+import { askedIpam, isPluginDriver, type Network } from '#model/network.js'
 import type { StoredNetwork } from '../endpoint.js'
 import type { NetworkSpec } from '../types.js'
 
 /** A cluster network in the form that this host stores. */
-export function storedNetwork({ id, meta, spec, driverState, ipam }: Network): StoredNetwork {
+export function storedNetwork(network: Network): StoredNetwork {
+  const { id, meta, spec, driverState } = network
+  const ipam = askedIpam(network)
   return {
     id,
     name: spec.name,
@@ -37,6 +39,7 @@ export function isNodeLocal({ spec, ipam }: Network): boolean {
 }
 
 const ipamOf = ({ ipam }: Network['spec']): NonNullable<NetworkSpec['ipam']> => ({
+  ...(ipam && { driver: ipam.driver.name, options: ipam.driver.options }),
   config: (ipam?.configs ?? []).map(({ subnet, range, gateway, auxAddresses }) => ({
     subnet,
     ...(range !== '' && { ipRange: range }),

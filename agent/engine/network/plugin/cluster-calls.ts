@@ -5,6 +5,7 @@ import { UnknownMethodError } from '../../plugin-protocol/plugin-client.js'
 import type { Plugins } from '../../plugin-protocol/plugins.js'
 import { storedNetwork } from '../cluster/stored-network.js'
 import { readScope } from './answers.js'
+import { IpamCalls } from './ipam-calls.js'
 import { addressData } from './network-requests.js'
 
 const shortMs = 10_000
@@ -19,13 +20,17 @@ export class ClusterNetworkCalls {
     private readonly log: Logger,
   ) {}
 
+  ipam(name: string): IpamCalls {
+    return new IpamCalls(this.plugins, name)
+  }
+
   async scopeOf(driver: string): Promise<'local' | 'global'> {
     return readScope(driver, await this.call(driver, 'GetCapabilities', {}, shortMs))
   }
 
   async allocate(network: Network): Promise<Record<string, string>> {
     const { name, options } = network.spec.driver
-    const stored = storedNetwork(network)
+    const stored = { ...storedNetwork(network), ...(network.leases && { pools: network.leases.pools }) }
     const request = {
       NetworkID: network.id,
       Options: options,

@@ -1,22 +1,18 @@
 import { ErrorKind, internal, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { isAddress } from '#model/address-text.js'
+import type { GivenPool } from '#model/network.js'
 import { containsAddress, overlaps, parseSubnet, type Prefix } from '#model/subnet.js'
 import { familyOf } from '../../kernel/address-bytes.js'
-import { UnknownMethodError } from '../../plugin-protocol/plugin-client.js'
 import type { Plugins } from '../../plugin-protocol/plugins.js'
 import type { EndpointAddresses } from '../address-book.js'
 import type { Endpoint, StoredNetwork } from '../endpoint.js'
 import type { Family } from '../forwarding.js'
 import type { EndpointSettings, IpamConfig, NetworkSpec, Subnet } from '../types.js'
-import { readAddress, readPool, type AddressInSubnet } from './answers.js'
+import type { AddressInSubnet } from './answers.js'
+import { IpamCalls } from './ipam-calls.js'
 
 /** A subnet that a plugin allocated. */
-export interface PluginPool {
-  id: string
-  addressSpace: string
-  subnet: string
-}
+export type PluginPool = Omit<GivenPool, 'gateway'>
 
 /** The subnets of a new network, and what the plugin calls them. */
 export interface PlannedPools {
@@ -24,17 +20,12 @@ export interface PlannedPools {
   pools: PluginPool[]
 }
 
-const interfaceName = 'IpamDriver'
-const shortMs = 10_000
-/** A plugin may ask other systems for addresses. */
-const longMs = 30_000
 /** How many subnets a plugin may propose until one is free on this host. */
 const proposalsMax = 32
-/** Keys of libnetwork. */
-const gatewayLabel = 'com.docker.network.gateway'
+/** A key of libnetwork. */
 const macLabel = 'com.docker.network.endpoint.macaddress'
 
-/** Allocates subnets and addresses by plugins, with the protocol of libnetwork's remote IPAM drivers. */
+/** Allocates the subnets and addresses of this host's own networks by plugins. */
 export class IpamPlugins {
   constructor(
     private readonly plugins: Plugins,
@@ -50,14 +41,15 @@ export class IpamPlugins {
     { taken, withoutGateway }: { taken: readonly Prefix[]; withoutGateway: readonly Family[] },
   ): Promise<PlannedPools> {
     const driver = spec.ipam?.driver ?? ''
-    const { LocalDefaultAddressSpace: addressSpace } = await this.call(driver, 'GetDefaultAddressSpaces', {}, shortMs)
-    if (typeof addressSpace !== 'string') throw internal(`plugin ${driver} names no address space`)
+    const plugin = this.plugin(driver)
+    const addressSpace = await plugin.addressSpace('Local')
     const planned: PlannedPools = { config: [], pools: [] }
     try {
       for (const [family, wanted] of wantedSubnets(spec)) {
-        const { pool, data } = await this.requestPool(spec, addressSpace, family, wanted, taken)
+        const { gateway: proposed, ...pool } = await this.requestPool(spec, addressSpace, family, wanted, taken)
         planned.pools.push(pool)
-        const gateway = await this.gatewayOf(driver, pool, wanted, data, !withoutGateway.includes(family))
+        const asksForGateway = wanted.gateway || (proposed === '' && !withoutGateway.includes(family))
+        const gateway = asksForGateway ? (await plugin.requestGateway(pool, wanted.gateway ?? '')).address : proposed
         const subnet: Subnet = {
           subnet: pool.subnet,
           ...(wanted.ipRange && { ipRange: wanted.ipRange }),
@@ -65,7 +57,7 @@ export class IpamPlugins {
           auxiliaryAddresses: { ...wanted.auxiliaryAddresses },
         }
         planned.config.push(subnet)
-        for (const address of Object.values(subnet.auxiliaryAddresses)) await this.requestAddress(driver, pool, address)
+        for (const address of Object.values(subnet.auxiliaryAddresses)) await plugin.requestAddress(pool, address)
       }
       return planned
     } catch (thrown) {
@@ -80,16 +72,17 @@ export class IpamPlugins {
     for (const pool of pools) {
       const subnet = config.find((one) => one.subnet === pool.subnet)
       const addresses = [subnet?.gateway ?? '', ...Object.values(subnet?.auxiliaryAddresses ?? {})]
-      for (const Address of addresses.filter((address) => address !== ''))
-        if (!(await this.tell(driver, 'ReleaseAddress', { PoolID: pool.id, Address }))) return
-      if (!(await this.tell(driver, 'ReleasePool', { PoolID: pool.id }))) return
+      for (const address of addresses.filter((one) => one !== ''))
+        if (!(await this.tell(driver, (plugin) => plugin.releaseAddress(pool.id, address)))) return
+      if (!(await this.tell(driver, (plugin) => plugin.releasePool(pool.id)))) return
     }
   }
 
   /** An address of each family of the network, or the requested ones: all or none. */
   async allocate(network: StoredNetwork, settings: EndpointSettings, mac: string): Promise<EndpointAddresses> {
     const { driver } = network.ipam
-    const options = (await this.needsMac(driver)) ? { [macLabel]: settings.macAddress || mac } : undefined
+    const needsMac = await this.plugin(driver).has('RequiresMACAddress')
+    const options = needsMac ? { [macLabel]: settings.macAddress || mac } : undefined
     const ipv4 = await this.allocateOne(network, 4, settings.ipv4Address, options)
     const addresses = {
       ipv4Address: ipv4?.address ?? '',
@@ -116,7 +109,7 @@ export class IpamPlugins {
     const { driver } = network.ipam
     for (const address of [endpoint.ipv4Address, endpoint.ipv6Address]) {
       const pool = address === '' ? undefined : poolOf(network, address)
-      if (pool && !(await this.tell(driver, 'ReleaseAddress', { PoolID: pool.id, Address: address })))
+      if (pool && !(await this.tell(driver, (plugin) => plugin.releaseAddress(pool.id, address))))
         throw new StatusError(ErrorKind.unavailable, `plugin ${driver} does not answer`)
     }
   }
@@ -127,17 +120,17 @@ export class IpamPlugins {
    */
   async replay(network: StoredNetwork, endpoints: readonly Endpoint[]): Promise<void> {
     const { driver, config, options } = network.ipam
+    const plugin = this.plugin(driver)
     try {
-      if ((await this.capabilities(driver))['RequiresRequestReplay'] !== true) return
+      if (!(await plugin.has('RequiresRequestReplay'))) return
       for (const pool of network.pools ?? []) {
         const subnet = config.find((one) => one.subnet === pool.subnet)
-        const V6 = familyOf(pool.subnet) === 6
-        const request = { AddressSpace: pool.addressSpace, Pool: pool.subnet, SubPool: subnet?.ipRange ?? '' }
-        await this.call(driver, 'RequestPool', { ...request, Options: options, V6 }, longMs)
+        const { family } = parseSubnet(pool.subnet)
+        await plugin.requestPool({ ...pool, range: subnet?.ipRange ?? '', options, family })
         const own = endpoints.flatMap(({ ipv4Address, ipv6Address }) => [ipv4Address, ipv6Address])
         const used = [subnet?.gateway ?? '', ...Object.values(subnet?.auxiliaryAddresses ?? {}), ...own]
         for (const address of used.filter((one) => one !== '' && containsAddress(parseSubnet(pool.subnet), one)))
-          await this.requestAddress(driver, pool, address)
+          await plugin.requestAddress(pool, address)
       }
     } catch (err) {
       this.log.warn('an IPAM plugin could not be told of a network that it gave addresses', {
@@ -154,42 +147,21 @@ export class IpamPlugins {
     family: Family,
     { subnet = '', ipRange = '' }: IpamConfig,
     taken: readonly Prefix[],
-  ): Promise<{ pool: PluginPool; data: Record<string, unknown> }> {
+  ): Promise<GivenPool> {
     const driver = spec.ipam?.driver ?? ''
-    const request = { AddressSpace: addressSpace, Pool: subnet, SubPool: ipRange, V6: family === 6 }
+    const request = { addressSpace, subnet, range: ipRange, family, options: spec.ipam?.options ?? {} }
     // Keep those that this host cannot use until there is another, or the plugin would propose them again.
     const refused: PluginPool[] = []
     try {
       for (let tries = 0; tries < proposalsMax; tries++) {
-        const answer = await this.call(driver, 'RequestPool', { ...request, Options: spec.ipam?.options ?? {} }, longMs)
-        const id = answer['PoolID']
-        if (typeof id !== 'string') throw internal(`plugin ${driver} allocated an address pool without an id`)
-        const pool = { id, addressSpace, subnet: readPool(driver, answer['Pool']) }
-        const prefix = parseSubnet(pool.subnet)
-        const isUsable = prefix.family === family && (subnet !== '' || !taken.some((other) => overlaps(other, prefix)))
-        const data = answer['Data']
-        if (isUsable) return { pool, data: typeof data === 'object' ? ((data ?? {}) as Record<string, unknown>) : {} }
+        const pool = await this.plugin(driver).requestPool(request)
+        if (subnet !== '' || !taken.some((other) => overlaps(other, parseSubnet(pool.subnet)))) return pool
         refused.push(pool)
-        if (prefix.family !== family) throw internal(`plugin ${driver} allocated ${pool.subnet} for IPv${family}`)
       }
       throw internal(`plugin ${driver} only proposes subnets that this host already uses: give one with --subnet`)
     } finally {
       await this.releasePools(driver, { config: [], pools: refused })
     }
-  }
-
-  private async gatewayOf(
-    driver: string,
-    pool: PluginPool,
-    { gateway = '' }: IpamConfig,
-    data: Record<string, unknown>,
-    isNeeded: boolean,
-  ): Promise<string> {
-    const given = gateway === '' ? readAddress(driver, 'a gateway', data[gatewayLabel]) : undefined
-    if (given) return given.address
-    if (gateway === '' && !isNeeded) return ''
-    const type = { RequestAddressType: gatewayLabel }
-    return (await this.requestAddress(driver, pool, gateway, type)).address
   }
 
   private async allocateOne(
@@ -206,7 +178,7 @@ export class IpamPlugins {
     let refusal: unknown
     for (const pool of fitting) {
       try {
-        return await this.requestAddress(driver, pool, wanted ?? '', options)
+        return await this.plugin(driver).requestAddress(pool, wanted ?? '', options)
       } catch (thrown) {
         if (kindOf(thrown) === ErrorKind.unavailable) throw thrown
         refusal = thrown
@@ -216,50 +188,17 @@ export class IpamPlugins {
     return undefined
   }
 
-  private async requestAddress(
-    driver: string,
-    pool: PluginPool,
-    address: string,
-    options: Record<string, string> = {},
-  ): Promise<AddressInSubnet> {
-    const request = { PoolID: pool.id, Address: address, Options: options }
-    const { Address } = await this.call(driver, 'RequestAddress', request, longMs)
-    const given = readAddress(driver, 'an address', Address)
-    if (!given || !containsAddress(parseSubnet(pool.subnet), given.address)) {
-      if (given && isAddress(given.address))
-        await this.tell(driver, 'ReleaseAddress', { PoolID: pool.id, Address: given.address })
-      throw internal(
-        `plugin ${driver} answered with ${JSON.stringify(Address)}, which is not an address of ${pool.subnet}`,
-      )
-    }
-    return given
+  private plugin(name: string): IpamCalls {
+    return new IpamCalls(this.plugins, name)
   }
 
-  private async needsMac(driver: string): Promise<boolean> {
-    return (await this.capabilities(driver))['RequiresMACAddress'] === true
-  }
-
-  private async capabilities(driver: string): Promise<Record<string, unknown>> {
+  /** Gives something back. A failure changes nothing here. False if the plugin does not answer. */
+  private async tell(driver: string, release: (plugin: IpamCalls) => Promise<void>): Promise<boolean> {
     try {
-      return await this.call(driver, 'GetCapabilities', {}, shortMs)
-    } catch (thrown) {
-      // Plugins need not have this method.
-      if (thrown instanceof UnknownMethodError) return {}
-      throw thrown
-    }
-  }
-
-  private call(driver: string, method: string, body: unknown, timeoutMs: number): Promise<Record<string, unknown>> {
-    return this.plugins.call(driver, interfaceName, method, body, timeoutMs)
-  }
-
-  /** Calls a method whose failure changes nothing here. False if the plugin does not answer. */
-  private async tell(driver: string, method: string, body: unknown): Promise<boolean> {
-    try {
-      await this.call(driver, method, body, shortMs)
+      await release(this.plugin(driver))
       return true
     } catch (err) {
-      this.log.warn(`an IPAM plugin failed at ${method}`, { plugin: driver, err })
+      this.log.warn('an IPAM plugin failed to take something back', { plugin: driver, err })
       return kindOf(err) !== ErrorKind.unavailable
     }
   }

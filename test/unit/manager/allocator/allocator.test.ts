@@ -344,6 +344,7 @@ describe('the allocator', () => {
           return { ...spec.driver.options, tunnel: '7' }
         },
         free: async ({ spec }: Network) => void calls.push(`free ${spec.name}`),
+        ipam: () => assert.fail('no network has an IPAM plugin'),
       }
       return plugin
     }

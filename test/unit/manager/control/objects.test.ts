@@ -259,11 +259,26 @@ describe('the control API for networks', () => {
       tx.create('node', testNode('n7', description ? { description: { ...description, plugins } } : {}))
     })
     await create({ driver: { name: 'weave', options: {} } }, 'lanes')
-    await refused(
-      'unsupported',
-      'IPAM driver "infoblox" cannot allocate addresses for a network of the swarm',
-      create({ ipam: { driver: { name: 'infoblox', options: {} }, configs: [] } }),
-    )
+    const withIpam = () => create({ ipam: { driver: { name: 'infoblox', options: {} }, configs: [] } }, 'leased')
+    const managerWith = (...names: string[]) =>
+      store.update((tx) => {
+        const node = must(tx.get('node', 'n7'), 'it was created')
+        const managerStatus = {
+          raftId: 7,
+          address: '192.0.2.7:2377',
+          leader: false,
+          reachability: 'reachable',
+        } as const
+        const drivers = names.map((name) => ({ type: 'ipamdriver', name }))
+        const description = { ...must(node.description, 'it has one'), plugins: drivers }
+        tx.update('node', { ...node, managerStatus, description })
+      })
+    await managerWith()
+    await refused('unavailable', 'manager n7 has an older skepd, which cannot ask IPAM plugins', withIpam())
+    await managerWith('default')
+    await refused('invalid', 'error during lookup of plugin infoblox: no manager has an IPAM driver', withIpam())
+    await managerWith('default', 'infoblox:latest')
+    await withIpam()
     // With `configFrom`, each node has its own network, so the driver must be one that does not connect nodes.
     await refused('invalid', 'network driver "overlay" is not supported', create({ configFrom: 'settings' }))
     await create({ configFrom: 'settings', driver: { name: 'macvlan', options: {} } }, 'lan')
