@@ -75,6 +75,9 @@ if [ $with_test = 1 ]; then
   need iptables iptables-nft
   need uidmap newuidmap
   need slirp4netns slirp4netns
+  need ethtool ethtool
+  need passt pasta
+  need fuse-overlayfs fuse-overlayfs
 fi
 if [ $with_bench = 1 ]; then
   need iperf3 iperf3
@@ -107,7 +110,8 @@ What skepd needs, with busybox and util-linux for the demo:
   Arch:          pacman -S crun conmon iproute2 nftables procps-ng busybox util-linux
   Alpine:        apk add crun conmon iproute2 nftables procps busybox util-linux bash coreutils gcompat
 What the tests need too: curl, git, the OpenSSH client, openssl, nginx, PostgreSQL's and redis' servers, the registry of
-the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap and slirp4netns.
+the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
+ethtool, pasta (passt) and fuse-overlayfs.
 Encrypted networks use the kernel's WireGuard; only kernels without it need the program wireguard-go."
   fi
 fi

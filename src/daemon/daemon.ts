@@ -119,6 +119,7 @@ export async function startDaemon(
       agent,
       defaultAdvertiseAddress: config['swarm-default-advertise-addr'] ?? '',
       onManager: (manager, signal) => void clusterEvents.follow(manager, signal),
+      ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
       networkPlugins: new ClusterNetworkCalls(parts.plugins, log.child({ part: 'network' })),
       clock,
       rng,
@@ -163,7 +164,7 @@ export async function startDaemon(
       networks: networksBackend(parts.networks, parts.engine, view),
       volumes: parts.volumes,
       plugins: pluginsBackend(parts.managedPlugins),
-      swarm: swarmBackend(swarm, rootless !== undefined),
+      swarm: swarmBackend(swarm),
       system: systemBackend({
         parts,
         tools,

@@ -38,6 +38,8 @@ import { PluginManager } from '#engine/plugin/plugin-manager.js'
 import { PluginStore } from '#engine/plugin/plugin-store.js'
 import type { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { findProgram, isExecutable } from '#engine/runtime/programs.js'
+import type { OutsideNetwork } from '#engine/network/outside-network.js'
+import { FuseOverlay } from '#engine/snapshot/fuse-overlay.js'
 import { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
 import { pluginFolders } from '#engine/plugin-protocol/plugin-places.js'
 import { Plugins } from '#engine/plugin-protocol/plugins.js'
@@ -53,9 +55,8 @@ import { cdiFolders } from './cdi-folders.js'
 import type { HostTools } from './host-check.js'
 import { serveMetrics as startMetrics, type MetricsText } from './metrics/server.js'
 import { networkOptions } from './network-options.js'
-import { routerSocket } from './rootless/helpers.js'
 import { NameServers } from './rootless/name-servers.js'
-import { RouterWatch } from './rootless/router-watch.js'
+import { openRouter } from './rootless/router.js'
 import type { RootlessSession } from './rootless/session.js'
 import { seccompProfile } from './seccomp-profile.js'
 import { readTrustPolicies } from './trust-policies.js'
@@ -81,6 +82,8 @@ export interface HostParts {
   csiDrivers: CsiDrivers
   clusterVolumes: NodeVolumes
   networks: NetworkController
+  /** The host's network, for a daemon without root. */
+  outside?: OutsideNetwork
   /** The same for containers, with the networks of the swarm. */
   attached: AttachedNetworks
   engine: Engine
@@ -123,7 +126,8 @@ export async function openHostParts(
     log.child({ part: 'snapshots' }),
     (path) => fileThreads.removeTree(path),
   )
-  await snapshots.recover()
+  const fuseProgram = rootless && (await findProgram('fuse-overlayfs', process.env))
+  await snapshots.recover(fuseProgram ? new FuseOverlay(fuseProgram, (pid) => unitGroup.release(pid)) : undefined)
   const idMapping = await openRemap(config['userns-remap'] ?? '', { snapshots, execRoot, log })
   // The stores ask the engine who uses what; it is opened last.
   const opened: { engine?: Engine; managedPlugins?: PluginManager; networks?: NetworkController } = {}
@@ -246,11 +250,7 @@ export async function openHostParts(
   opened.managedPlugins = managedPlugins
   await requireLogDriver(config['log-driver'], plugins)
   if (rootless) scope.use(new NameServers(execRoot, log))
-  const { firstPort } = rootless ?? {}
-  const router =
-    firstPort === undefined
-      ? undefined
-      : new RouterWatch({ socket: routerSocket(execRoot), firstPort, clock, log: log.child({ part: 'network' }) })
+  const router = rootless && openRouter(rootless, execRoot, clock, log.child({ part: 'network' }))
   const networks = await NetworkController.open({
     store: networkStore(db.bucket('networks')),
     netnsDir: join(execRoot, 'netns'),
@@ -266,7 +266,7 @@ export async function openHostParts(
     options: {
       ...networkOptions(config),
       // Nothing but containers is behind this daemon's own network, so there is nothing to close.
-      ...(router && { holdPort: router.ports.hold, forwardNoDrop: true }),
+      ...(router && { outside: router, forwardNoDrop: true }),
     },
     plugins,
   })
@@ -315,7 +315,12 @@ export async function openHostParts(
   })
   scope.use(engine)
   opened.engine = engine
-  router?.ports.removeLeftovers()
+  try {
+    networks.exposeDataPath(networks.dataPath)
+  } catch (err) {
+    log.error('other nodes cannot reach the data path of this one', { err })
+  }
+  router?.restored()
   const builder = await Builder.open({
     engine,
     store: imageStore,
@@ -346,6 +351,7 @@ export async function openHostParts(
     csiDrivers,
     clusterVolumes,
     networks,
+    ...(router && { outside: router }),
     attached,
     engine,
     builder,

@@ -131,7 +131,10 @@ async function main(words: readonly string[]): Promise<number> {
     process.stderr.write(`skepd: ${messageOf(thrown)}\n`)
     return 1
   } finally {
-    if (rootless) await endHelpers(config).catch((err: unknown) => log.warn('cannot end slirp4netns', { err }))
+    if (rootless)
+      await endHelpers(config).catch((err: unknown) =>
+        log.warn('cannot end the processes that keep the namespaces', { err }),
+      )
   }
 }
 

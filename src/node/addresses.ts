@@ -3,9 +3,16 @@ import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { invalid } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
+import type { OutsideNetwork } from '#engine/network/outside-network.js'
 import type { SwarmState } from './state-file.js'
 
 export type Interfaces = NodeJS.Dict<NetworkInterfaceInfo[]>
+
+/** The host of a daemon without root, whose own namespace does not have the host's addresses. */
+export interface OutsideHost {
+  interfaces: Interfaces
+  network: OutsideNetwork
+}
 
 /** Bridges of containers and virtual machines, also of other programs, and their veth pairs: no other host is there. */
 const innerInterfaces =
@@ -138,8 +145,8 @@ function onlyAddress(interfaces: Interfaces): string {
 export function chooseAddresses(
   options: Pick<SwarmInitOptions, 'listenAddr' | 'advertiseAddr' | 'dataPathAddr'>,
   defaultAdvertiseAddress: string,
+  interfaces: Interfaces = networkInterfaces(),
 ): SwarmState {
-  const interfaces = networkInterfaces()
   const listenAddress = resolveListenAddress(options.listenAddr, interfaces)
   const wanted = options.advertiseAddr === '' ? defaultAdvertiseAddress : options.advertiseAddr
   const advertiseAddress = resolveAdvertiseAddress(wanted, listenAddress, interfaces)

@@ -4,6 +4,7 @@ import type { Rng } from '#base/rng.js'
 import { DataPathProbe, type ProbeResult } from '#engine/network/cluster/data-path-probe.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { hasAddress } from '#engine/network/overlay/data-path.js'
+import type { HeldPort } from '#engine/network/port-allocator.js'
 import type { SwarmPlace } from './agent-side.js'
 
 export interface DataPathWatchGiven {
@@ -22,6 +23,8 @@ const nothing: ProbeResult = { silent: [], answering: 0 }
 /** Checks the data path between this node and others, and reports faults to the managers. */
 export class DataPathWatch {
   private probe: DataPathProbe | undefined
+  /** The probe's port on the host, for a daemon without root. */
+  private exposed: HeldPort | undefined
   private place: SwarmPlace | undefined
   private nodeId = ''
   private retry: Timer | undefined
@@ -49,6 +52,8 @@ export class DataPathWatch {
     this.retry?.cancel()
     this.probe?.[Symbol.dispose]()
     this.probe = undefined
+    this.exposed?.close()
+    this.exposed = undefined
     this.place = undefined
   }
 
@@ -65,7 +70,7 @@ export class DataPathWatch {
     try {
       const probe = await DataPathProbe.open({
         nodeId,
-        address: place.dataPathAddress,
+        address: controller.kernel.localAddress(place.dataPathAddress),
         onHost: (act) => controller.kernel.run(act),
         peers: () => controller.tables.peers.values(),
         isBusy: () => controller.tables.hasServices,
@@ -75,8 +80,10 @@ export class DataPathWatch {
         rng,
         log,
       })
-      if (this.place === place && !this.probe) this.probe = probe
-      else probe[Symbol.dispose]()
+      if (this.place !== place || this.probe) return probe[Symbol.dispose]()
+      this.probe = probe
+      if (controller.kernel.isOutside(place.dataPathAddress))
+        this.exposed = controller.kernel.expose('udp', '0.0.0.0', probe.port)
     } catch (thrown) {
       log.warn('cannot answer health checks of the data path', { err: thrown, address: place.dataPathAddress })
     }
@@ -96,7 +103,8 @@ export class DataPathWatch {
   }
 
   private problem(address: string): string {
-    if (hasAddress(this.given.controller.kernel.links, address)) return ''
+    const { kernel } = this.given.controller
+    if (hasAddress(kernel.links, kernel.localAddress(address))) return ''
     return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; let it leave the swarm and join again with --data-path-addr`
   }
 }

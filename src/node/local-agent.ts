@@ -88,7 +88,10 @@ export class LocalAgent implements AgentSide {
     const encryption = encryptionCheck({ wireguardPath: deps.config['wireguard-path'] ?? '', environment: process.env })
     this.host = new HostWatch({
       subnets: (max) => deps.parts.networks.networks.subnetsOfHost(max),
-      encryptionProblem: () => encryption.problem(),
+      encryptionProblem: async () =>
+        deps.parts.networks.kernel.isOutside(this.place?.dataPathAddress ?? '')
+          ? 'skepd runs without root, so other nodes do not reach its tunnels'
+          : encryption.problem(),
       offers: () => offersOf(deps.parts, deps.config),
       clock: deps.clock,
       log: deps.log.child({ part: 'network' }),

@@ -15,7 +15,8 @@ import { Session } from '#agent/session.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
-import { splitAddress } from './addresses.js'
+import type { OutsideNetwork } from '#engine/network/outside-network.js'
+import { joinAddress, splitAddress } from './addresses.js'
 import type { AgentSide, SwarmPlace } from './agent-side.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
@@ -31,6 +32,8 @@ interface SwarmMembershipDeps {
   /** Called for each manager that this node becomes, and when it ends. */
   onManager?: (manager: Manager, signal: AbortSignal) => void
   networkPlugins?: NetworkPluginCalls
+  /** Set if this node's addresses are those of a host on which the daemon runs without root. */
+  outside?: OutsideNetwork
   clock: Clock
   rng: Rng
   ids: IdSource
@@ -81,7 +84,7 @@ export class SwarmMembership {
     const otherManagers = () => this.managers.bestFirst.filter((address) => address !== state.advertiseAddress)
     this.role = new ManagerRole({
       disk,
-      state,
+      state: deps.outside ? { ...state, listenAddress: joinAddress('0.0.0.0', this.listening.port) } : state,
       identity,
       otherManagers,
       signal: this.scope.signal,
@@ -96,6 +99,9 @@ export class SwarmMembership {
 
   get state(): Readonly<SwarmState> {
     return this.deps.state
+  }
+  private get listening(): { host: string; port: number } {
+    return splitAddress(this.deps.state.listenAddress, defaults.remoteApiPort)
   }
   get identity(): NodeIdentity {
     return this.deps.identity
@@ -115,6 +121,9 @@ export class SwarmMembership {
   async begin(start: ManagerStart | 'again' | undefined): Promise<void> {
     const { state, identity, agent } = this.deps
     const { scope, session, managers, connections, role } = this
+    // Also for a worker, which may be promoted at any time.
+    const exposed = this.deps.outside?.forward('tcp', this.listening.host, this.listening.port)
+    scope.defer(() => exposed?.close())
     if (identity.role === NodeRole.manager) await (start === 'again' ? role.beginAgain() : this.beginManager(start))
     scope.defer(identity.onRole((wanted) => role.change(wanted)))
     // The managers read the issuer of the certificate at the start of a session.

@@ -24,7 +24,7 @@ import { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
 import type { SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
-import { joinAddress, splitAddress, chooseAddresses } from './addresses.js'
+import { joinAddress, splitAddress, chooseAddresses, type OutsideHost } from './addresses.js'
 import type { AgentSide } from './agent-side.js'
 import { leaveGroup, leavingManager } from './leaving-manager.js'
 import { ManagerDisk } from './manager-disk.js'
@@ -42,6 +42,8 @@ export interface SwarmNodeDeps {
   onManager?: (manager: Manager, signal: AbortSignal) => void
   /** The network plugins of this host, for the manager. */
   networkPlugins?: NetworkPluginCalls
+  /** Set for a daemon without root. */
+  outside?: OutsideHost
   clock: Clock
   rng: Rng
   ids: IdSource
@@ -133,7 +135,10 @@ export class SwarmNode implements AsyncDisposable {
       const known = options.forceNewCluster ? await this.knownState() : undefined
       if (known) return this.forceNewCluster(options, known)
       this.assertInNone()
-      const state = chooseAddresses(options, this.deps.defaultAdvertiseAddress)
+      const { defaultAdvertiseAddress } = this.deps
+      // Without root and without an address, it is a swarm of one host, which opens no ports there.
+      const isAlone = options.advertiseAddr === '' && defaultAdvertiseAddress === ''
+      const state = isAlone ? chooseAddresses(options, '') : this.hostAddresses(options, defaultAdvertiseAddress)
       const unlockKey = options.spec.encryption.autoLockManagers ? createUnlockKey() : undefined
       const founded = await foundCluster({
         spec: options.spec,
@@ -166,7 +171,7 @@ export class SwarmNode implements AsyncDisposable {
       this.assertInNone()
       if (options.remoteAddrs.length === 0)
         throw new StatusError(ErrorKind.invalid, 'at least one address of a manager (host:port) is needed to join')
-      const state = chooseAddresses(options, this.deps.defaultAdvertiseAddress)
+      const state = this.hostAddresses(options, this.deps.defaultAdvertiseAddress)
       const managers = options.remoteAddrs.map((text) => {
         const { host, port } = splitAddress(text, defaults.remoteApiPort)
         return joinAddress(host, port)
@@ -307,12 +312,20 @@ export class SwarmNode implements AsyncDisposable {
     })
   }
 
+  /** The addresses of a node that other hosts reach. Throws also if a daemon without root cannot open its ports. */
+  private hostAddresses(options: Parameters<typeof chooseAddresses>[0], defaultAdvertiseAddress: string): SwarmState {
+    const { outside } = this.deps
+    const state = chooseAddresses(options, defaultAdvertiseAddress, outside?.interfaces)
+    if (!this.current) outside?.network.forward('udp', '0.0.0.0', defaults.dataPathPort).close()
+    return state
+  }
+
   private async takePart(
     state: SwarmState,
     identity: NodeIdentity,
     start: ManagerStart | 'again' | undefined,
   ): Promise<void> {
-    const { agent, onManager, networkPlugins, clock, rng, ids, log } = this.deps
+    const { agent, onManager, networkPlugins, outside, clock, rng, ids, log } = this.deps
     const { disk } = this
     await builtInAuthorities()
     this.current = new SwarmMembership({
@@ -323,6 +336,7 @@ export class SwarmNode implements AsyncDisposable {
       save: (changed) => this.files.save(changed),
       ...(onManager && { onManager }),
       ...(networkPlugins && { networkPlugins }),
+      ...(outside?.network.mtuAt(state.dataPathAddress) !== undefined && { outside: outside.network }),
       clock,
       rng,
       ids,
@@ -363,7 +377,7 @@ export class SwarmNode implements AsyncDisposable {
   ): Promise<string> {
     const readdressed = options.advertiseAddr !== '' || options.dataPathAddr !== ''
     const addresses = readdressed
-      ? chooseAddresses({ ...options, advertiseAddr: options.advertiseAddr || known.advertiseAddress }, '')
+      ? this.hostAddresses({ ...options, advertiseAddr: options.advertiseAddr || known.advertiseAddress }, '')
       : known
     const identity = await NodeIdentity.load(this.identityDeps())
     if (!identity) throw unavailable('the certificate of this node is missing')

@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 import { eventually } from '../support/eventually.js'
 import type { LabHost, Outcome } from './lab-host.js'
@@ -18,6 +18,7 @@ export const firstSubordinateId = 2_000_000_000 + (process.pid % 30_000) * 65_53
 const machine = `set -e
 mount -t overlay overlay -o "lowerdir=/etc,upperdir=$1/etc,workdir=$1/work" /etc
 mknod -m 666 "$1/tun" c 10 200; chmod 666 "$1/tun"; mount --bind "$1/tun" /dev/net/tun
+mknod -m 666 "$1/fuse" c 10 229; mount --bind "$1/fuse" /dev/fuse
 mount --bind "$2" "$1/node"; mount --bind "$3" "$1/programs"
 [ -e /sys/fs/cgroup/cgroup.controllers ] || mount -t cgroup2 cgroup2 /sys/fs/cgroup
 for group in "$5" "$5/skepd.service"; do
@@ -86,6 +87,13 @@ export class OrdinaryUser {
     return this.host.run('nsenter', this.words(program, args, env))
   }
 
+  /** Runs a command with the user's daemon, and returns its output. Throws if it fails. */
+  async skep(...args: string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.run('skep', args)
+    if (code !== 0) throw new Error(`skep ${args.join(' ')}: ${stdout}${stderr}`)
+    return stdout.trimEnd()
+  }
+
   /** Starts the user's daemon, and waits until it answers. Returns its process, whose output is in the host's log. */
   async startDaemon(log: number): Promise<ChildProcess> {
     const child = this.host.spawn('nsenter', this.words('skepd', ['--log-format', 'text'], {}), {
@@ -117,14 +125,25 @@ export class OrdinaryUser {
   }
 
   /** Replaces the machine's name servers, as programs do when its network changes. */
-  async setResolvConf(text: string): Promise<void> {
-    const script = 'cat >/etc/resolv.conf.new; mv /etc/resolv.conf.new /etc/resolv.conf'
-    const { code, stderr } = await this.host.run(
-      'nsenter',
-      ['--mount', '--target', String(this.machine.pid), 'sh', '-c', script],
-      { input: text },
-    )
-    if (code !== 0) throw new Error(stderr)
+  setResolvConf(text: string): Promise<void> {
+    return this.administer('printf %s "$1" >/etc/resolv.conf.new; mv /etc/resolv.conf.new /etc/resolv.conf', text)
+  }
+
+  /** Makes a program of the machine look as if it was not installed. */
+  hide(program: string): Promise<void> {
+    return this.administer('mount --bind /dev/null "$(command -v "$1")"', program)
+  }
+
+  /** Puts the home folder on an overlay, as in a container. The kernel takes no writable layers there. */
+  putHomeOnOverlay(): Promise<void> {
+    const script = `cd "$1"; mkdir home-upper home-work; chown --reference home home-upper
+mount -t overlay overlay -o "lowerdir=$1/home,upperdir=$1/home-upper,workdir=$1/home-work" home`
+    return this.administer(script, this.host.folder)
+  }
+
+  /** Runs a script as the machine's root. */
+  private async administer(script: string, word: string): Promise<void> {
+    await this.host.runOk('nsenter', ['--mount', '--target', String(this.machine.pid), 'sh', '-ec', script, 'sh', word])
   }
 
   /** The control groups that the daemon has made. */
@@ -135,7 +154,8 @@ export class OrdinaryUser {
 
   /** Kills the user's processes that run a program. */
   end(program: string): void {
-    for (const { pid, command } of this.processes()) if (command.split(' ')[0]?.endsWith(`/${program}`)) kill(pid)
+    for (const { pid, command } of this.processes())
+      if (basename(command.split(' ')[0] ?? '').startsWith(program)) kill(pid)
   }
 
   /** Ends all processes of the user, and removes its control groups. */

@@ -20,6 +20,7 @@ import { HostKernel } from './host-kernel.js'
 import { Networks, publicNetwork } from './networks.js'
 import type { DataPath } from './overlay/data-path.js'
 import { NetworkPlugins } from './plugin/network-plugins.js'
+import type { HeldPort } from './port-allocator.js'
 import { gatewayNetworkName } from './predefined.js'
 import { forwardsOf } from './publisher.js'
 import { SandboxWatchers, type SandboxWatcher } from './sandbox-watchers.js'
@@ -82,10 +83,12 @@ export class NetworkController implements Disposable {
   private readonly connections: ContainerConnections
   private readonly ports: ContainerPorts
   private readonly linked: LinkedContainers
+  /** The data path's port on the host. It stays open without a daemon, as the networks do. */
+  private exposed: { port: number; held: HeldPort | undefined } | undefined
 
   private constructor(private readonly given: NetworkControllerOptions) {
     const { store, netnsDir, clock, options = {} } = given
-    this.kernel = new HostKernel(given.hostNetns, options.holdPort)
+    this.kernel = new HostKernel(given.hostNetns, options.outside)
     this.firewall = new HostFirewall({ ...given, kernel: this.kernel, options })
     this.encryption = createEncryption({ ...given, kernel: this.kernel }, given.encryption)
     this.addresses = new AddressBook(clock)
@@ -223,10 +226,20 @@ export class NetworkController implements Disposable {
 
   /** Where this node receives packets of overlay networks. Known from its join of a swarm, and kept over restarts. */
   async setDataPath(dataPath: DataPath | undefined): Promise<void> {
+    this.exposeDataPath(dataPath)
     this.networks.overlayDriver.setDataPath(dataPath)
     if (dataPath) await this.given.store.put(dataPathKey, dataPath)
     else await this.given.store.delete(dataPathKey)
     void this.plugins?.setNodeAddress(dataPath?.address, this.networks.pluginDrivers())
+  }
+
+  /** Without root, the packets of other nodes have to be passed in. Throws if the host's port cannot be had. */
+  exposeDataPath(dataPath: DataPath | undefined): void {
+    const port = dataPath && this.kernel.isOutside(dataPath.address) ? dataPath.port : 0
+    if (port === (this.exposed?.port ?? 0)) return
+    this.exposed?.held?.close()
+    this.exposed = undefined
+    if (port > 0) this.exposed = { port, held: this.kernel.expose('udp', '0.0.0.0', port) }
   }
 
   /** The network drivers of plugins that answer. `own` adds the plugins that this daemon runs. */

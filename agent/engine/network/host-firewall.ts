@@ -42,7 +42,7 @@ export class HostFirewall implements Disposable {
       ...(options.acceptedMark && { acceptedMark: options.acceptedMark }),
       unruled: options.unruled ?? [],
       directRouting: options.directRouting ?? false,
-      anyAddress: options.holdPort !== undefined,
+      anyAddress: options.outside?.passesLoopback === false,
     }))
     this.guard = new TableGuard({ ...given, table: tableName, onOthers: () => this.others.changed() })
     this.guard.add(tableName, () => this.table.restore())

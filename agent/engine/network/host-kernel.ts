@@ -1,4 +1,6 @@
-import type { HoldPort } from './port-allocator.js'
+import type { OutsideNetwork } from './outside-network.js'
+import { underlayMtu } from './overlay/data-path.js'
+import type { HeldPort, HoldPort } from './port-allocator.js'
 import { PortSocket } from '../kernel/socket.js'
 import { deleteFlows } from '../kernel/conntrack.js'
 import { LinkRemover, Links } from '../kernel/link.js'
@@ -21,7 +23,7 @@ export class HostKernel implements Disposable {
   constructor(
     hostNetns?: string,
     /** See `NetworkOptions`. */
-    private readonly holdElsewhere?: HoldPort,
+    private readonly outside?: OutsideNetwork,
   ) {
     this.netns = hostNetns === undefined ? undefined : Netns.open(hostNetns)
     this.links = this.run(() => Links.open())
@@ -36,12 +38,32 @@ export class HostKernel implements Disposable {
 
   /** Whether clients connect to published ports outside of this namespace. */
   get publishesElsewhere(): boolean {
-    return this.holdElsewhere !== undefined
+    return this.outside !== undefined
   }
 
   get holdPort(): HoldPort {
-    if (this.holdElsewhere) return this.holdElsewhere
+    if (this.outside) return this.outside.hold
     return (protocol, hostIp, port) => this.run(() => PortSocket.hold(protocol, hostIp, port))
+  }
+
+  /** Lets other hosts reach a socket of this namespace, which they do anyway unless the daemon runs without root. */
+  expose(protocol: 'tcp' | 'udp', hostIp: string, port: number): HeldPort | undefined {
+    return this.outside?.forward(protocol, hostIp, port)
+  }
+
+  /** Whether the address is one of the host's that this namespace does not have. */
+  isOutside(address: string): boolean {
+    return this.outside?.mtuAt(address) !== undefined
+  }
+
+  /** The address in this namespace that stands for one of the host. */
+  localAddress(address: string): string {
+    return this.outside && this.isOutside(address) ? this.outside.insideAddress : address
+  }
+
+  /** The MTU of the host's device with this address. */
+  underlayMtu(address: string): number {
+    return this.outside?.mtuAt(address) ?? underlayMtu(this.links, address)
   }
 
   /**

@@ -1,4 +1,4 @@
-import type { HoldPort } from './port-allocator.js'
+import type { OutsideNetwork } from './outside-network.js'
 
 /**
  * The plain values that this folder exchanges with others. Addresses are text (`172.17.0.2`, `fd00::2`), prefixes are
@@ -210,11 +210,8 @@ export interface NetworkOptions {
   directRouting?: boolean
   /** Packets with this firewall mark reach containers, past their published ports. */
   acceptedMark?: { mark: number; mask: number }
-  /**
-   * Reserves and forwards ports where clients connect, if that is not in the daemon's network namespace. Then published
-   * ports answer at every address of the namespace. By default, a socket reserves each port.
-   */
-  holdPort?: HoldPort
+  /** Set if the host's network is not the daemon's own. */
+  outside?: OutsideNetwork
   /** Name of the nftables table, by default `skep`. Daemons that share a namespace need different ones. */
   tableName?: string
 }

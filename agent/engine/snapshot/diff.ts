@@ -2,7 +2,7 @@ import { lstatSync, readdirSync, readlinkSync, type BigIntStats } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import { TimeSlice } from '../kernel/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
-import { isOpaque, isWhiteout } from './overlay-marks.js'
+import { hasWhiteoutFile, hidesLower, isOpaque, isWhiteout, markedByFile } from './overlay-marks.js'
 import { vanishing } from './pack-file.js'
 import { byteString, osPath, textOf, type ByteString } from './paths.js'
 import type { LayerView } from './snapshotter.js'
@@ -38,7 +38,7 @@ export async function changesOf(view: LayerView, mountPoints: ReadonlySet<ByteSt
   const todo: Place[] = [{ path: '', lowers: view.lowers.map(byteString) }]
   for (let place = todo.pop(); place; place = todo.pop()) {
     const folder = place.path === '' ? undefined : upper.place(place.path)
-    const opaque = folder !== undefined && vanishing(() => isOpaque(folder))
+    const opaque = folder !== undefined && vanishing(() => hidesLower(folder))
     const names = upper.names(place.path)
     const pathOf = (name: ByteString): ByteString => (place.path === '' ? name : `${place.path}/${name}`)
     if (opaque) {
@@ -46,6 +46,11 @@ export async function changesOf(view: LayerView, mountPoints: ReadonlySet<ByteSt
       for (const name of lowerNames(place.lowers)) if (!kept.has(name)) mark(changes, pathOf(name), ChangeKind.deleted)
     }
     for (const name of names) {
+      const hidden = markedByFile(name)
+      if (hidden !== undefined) {
+        if (!names.includes(hidden) && lookUp(place.lowers, hidden)) mark(changes, pathOf(hidden), ChangeKind.deleted)
+        continue
+      }
       const path = pathOf(name)
       const stat = upper.stat(path)
       if (!stat) continue
@@ -122,17 +127,19 @@ function mark(changes: Map<ByteString, ChangeKind>, path: ByteString, kind: Chan
 
 /** Looks a name up in the lower layers: the topmost one that has it counts. */
 function lookUp(lowers: ByteString[], name: ByteString): { stat: BigIntStats; folders: ByteString[] } | undefined {
+  if (markedByFile(name) !== undefined) return undefined
   let top: BigIntStats | undefined
   const folders: ByteString[] = []
   for (const lower of lowers) {
     const path = `${lower}/${name}`
     const stat = statOf(path)
+    if (!stat && hasWhiteoutFile(lower, name)) break
     if (!stat) continue
     if (isWhiteout(stat) || (top && !stat.isDirectory())) break
     top ??= stat
     if (!stat.isDirectory()) break
     folders.push(path)
-    if (isOpaque(path)) break
+    if (hidesLower(path)) break
   }
   return top && { stat: top, folders }
 }

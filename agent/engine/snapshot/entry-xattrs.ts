@@ -4,12 +4,15 @@ import { getXattr, listXattrs, overlayXattrPrefix, setXattr } from '../kernel/xa
 import { osPath, type ByteString } from './paths.js'
 import { shown } from './tar/reader.js'
 
+const isOverlayMark = (name: string): boolean =>
+  name.startsWith(overlayXattrPrefix) || name.startsWith('user.fuseoverlayfs.')
+
 /** Sets the attributes of an entry on its file. Throws `TarError` for an attribute that no file can have. */
 export function setXattrs(path: string | Buffer, { name: file, xattrs }: TarEntry): void {
   if (xattrs.size === 0) return
   for (const [name, value] of xattrs) {
     // An archive must not set overlayfs' attributes (redirects, metadata-only copies).
-    if (name.startsWith(overlayXattrPrefix)) continue
+    if (isOverlayMark(name)) continue
     try {
       setXattr(path, name, value)
     } catch (thrown) {
@@ -25,7 +28,7 @@ export function setXattrs(path: string | Buffer, { name: file, xattrs }: TarEntr
 
 /** Whether archives of layers contain this attribute: capabilities and users' attributes. Others belong to this host. */
 export function isPacked(name: string): boolean {
-  return name === 'security.capability' || (name.startsWith('user.') && !name.startsWith(overlayXattrPrefix))
+  return name === 'security.capability' || (name.startsWith('user.') && !isOverlayMark(name))
 }
 
 /** The attributes of a file that archives of layers contain. */
@@ -41,7 +44,7 @@ export function packedXattrs(path: ByteString): Map<string, Buffer> {
 /** Copies all attributes except overlayfs'. */
 export function copyXattrs(from: ByteString, to: string | Buffer): void {
   for (const name of listXattrs(osPath(from))) {
-    const value = name.startsWith(overlayXattrPrefix) ? undefined : getXattr(osPath(from), name)
+    const value = isOverlayMark(name) ? undefined : getXattr(osPath(from), name)
     if (value) setXattr(to, name, value)
   }
 }

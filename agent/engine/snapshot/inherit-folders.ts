@@ -1,7 +1,7 @@
 import { chmodSync, lchownSync, lstatSync, utimesSync, type Stats } from 'node:fs'
 import { TimeSlice } from '../kernel/time-slice.js'
 import { copyXattrs } from './entry-xattrs.js'
-import { isOpaque } from './overlay-marks.js'
+import { hasWhiteoutFile, hidesLower } from './overlay-marks.js'
 import { byteString, osPath, type ByteString } from './paths.js'
 
 /** A folder of a layer on disk. */
@@ -32,12 +32,12 @@ export async function inheritFolders(
     const slash = path.lastIndexOf('/')
     const above = path.slice(0, Math.max(0, slash))
     const visible: Found[] = []
-    for (const parent of isOpaque(above === '' ? own : `${own}/${above}`) ? [] : below(above)) {
+    for (const parent of hidesLower(above === '' ? own : `${own}/${above}`) ? [] : below(above)) {
       const here = found(`${parent.path}/${path.slice(slash + 1)}`)
       // A file, link or whiteout hides what is below it.
-      if (here && !here.stat.isDirectory()) break
+      if (here ? !here.stat.isDirectory() : hasWhiteoutFile(parent.path, path.slice(slash + 1))) break
       if (here) visible.push(here)
-      if (isOpaque(parent.path)) break
+      if (hidesLower(parent.path)) break
     }
     merged.set(path, visible)
     return visible

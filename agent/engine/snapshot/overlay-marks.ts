@@ -1,14 +1,42 @@
-import type { BigIntStats } from 'node:fs'
+import { lstatSync, type BigIntStats } from 'node:fs'
+import { isInUserNamespace } from '../kernel/own-users.js'
 import { getXattr } from '../kernel/xattr.js'
 import { osPath, type ByteString } from './paths.js'
-import { opaqueXattr } from './tree-writer.js'
+import { opaqueMark, opaqueXattr, whiteoutPrefix } from './tree-writer.js'
 
 /** Whether an entry of an upper folder marks a name as deleted. */
 export function isWhiteout(stat: BigIntStats): boolean {
   return stat.isCharacterDevice() && stat.rdev === 0n
 }
 
-/** Whether a folder hides the folders below it. */
+/**
+ * Without root, layers can also have the marks of archives as files: fuse-overlayfs writes and reads these. Returns the
+ * name that such a file marks as deleted. That of an opaque folder is `.wh..opq`, which no layer has.
+ */
+export function markedByFile(name: ByteString): ByteString | undefined {
+  return name.startsWith(whiteoutPrefix) && isInUserNamespace() ? name.slice(whiteoutPrefix.length) : undefined
+}
+
+/** Whether a file in the folder marks the name as deleted. */
+export function hasWhiteoutFile(folder: ByteString, name: ByteString): boolean {
+  return hasMark(`${folder}/${whiteoutPrefix}${name}`)
+}
+
+/** Whether a folder hides the folders below it, by either kind of mark. */
+export function hidesLower(path: ByteString): boolean {
+  return isOpaque(path) || hasMark(`${path}/${opaqueMark}`)
+}
+
+function hasMark(path: ByteString): boolean {
+  try {
+    return isInUserNamespace() && lstatSync(osPath(path), { throwIfNoEntry: false }) !== undefined
+  } catch {
+    // The name is too long to have a mark, or the folder has become a file.
+    return false
+  }
+}
+
+/** Whether a folder has the attribute with which overlayfs hides the folders below it. */
 export function isOpaque(path: ByteString): boolean {
   return getXattr(osPath(path), opaqueXattr)?.toString() === 'y'
 }

@@ -11,6 +11,7 @@ import { mountMapped } from '../kernel/mapped-mount.js'
 import { mount, mountDataBytesMax, mountsBelow, unmountAll, unmountAside } from '../kernel/mount.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { FileRecords, type FileBucket } from './file-records.js'
+import type { FuseOverlay } from './fuse-overlay.js'
 import { inheritFolders } from './inherit-folders.js'
 import { mountInside } from './mount-inside.js'
 import { removeTree } from '#sys/remove-tree.js'
@@ -46,6 +47,7 @@ const layersDeepMax = 125
 const syncedBytesMin = 16 * 1024 * 1024
 /** The folder where all layers are mounted with other owners, while an overlay of them is mounted. */
 const mappedName = 'mapped'
+const fuseDriver = 'fuse-overlayfs'
 
 /**
  * Snapshots on overlayfs. Each layer is a folder below the root:
@@ -58,7 +60,9 @@ const mappedName = 'mapped'
  * layer's record is written only when its files are on disk (see `FileRecords`).
  */
 export class OverlaySnapshotter implements Snapshotter {
-  readonly driver = 'overlay2'
+  /** Set where it takes the place of the kernel's overlayfs. */
+  private fuse: FuseOverlay | undefined
+  private readonly settings: Bucket<string>
   private readonly records: FileRecords
   private readonly layerBucket: FileBucket<LayerRecord>
   private readonly writableBucket: Bucket<WritableRecord>
@@ -94,15 +98,20 @@ export class OverlaySnapshotter implements Snapshotter {
     })
     this.layerBucket = this.records.bucket('layers')
     this.writableBucket = store.bucket('writable-layers')
+    this.settings = store.bucket('layer-settings')
     for (const { key, value } of this.layerBucket.list()) this.layersByChain.set(key, value)
     for (const { key, value } of this.writableBucket.list()) this.writablesByKey.set(key, value)
   }
 
+  get driver(): string {
+    return this.fuse ? fuseDriver : 'overlay2'
+  }
+
   /**
    * Creates the root, verifies that overlayfs works there, and removes what a crash left. Call it once before anything
-   * else. Throws `internal` with the remedy if overlayfs does not work.
+   * else. Throws `internal` with the remedy if overlayfs does not work, and `fuse` cannot take its place.
    */
-  async recover(): Promise<void> {
+  async recover(fuse?: FuseOverlay): Promise<void> {
     await mkdir(join(this.root, 'empty'), { recursive: true, mode: 0o710 })
     await this.dropIncompleteRecords()
     // Before anything is removed: it would show all layers.
@@ -117,7 +126,7 @@ export class OverlaySnapshotter implements Snapshotter {
     const leftovers = (await readdir(this.root)).filter((name) => !known.has(name))
     for (const name of leftovers) await this.removeFolder(name)
     if (leftovers.length > 0) this.log.info('removed unfinished layers', { count: leftovers.length })
-    await this.probe()
+    await this.chooseDriver(fuse)
   }
 
   has(chainId: string): boolean {
@@ -259,7 +268,8 @@ export class OverlaySnapshotter implements Snapshotter {
     }
     // It has been mounted in the meantime.
     if (this.mounted.has(merged)) return merged
-    if (user) this.mountForUsers(record, merged, lowers, user)
+    if (this.fuse) await this.mountByFuse(this.fuse, record, merged, lowers)
+    else if (user) this.mountForUsers(record, merged, lowers, user)
     else this.mountOverlay(record, merged, lowers)
     this.mounted.add(merged)
     return merged
@@ -325,6 +335,17 @@ export class OverlaySnapshotter implements Snapshotter {
         thrown,
       )
     }
+  }
+
+  private mountByFuse(
+    fuse: FuseOverlay,
+    { id, ephemeral }: WritableRecord,
+    merged: string,
+    lowers: string[],
+  ): Promise<void> {
+    const { root } = this
+    const own = { upper: join(root, id, 'diff'), work: join(root, id, 'work'), merged }
+    return fuse.mount(root, { ...own, lowers: lowers.length > 0 ? lowers : [join(root, 'empty')] }, ephemeral)
   }
 
   /** `root` is this object's root or a mount of it. */
@@ -463,17 +484,47 @@ export class OverlaySnapshotter implements Snapshotter {
     }
   }
 
-  private async tryMount(attempt: (record: WritableRecord, merged: string, lowers: string[]) => void): Promise<void> {
+  private async tryMount(
+    attempt: (record: WritableRecord, merged: string, lowers: string[]) => void | Promise<void>,
+  ): Promise<void> {
     const id = this.newFolder()
     const base = join(this.root, id)
     const merged = join(base, 'merged')
     try {
       for (const name of ['lower', 'diff', 'work', 'merged']) await mkdir(join(base, name), { recursive: true })
-      attempt({ id, ephemeral: false }, merged, [join(base, 'lower')])
+      await attempt({ id, ephemeral: false }, merged, [join(base, 'lower')])
       unmountAll(merged)
     } finally {
       await this.discard(id)
     }
+  }
+
+  /** The kernel does not understand all marks of fuse-overlayfs, so layers that it has written stay with it. */
+  private async chooseDriver(fuse: FuseOverlay | undefined): Promise<void> {
+    const hasLayers = this.layersByChain.size + this.writablesByKey.size > 0
+    let reason = `the layers in ${this.root} were made with ${fuseDriver}`
+    if (!hasLayers || this.settings.get('driver') !== fuseDriver) {
+      try {
+        await this.probe()
+        if (this.settings.get('driver') !== undefined) await this.settings.delete('driver')
+        return
+      } catch (thrown) {
+        if (!isInUserNamespace()) throw thrown
+        reason = messageOf(thrown)
+      }
+    }
+    if (!fuse) throw internal(`${reason}. Install the package ${fuseDriver}`)
+    await this.tryMount((record, merged, lowers) => this.mountByFuse(fuse, record, merged, lowers)).catch(
+      (thrown: unknown) => {
+        throw internal(
+          `${reason}. ${messageOf(thrown)}. That needs Linux 4.18 or later, and access to /dev/fuse`,
+          thrown,
+        )
+      },
+    )
+    await this.settings.put('driver', fuseDriver)
+    this.fuse = fuse
+    this.log.info(`layers are mounted with ${fuseDriver}`, { reason })
   }
 
   private async probe(): Promise<void> {

@@ -43,6 +43,8 @@ const auFsPrefix = '.wh..wh.'
 /** Marks of overlayfs (kernel documentation, "Overlay Filesystem", "whiteouts and opaque directories"). */
 export const opaqueXattr = `${overlayXattrPrefix}opaque`
 
+const whiteoutFile = (path: ByteString): ByteString => path.replace(/[^/]*$/, `${whiteoutPrefix}$&`)
+
 const writeAsync = promisify(write)
 const createExclusive = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW
 /** Smaller content is written at once, because using another thread would take longer. */
@@ -211,7 +213,7 @@ export class TreeWriter {
       await this.replacing(path, () => mkdirSync(this.os(path), 0o755))
       this.folders.add(path)
       // It was removed and created again in this archive, so lower layers' files with this name must stay hidden.
-      if (hidesLower) setXattr(this.os(path), opaqueXattr, 'y')
+      if (hidesLower) this.makeOpaque(path)
     }
     this.finishFolder(path, entry)
   }
@@ -227,7 +229,7 @@ export class TreeWriter {
 
   private async whiteout(parent: ByteString, base: ByteString, name: ByteString): Promise<void> {
     if (base === opaqueMark) {
-      setXattr(this.os(parent), opaqueXattr, 'y')
+      this.makeOpaque(parent)
       return
     }
     // Old images contain these marks of aufs, which have no meaning for files.
@@ -238,13 +240,36 @@ export class TreeWriter {
     const path = parent === '' ? hidden : `${parent}/${hidden}`
     const present = this.lstat(path)
     if (present === undefined) {
-      makeNode(this.os(path), NodeKind.character, 0, { major: 0, minor: 0 })
+      this.mark(whiteoutFile(path), () => makeNode(this.os(path), NodeKind.character, 0, { major: 0, minor: 0 }))
       this.whiteouts.add(path)
     } else if (present.isDirectory()) {
       // A whiteout concerns only lower layers. This layer's own files stay.
-      setXattr(this.os(path), opaqueXattr, 'y')
+      this.makeOpaque(path)
       this.unlisted.delete(path)
     }
+  }
+
+  private makeOpaque(path: ByteString): void {
+    this.mark(path === '' ? opaqueMark : `${path}/${opaqueMark}`, () => setXattr(this.os(path), opaqueXattr, 'y'))
+  }
+
+  /**
+   * Sets a mark of overlayfs. Where an ordinary user cannot (before Linux 5.8, and on some file systems), fuse-overlayfs
+   * mounts the layers, which reads the archive's own mark, an empty `file`.
+   */
+  private mark(file: ByteString, set: () => void): void {
+    try {
+      set()
+    } catch (thrown) {
+      if (!isInUserNamespace() || !['EPERM', 'ENOTSUP'].includes(errnoOf(thrown) ?? '')) throw thrown
+      if (!this.lstat(file)) closeSync(openSync(this.os(file), createExclusive, 0o600))
+    }
+  }
+
+  /** The path has a file again. */
+  private forgetWhiteout(path: ByteString): void {
+    if (!this.whiteouts.delete(path) || !isInUserNamespace()) return
+    if (this.lstat(whiteoutFile(path))) unlinkSync(this.os(whiteoutFile(path)))
   }
 
   /** The target of a hard link below the root, which must be in this archive. */
@@ -266,7 +291,7 @@ export class TreeWriter {
   private async replacing<T>(path: ByteString, act: () => T): Promise<T> {
     try {
       const result = creatingFor(this.creator, act)
-      this.whiteouts.delete(path)
+      this.forgetWhiteout(path)
       return result
     } catch (thrown) {
       if (errnoOf(thrown) !== 'EEXIST') throw thrown
@@ -280,7 +305,7 @@ export class TreeWriter {
     } else {
       unlinkSync(this.os(path))
     }
-    this.whiteouts.delete(path)
+    this.forgetWhiteout(path)
     return creatingFor(this.creator, act)
   }
 
@@ -291,11 +316,11 @@ export class TreeWriter {
     return this.walk(parts, name, (path) => {
       const hidesLower = this.whiteouts.has(path)
       if (this.lstat(path)) unlinkSync(this.os(path))
-      this.whiteouts.delete(path)
+      this.forgetWhiteout(path)
       creatingFor(this.creator, () => mkdirSync(this.os(path), 0o755))
       chmodSync(this.paths.folder(path), 0o755)
       this.folders.add(path)
-      if (hidesLower) setXattr(this.os(path), opaqueXattr, 'y')
+      if (hidesLower) this.makeOpaque(path)
       else this.unlisted.add(path)
       return true
     })!

@@ -1,24 +1,17 @@
 import type { SwarmBackend } from '#api/swarm/backend.js'
 import { encodeClusterInfo } from '#api/swarm/encode.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
-import { conflict } from '#base/errors.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import { managerUnlockKey, parseUnlockKey, printUnlockKey } from '#manager/keys/unlock-key.js'
 import { splitAddress } from '#node/addresses.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import { defaults } from '#model/defaults.js'
 
-/** This host's part in a swarm, for the API. `isRootless`: whether other hosts cannot reach it. */
-export function swarmBackend(node: SwarmNode, isRootless = false): SwarmBackend {
+/** This host's part in a swarm, for the API. */
+export function swarmBackend(node: SwarmNode): SwarmBackend {
   return {
     init: (options) => node.init(options),
-    join: async (options) => {
-      if (isRootless)
-        throw conflict(
-          'a daemon without root cannot join other hosts: they do not reach its network; run skepd as root on this host, or use "swarm init" for a swarm of one host',
-        )
-      return node.join(options)
-    },
+    join: (options) => node.join(options),
     leave: (force) => node.leave(force),
     unlock: async (key) => node.unlock(parseUnlockKey(key)),
     unlockKey: async () => {

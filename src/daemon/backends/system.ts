@@ -83,7 +83,7 @@ function systemInfo(
     ContainersPaused: count('paused'),
     ContainersStopped: containers.length - count('running') - count('paused') - count('restarting'),
     Images: parts.images.store.list().length,
-    Driver: 'overlay2',
+    Driver: parts.snapshots.driver,
     DriverStatus: [['Backing Filesystem', backingFileSystem(config['data-root'])]],
     DockerRootDir: config['data-root'],
     Plugins: {

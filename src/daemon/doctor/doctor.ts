@@ -5,7 +5,6 @@ import type { DoctorReport, Finding, HostReport } from '#model/doctor-report.js'
 import { listOf, oneOf, shape, text, whole } from '#model/json-check.js'
 import type { Node } from '#model/node.js'
 import { containerMark } from '#engine/network/lb/host-ruleset.js'
-import { underlayMtu } from '#engine/network/overlay/data-path.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
@@ -95,7 +94,7 @@ export class Doctor {
     return {
       ...report,
       NodeID: membership?.identity.nodeId ?? '',
-      DataPathMtu: membership ? underlayMtu(kernel.links, membership.state.dataPathAddress) : 0,
+      DataPathMtu: membership ? kernel.underlayMtu(membership.state.dataPathAddress) : 0,
       Findings: findings,
     }
   }

@@ -9,9 +9,10 @@ import { replaceProcess } from '#engine/kernel/replace-process.js'
 import { readSysctl } from '#engine/kernel/sysctl.js'
 import type { DaemonConfig } from '../config.js'
 import { startHelpers } from './helpers.js'
+import { hostInterfaces } from './host-interfaces.js'
 import { refuseSettings } from './refused-settings.js'
 import { requireMeans } from './requirements.js'
-import { withSession } from './session.js'
+import { withSession, type RootlessSession } from './session.js'
 
 /** Another daemon may be starting or ending. */
 const lockTriesMax = 500
@@ -30,12 +31,14 @@ export async function enterNamespaces(config: DaemonConfig, clock: Clock): Promi
   const means = await requireMeans(process.env)
   mkdirSync(execRoot, { recursive: true, mode: 0o711 })
   const lock = await lockNamespaces(execRoot, clock)
-  const { keeper } = await startHelpers(execRoot, means)
+  const { keeper, router, pasta } = await startHelpers(execRoot, means, clock)
   if (!existsSync(config['data-root'])) process.stderr.write(firstHints(config.host[0] ?? ''))
-  const session = {
+  const session: RootlessSession = {
     folder: process.cwd(),
     lock,
     firstPort: Number(readSysctl('net/ipv4/ip_unprivileged_port_start') ?? 1024),
+    interfaces: hostInterfaces(),
+    router: { program: pasta ? 'pasta' : 'slirp4netns', pid: router.pid, findsUdp: pasta?.findsUdp ?? true },
   }
   const activated = Array.from({ length: Number(process.env['LISTEN_FDS'] ?? 0) }, (_, index) => activatedFirst + index)
   return replaceProcess({

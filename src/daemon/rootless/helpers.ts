@@ -3,34 +3,37 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { must } from '#base/assert.js'
+import { delay, type Clock } from '#base/clock.js'
 import { errnoOf, internal, messageOf } from '#base/errors.js'
 import { identify, isAlive, type ProcessIdentity } from '#engine/kernel/process.js'
 import { hasOutput, spawnWithFds } from '#engine/kernel/spawn.js'
 import { bootId, readSysctl } from '#engine/kernel/sysctl.js'
 import type { IdRange } from '#model/id-mapping.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
-import { execOk } from '#sys/exec.js'
-import { namespaceRemedy, type RootlessMeans } from './requirements.js'
+import { exec, execOk } from '#sys/exec.js'
+import { namespaceRemedy, type RootlessMeans, type RouterProgram } from './requirements.js'
 
 /** The processes that outlive a daemon without root, as its containers do. */
 export interface Helpers {
   /** It does nothing but keep the user, mount and network namespace. */
   keeper: ProcessIdentity
   /**
-   * A shell that keeps slirp4netns running, which connects the network namespace with the host's network. Both end with
-   * the keeper.
+   * A shell that keeps slirp4netns or pasta running, which connects the network namespace with the host's network. Both
+   * end with the keeper.
    */
   router?: ProcessIdentity
+  /** Set if the router is pasta. Older releases of it find only the ports of TCP by themselves. */
+  pasta?: { findsUdp: boolean }
 }
 
-/** The network between the namespace and slirp4netns, with its fixed addresses. */
-export const slirp = { device: 'tap0', ownAddress: '10.0.2.100', nameServer: '10.0.2.3' } as const
+/** The network between the namespace and its router. The addresses are the fixed ones of slirp4netns. */
+export const inside = { device: 'tap0', ownAddress: '10.0.2.100', gateway: '10.0.2.2', nameServer: '10.0.2.3' } as const
 const mtu = 65_520
 
 /** slirp4netns listens here for changes of published ports. */
 export const routerSocket = (execRoot: string): string => join(execRoot, 'slirp4netns.sock')
 const recordPath = (execRoot: string): string => join(execRoot, 'namespaces.json')
-const logPath = (execRoot: string): string => join(execRoot, 'slirp4netns.log')
+const logPath = (execRoot: string, program: RouterProgram): string => join(execRoot, `${program}.log`)
 
 /** Undefined if there are none, or they are from before the last boot. */
 export async function readHelpers(execRoot: string): Promise<Helpers | undefined> {
@@ -44,11 +47,18 @@ export async function readHelpers(execRoot: string): Promise<Helpers | undefined
 }
 
 /** Starts those that do not run. Throws `internal` with the remedy. */
-export async function startHelpers(execRoot: string, means: RootlessMeans): Promise<Helpers> {
+export async function startHelpers(
+  execRoot: string,
+  means: RootlessMeans,
+  clock: Clock,
+): Promise<Helpers & { router: ProcessIdentity }> {
   const known = await readHelpers(execRoot)
-  if (known?.router && isAlive(known.router)) return known
+  if (known?.router && isAlive(known.router)) return { ...known, router: known.router }
   const keeper = known?.keeper ?? (await startKeeper(execRoot, means))
-  const helpers = { keeper, router: await startRouter(execRoot, keeper, means) }
+  const isPasta = means.router.program === 'pasta'
+  const isRecent = isPasta && (await isRecentPasta(means.router.path))
+  const router = await startRouter(execRoot, keeper, means, isRecent, clock)
+  const helpers = { keeper, router, ...(isPasta && { pasta: { findsUdp: isRecent } }) }
   await writeHelpers(execRoot, helpers)
   return helpers
 }
@@ -87,40 +97,98 @@ async function startKeeper(execRoot: string, { programs, uids, gids }: RootlessM
  * Runs the command in its arguments, and again if it fails while the keeper runs, whose process id is `$0`. Only the
  * first run reports that it is ready.
  */
-const routerScript = `"$@"; code=$?; exec 3>/dev/null
+const slirpScript = `"$@"; code=$?; exec 3>/dev/null
 while [ $code != 0 ] && [ -e "/proc/$0/ns/net" ]; do sleep 1; "$@"; code=$?; done`
+
+/**
+ * The same for pasta, which cannot watch a descriptor: the end of descriptor 4 ends this process group. Descriptor 3 is
+ * closed when the first run has ended.
+ */
+const pastaScript = `(read -r _ <&4; kill 0) 3>&- & exec 4<&-
+"$@" 3>&-; exec 3>&-
+while sleep 1; do "$@"; done`
+
+const slirpArguments = (execRoot: string, keeper: ProcessIdentity): string[] => [
+  ...['--configure', `--mtu=${mtu}`, '--ready-fd=3', '--exit-fd=4', `--api-socket=${routerSocket(execRoot)}`],
+  // Servers on the host's loopback trust everybody who reaches them.
+  ...['--disable-host-loopback', '--enable-sandbox', '--enable-seccomp'],
+  ...[String(keeper.pid), inside.device],
+]
+
+const pastaArguments = (keeper: ProcessIdentity, isRecent: boolean): string[] => [
+  ...[
+    '--foreground',
+    '--stderr',
+    '--quiet',
+    '--config-net',
+    '--ipv4-only',
+    `--mtu=${mtu}`,
+    `--ns-ifname=${inside.device}`,
+  ],
+  ...[`--address=${inside.ownAddress}`, '--netmask=24', `--gateway=${inside.gateway}`],
+  ...[`--dns-forward=${inside.nameServer}`, '--tcp-ports=auto', '--udp-ports=auto'],
+  // These keep the host's loopback out of reach. Older releases find no new ports inside unless they also mirror those of
+  // the host's loopback, which then the daemon and containers on its own network reach, as they do with root.
+  ...['--no-map-gw', `--tcp-ns=${isRecent ? 'none' : 'auto'}`, '--udp-ns=none'],
+  String(keeper.pid),
+]
 
 async function startRouter(
   execRoot: string,
   keeper: ProcessIdentity,
-  { programs: { setsid, slirp4netns } }: RootlessMeans,
+  { programs: { setsid }, router: { program, path } }: RootlessMeans,
+  isRecent: boolean,
+  clock: Clock,
 ): Promise<ProcessIdentity> {
-  const log = openSync(logPath(execRoot), 'w', 0o600)
+  const log = openSync(logPath(execRoot, program), 'w', 0o600)
   const keeperEnds = openSync(`/proc/${keeper.pid}/fd/3`, 'r')
+  const [script, args] =
+    program === 'pasta'
+      ? [pastaScript, pastaArguments(keeper, isRecent)]
+      : [slirpScript, slirpArguments(execRoot, keeper)]
   try {
-    const child = spawnWithFds(
-      setsid,
-      [
-        ...['/bin/sh', '-c', routerScript, String(keeper.pid), slirp4netns],
-        ...['--configure', `--mtu=${mtu}`, '--ready-fd=3', '--exit-fd=4', `--api-socket=${routerSocket(execRoot)}`],
-        // Servers on the host's loopback trust everybody who reaches them.
-        ...['--disable-host-loopback', '--enable-sandbox', '--enable-seccomp'],
-        ...[String(keeper.pid), slirp.device],
-      ],
-      {
-        descriptors: ['ignore', 'ignore', log, 'output', keeperEnds],
-        env: { PATH: process.env['PATH'] || '/usr/bin:/bin' },
-      },
-    )
-    if (!(await hasOutput(child.reader(3)))) {
-      child.kill('SIGKILL')
-      throw internal(`slirp4netns does not run: ${readFileSync(logPath(execRoot), 'utf8').trim()}`)
+    const child = spawnWithFds(setsid, ['/bin/sh', '-c', script, String(keeper.pid), path, ...args], {
+      descriptors: ['ignore', 'ignore', log, 'output', keeperEnds],
+      env: { PATH: process.env['PATH'] || '/usr/bin:/bin' },
+    })
+    const output = hasOutput(child.reader(3))
+    if (!(await (program === 'pasta' ? getsRoute(keeper, output, clock) : output))) {
+      // With what the shell has started.
+      process.kill(-child.pid, 'SIGKILL')
+      const said = readFileSync(logPath(execRoot, program), 'utf8').split('\n')
+      throw internal(
+        `${program} does not run: ${said
+          .filter((line) => !/ to syslog$/.test(line))
+          .join(' ')
+          .trim()}`,
+      )
     }
-    return must(identify(child.pid), 'slirp4netns runs')
+    return must(identify(child.pid), 'the router runs')
   } finally {
     closeSync(log)
     closeSync(keeperEnds)
   }
+}
+
+const routeTriesMax = 1_000
+const routeRetryMs = 20
+
+/** Whether the namespace gets its default route before `ended` settles. pasta has no other sign of being ready. */
+async function getsRoute(keeper: ProcessIdentity, ended: Promise<unknown>, clock: Clock): Promise<boolean> {
+  const hasEnded = ended.then(() => true)
+  for (let tries = 0; tries < routeTriesMax; tries++) {
+    const hasRoute = (await readFile(`/proc/${keeper.pid}/net/route`, 'utf8')).includes(`${inside.device}\t00000000\t`)
+    // Also after the route is there: a pasta that cannot confine itself ends right after it has set it.
+    if (await Promise.race([hasEnded, delay(clock, routeRetryMs)])) return false
+    if (hasRoute) return true
+  }
+  return false
+}
+
+/** Whether it is of 2024 or later. Its version is a date, which some older builds do not know. */
+async function isRecentPasta(pasta: string): Promise<boolean> {
+  const { stdout, stderr } = await exec(pasta, ['--version'])
+  return Number(/(20\d\d)_?\d\d_?\d\d/.exec(stdout + stderr)?.[1]) >= 2024
 }
 
 function writeHelpers(execRoot: string, helpers: Helpers): Promise<void> {

@@ -3,12 +3,12 @@ import { dirname, join } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { bindMount, isMounted } from '#engine/kernel/mount.js'
-import { slirp } from './helpers.js'
+import { inside } from './helpers.js'
 
 const usualPath = '/etc/resolv.conf'
 
 /**
- * Shows the daemon and its containers the name server of slirp4netns, which asks the host's. Those are often only
+ * Shows the daemon and its containers the name server of slirp4netns or pasta, which asks the host's. Those are often only
  * reachable from the host itself, such as systemd-resolved at 127.0.0.53.
  */
 export class NameServers implements Disposable {
@@ -40,7 +40,7 @@ export class NameServers implements Disposable {
       })
     } catch (err) {
       if (errnoOf(err) === 'ENOENT') this.log.warn(`the host has no ${usualPath}: names may not be found`)
-      else this.log.error('cannot use the name server of slirp4netns', { err })
+      else this.log.error("cannot use the host's name servers", { err })
     }
   }
 }
@@ -48,5 +48,5 @@ export class NameServers implements Disposable {
 /** The host's search domains and options, with another server. */
 export function resolvConf(hosts: string): string {
   const kept = hosts.split('\n').filter((line) => /^\s*(search|domain|options)\s/.test(line))
-  return [`nameserver ${slirp.nameServer}`, ...kept, ''].join('\n')
+  return [`nameserver ${inside.nameServer}`, ...kept, ''].join('\n')
 }

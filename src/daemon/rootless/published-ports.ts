@@ -1,7 +1,8 @@
 import { internal, messageOf, StatusError } from '#base/errors.js'
 import type { HoldPort } from '#engine/network/port-allocator.js'
 import type { Protocol } from '#engine/network/types.js'
-import { slirp } from './helpers.js'
+import { inside } from './helpers.js'
+import type { RouterProgram } from './requirements.js'
 
 /** A port that slirp4netns forwards (slirp4netns(1), "API socket"). */
 interface Forward {
@@ -29,14 +30,8 @@ export class PublishedPorts implements Disposable {
 
   /** Throws errors with the codes of bind(2), or `internal`. */
   readonly hold: HoldPort = (protocol, hostIp, port) => {
-    if (protocol === 'sctp') throw internal('SCTP ports cannot be published without root: slirp4netns has TCP and UDP')
     if (hostIp === '::') return { close: () => undefined }
-    if (hostIp.includes(':'))
-      throw internal(`a port cannot be published at ${hostIp} without root: slirp4netns listens on IPv4 addresses`)
-    if (port < this.firstPort)
-      throw internal(
-        `cannot expose privileged port ${port}, you can add 'net.ipv4.ip_unprivileged_port_start=${port}' to /etc/sysctl.conf (currently ${this.firstPort}), or choose a larger port number (>= ${this.firstPort})`,
-      )
+    checkPort('slirp4netns', protocol, hostIp, port, this.firstPort)
     const key = `${protocol} ${port}`
     if (this.taken.has(key))
       throw internal(
@@ -86,7 +81,7 @@ export class PublishedPorts implements Disposable {
     try {
       return this.run('add_hostfwd', {
         ...{ proto: protocol, host_addr: hostIp, host_port: port },
-        ...{ guest_addr: slirp.ownAddress, guest_port: port },
+        ...{ guest_addr: inside.ownAddress, guest_port: port },
       }) as { id: number }
     } catch (thrown) {
       // It does not tell why it cannot listen. That another program does is by far the most frequent reason.
@@ -111,6 +106,23 @@ export class PublishedPorts implements Disposable {
     // Some of its versions leave the outer object out, against their documentation.
     return answer.return ?? answer
   }
+}
+
+/** Throws `internal` for a port that cannot be published without root. Ports below `firstPort` belong to root. */
+export function checkPort(
+  program: RouterProgram,
+  protocol: Protocol,
+  hostIp: string,
+  port: number,
+  firstPort: number,
+): asserts protocol is 'tcp' | 'udp' {
+  if (protocol === 'sctp') throw internal(`SCTP ports cannot be published without root: ${program} has TCP and UDP`)
+  if (hostIp.includes(':'))
+    throw internal(`a port cannot be published at ${hostIp} without root: ${program} listens on IPv4 addresses`)
+  if (port < firstPort)
+    throw internal(
+      `cannot expose privileged port ${port}, you can add 'net.ipv4.ip_unprivileged_port_start=${port}' to /etc/sysctl.conf (currently ${firstPort}), or choose a larger port number (>= ${firstPort})`,
+    )
 }
 
 class RefusedError extends Error {}

@@ -10,13 +10,20 @@ import type { IdRange } from '#model/id-mapping.js'
 const packages = {
   newuidmap: 'uidmap (Debian, Ubuntu) or shadow-utils',
   newgidmap: 'uidmap (Debian, Ubuntu) or shadow-utils',
-  slirp4netns: 'slirp4netns',
   unshare: 'util-linux',
   nsenter: 'util-linux',
   setsid: 'util-linux',
 } as const
 
+/**
+ * The programs that can connect the namespace with the host's network. The first is preferred: it opens ports on
+ * command, and keeps them while no daemon runs.
+ */
+const routerPrograms = ['slirp4netns', 'pasta'] as const
+export type RouterProgram = (typeof routerPrograms)[number]
+
 export interface RootlessMeans {
+  router: { program: RouterProgram; path: string }
   programs: Record<keyof typeof packages, string>
   /** The users and groups of the namespace. Its root is the user who starts the daemon. */
   uids: IdRange[]
@@ -44,6 +51,12 @@ export async function findMeans(
     if (path === undefined) missing.push(`${name}: it is not installed; install the package ${from}`)
     else programs[name] = path
   }
+  let router: RootlessMeans['router'] | undefined
+  for (const program of routerPrograms) {
+    const path = await findProgram(program, env)
+    if (path !== undefined) router ??= { program, path }
+  }
+  if (!router) missing.push('slirp4netns or pasta: neither is installed; install the package slirp4netns or passt')
   const { uid, gid, username } = userInfo()
   const ranges = (path: string, option: string): IdRange[] => {
     try {
@@ -54,9 +67,9 @@ export async function findMeans(
     }
   }
   const [uids, gids] = [ranges(subuid, '--add-subuids'), ranges(subgid, '--add-subgids')]
-  if (missing.length > 0) return { missing }
+  if (!router || missing.length > 0) return { missing }
   const found = programs as RootlessMeans['programs']
-  return { missing, means: { programs: found, uids: behindRoot(uid, uids), gids: behindRoot(gid, gids) } }
+  return { missing, means: { router, programs: found, uids: behindRoot(uid, uids), gids: behindRoot(gid, gids) } }
 }
 
 function subordinateRanges(path: string, name: string, uid: number, option: string): IdRange[] {

@@ -1,4 +1,6 @@
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
+import type { HostInterfaces } from './host-interfaces.js'
+import type { RouterProgram } from './requirements.js'
 
 /** What a daemon without root knows from before it entered its namespaces. */
 export interface RootlessSession {
@@ -8,6 +10,9 @@ export interface RootlessSession {
   lock: number
   /** Lower ports of the host belong to root. */
   firstPort: number
+  interfaces: HostInterfaces
+  /** The program that connects the namespace with the host's network, and a process that stays in the host's. */
+  router: { program: RouterProgram; pid: number; findsUdp: boolean }
 }
 
 const variable = 'SKEP_ROOTLESS'

@@ -302,7 +302,7 @@ async function tracePorts(
   service: NetworkService,
   problems: string[],
 ): Promise<TracedPort[]> {
-  const address = controller.dataPath?.address ?? ''
+  const address = controller.kernel.localAddress(controller.dataPath?.address ?? '')
   const published = service.ports.filter(({ publishedPort }) => publishedPort > 0)
   return inTurns(published, async ({ protocol, publishedPort, targetPort, publishMode }) => {
     const skipped = (reason: string): TracedCheck => ({

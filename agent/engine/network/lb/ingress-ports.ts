@@ -97,7 +97,7 @@ export class IngressPorts {
     for (const family of [4, 6] as const) {
       if (families.has(family)) continue
       try {
-        if (taken.proxy)
+        if (taken.proxy) {
           taken.proxy.listen(
             this.given.kernel.run(() =>
               openSocket({
@@ -108,7 +108,9 @@ export class IngressPorts {
               }),
             ),
           )
-        else taken.sockets.push(this.given.kernel.holdPort(port.protocol, anyAddress[family], port.port))
+          const exposed = family === 4 && this.given.kernel.expose('tcp', anyAddress[family], port.port)
+          if (exposed) taken.sockets.push(exposed)
+        } else taken.sockets.push(this.given.kernel.holdPort(port.protocol, anyAddress[family], port.port))
         families.add(family)
       } catch (thrown) {
         const absent = noFamily.has(errnoOf(thrown) ?? '')

@@ -15,9 +15,9 @@ export interface DataPath {
 const overheadBytes = { ipv4: 50, ipv6: 70 }
 const defaultMtu = 1500
 
-/** The MTU of overlay networks over the device with this address. */
-export function overlayMtu(links: Links, address: string): number {
-  return underlayMtu(links, address) - (address.includes(':') ? overheadBytes.ipv6 : overheadBytes.ipv4)
+/** The MTU of overlay networks over a device with this MTU and address. */
+export function overlayMtu(deviceMtu: number, address: string): number {
+  return deviceMtu - (address.includes(':') ? overheadBytes.ipv6 : overheadBytes.ipv4)
 }
 
 /** The MTU of the device with this address. */

@@ -15,7 +15,7 @@ import type { NetworkSpec } from '../types.js'
 import { isEncrypted } from '#model/encrypted-option.js'
 import type { Encryption } from '../wireguard/encryption.js'
 import { tunnelMtu } from '../wireguard/tunnel.js'
-import { encryptedOverlayMtu, hasAddress, overlayMtu, underlayMtu } from './data-path.js'
+import { encryptedOverlayMtu, hasAddress, overlayMtu } from './data-path.js'
 import type { DataPath } from './data-path.js'
 import type { Reachable } from './forwarding.js'
 import type { ForwardingTable } from './forwarding-table.js'
@@ -69,7 +69,7 @@ export class OverlayDriver implements NetworkDriver {
     if (!isEncrypted(network.options)) return
     const { address } = this.ownDataPath(network)
     try {
-      await this.encryption.use(tunnelMtu(underlayMtu(this.kernel.links, address), address))
+      await this.encryption.use(tunnelMtu(this.kernel.underlayMtu(address), address))
     } catch (thrown) {
       throw new StatusError(
         kindOf(thrown),
@@ -252,7 +252,7 @@ export class OverlayDriver implements NetworkDriver {
     const { dataPath } = this
     if (!dataPath)
       throw unavailable(`network ${network.name} cannot be used here yet: this node is waiting for the managers`)
-    if (!hasAddress(this.kernel.links, dataPath.address)) {
+    if (!hasAddress(this.kernel.links, this.kernel.localAddress(dataPath.address))) {
       throw new StatusError(
         'unavailable',
         `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; leave the swarm and join again with --data-path-addr`,
@@ -267,13 +267,14 @@ export class OverlayDriver implements NetworkDriver {
     const vni = Number(network.options[vniOption])
     if (!Number.isInteger(vni) || vni < 1) throw invalid(`network ${network.name} has no VXLAN network identifier`)
     const asked = network.options[mtuOption]
-    const usual = inside ? encryptedOverlayMtu(inside.mtu) : overlayMtu(this.kernel.links, address)
+    const usual = inside ? encryptedOverlayMtu(inside.mtu) : overlayMtu(this.kernel.underlayMtu(address), address)
     const mtu = asked === undefined || asked === '' || asked === '0' ? usual : Number(asked)
     if (!Number.isInteger(mtu) || mtu < mtuMin || mtu > mtuMax)
       throw invalid(`invalid ${mtuOption}: "${String(asked)}"`)
     this.log.debug('making the devices of a network', { network: network.name, vni, mtu })
     const outer = inside?.space.links ?? this.kernel.links
-    return Segment.create(path, network.id, { vni, port, local: inside ? '::' : address, mtu, outer })
+    const local = inside ? '::' : this.kernel.localAddress(address)
+    return Segment.create(path, network.id, { vni, port, local, mtu, outer })
   }
 
   /**
