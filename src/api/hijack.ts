@@ -21,6 +21,12 @@ export function encodeOutput(tty: boolean, chunk: OutputChunk): Uint8Array {
   return tty ? chunk.data : stdcopyFrame(StdStream[chunk.stream], chunk.data)
 }
 
+/** The end of a log that cannot be read further. The lines so far are complete, so the answer says what is missing. */
+export function encodeLogFailure(tty: boolean, thrown: unknown): Uint8Array {
+  const text = Buffer.from(`Error grabbing logs: ${messageOf(thrown)}\n`)
+  return tty ? text : stdcopyFrame(StdStream.systemError, text)
+}
+
 /**
  * Connects the client with a session until its output ends or the client disconnects. The client may close its input
  * first and continue reading.

@@ -427,7 +427,7 @@ export class Engine implements AsyncDisposable {
     frames: AsyncIterable<Uint8Array>
   }> {
     const container = this.find(ref)
-    const source = this.context.logs.source(container, options.restarts)
+    const source = await this.context.logs.sourceOrPlugin(container, options.restarts)
     // Two forms of the same output. Only the one that is read opens anything.
     return {
       tty: source.tty,

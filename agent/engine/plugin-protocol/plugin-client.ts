@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { delay, type Clock } from '#base/clock.js'
-import { errnoOf, ErrorKind, internal, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { errnoOf, ErrorKind, internal, invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { holdSocket } from '../kernel/files.js'
@@ -57,6 +57,13 @@ export class PluginClient {
     const code = errnoOf(thrown) ?? ''
     if (code.startsWith('HPE_'))
       return internal(`plugin ${this.name} answered /${method} with something that is not HTTP`, thrown)
+    if (/CERT|^ERR_(SSL|TLS)_|^UNABLE_TO_VERIFY|^EPROTO$/.test(code)) {
+      const { reason = messageOf(thrown) } = thrown as { reason?: string }
+      return unavailable(
+        `no TLS connection with plugin ${this.name}: ${reason}; check Addr, CAFile, CertFile and KeyFile in its description`,
+        thrown,
+      )
+    }
     if (code === 'ECONNRESET' || code === 'EPIPE')
       return unavailable(
         `plugin ${this.name} ended the connection before it answered /${method}: did it crash?`,
@@ -65,41 +72,57 @@ export class PluginClient {
     return unavailable(`plugin ${this.name} does not answer /${method}: ${messageOf(thrown)}`, thrown)
   }
 
+  /**
+   * Calls a method whose answer is a stream of any length, until `signal` is aborted. Throws like `call`, but has no time
+   * limit.
+   */
+  async *stream(method: string, body: unknown, signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
+    try {
+      const answer = await this.send(method, body, signal)
+      if (answer.statusCode !== 200) await this.readWhole(method, answer)
+      yield* answer as AsyncIterable<Buffer>
+    } catch (thrown) {
+      throw this.explained(method, thrown)
+    }
+  }
+
   private async once(method: string, body: unknown, timeoutMs: number): Promise<Record<string, unknown>> {
+    const abort = new AbortController()
+    const timer = this.clock.setTimer(timeoutMs, () => abort.abort())
+    try {
+      return await this.readWhole(method, await this.send(method, body, abort.signal))
+    } catch (thrown) {
+      if (!abort.signal.aborted) throw thrown
+      throw unavailable(`plugin ${this.name} did not answer /${method} in ${timeoutMs / 1000} seconds`)
+    } finally {
+      timer.cancel()
+    }
+  }
+
+  /** Resolves with the head of the answer. */
+  private async send(method: string, body: unknown, signal: AbortSignal): Promise<IncomingMessage> {
     const { address } = this
     const text = JSON.stringify(body ?? {})
     using held = address.kind === 'unix' && address.foreign ? holdSocket(address.path) : undefined
     const target = held ? { socketPath: held.path } : await this.target()
-    const timedOut = unavailable(`plugin ${this.name} did not answer /${method} in ${timeoutMs / 1000} seconds`)
-    const abort = new AbortController()
-    const timer = this.clock.setTimer(timeoutMs, () => abort.abort(timedOut))
-    try {
-      const answer = await new Promise<IncomingMessage>((resolve, reject) => {
-        const headers = {
-          Accept: contentType,
-          'Content-Type': contentType,
-          'Content-Length': Buffer.byteLength(text),
-          Host: address.kind === 'unix' ? 'plugin' : address.host,
-        }
-        const send = 'key' in target || 'rejectUnauthorized' in target ? httpsRequest : httpRequest
-        const request = send(
-          { ...target, method: 'POST', path: `/${method}`, headers, agent: false, signal: abort.signal },
-          resolve,
-        )
-        request.once('error', (thrown) => reject(abort.signal.aborted ? timedOut : thrown))
-        request.end(text)
-      })
-      const tooMuch = (): Error => internal(`plugin ${this.name} answered with more than ${answerBytesMax} bytes`)
-      return this.read(
-        method,
-        answer.statusCode ?? 0,
-        (await readAtMost(answer as AsyncIterable<Buffer>, answerBytesMax, tooMuch)).toString('utf8'),
-      )
-    } catch (thrown) {
-      throw abort.signal.aborted ? timedOut : thrown
-    } finally {
-      timer.cancel()
-    }
+    return await new Promise<IncomingMessage>((resolve, reject) => {
+      const headers = {
+        Accept: contentType,
+        'Content-Type': contentType,
+        'Content-Length': Buffer.byteLength(text),
+        Host: address.kind === 'unix' ? 'plugin' : address.host,
+      }
+      const send = 'rejectUnauthorized' in target ? httpsRequest : httpRequest
+      const request = send({ ...target, method: 'POST', path: `/${method}`, headers, agent: false, signal }, resolve)
+      request.on('error', reject)
+      request.end(text)
+    })
+  }
+
+  private async readWhole(method: string, answer: IncomingMessage): Promise<Record<string, unknown>> {
+    const tooMuch = (): Error => internal(`plugin ${this.name} answered with more than ${answerBytesMax} bytes`)
+    const bytes = await readAtMost(answer as AsyncIterable<Buffer>, answerBytesMax, tooMuch)
+    return this.read(method, answer.statusCode ?? 0, bytes.toString('utf8'))
   }
 
   private read(method: string, status: number, text: string): Record<string, unknown> {
@@ -124,7 +147,11 @@ export class PluginClient {
     const { host, port, tls } = address
     if (!tls) return { host, port }
     const file = async (path: string | undefined): Promise<Buffer | undefined> =>
-      path === undefined ? undefined : readFile(path)
+      path === undefined
+        ? undefined
+        : readFile(path).catch((thrown: unknown) => {
+            throw invalid(`cannot read ${path}, which the TLSConfig of plugin ${this.name} names: ${messageOf(thrown)}`)
+          })
     const [ca, cert, key] = await Promise.all([file(tls.ca), file(tls.cert), file(tls.key), builtInAuthorities()])
     return {
       host,

@@ -1,7 +1,7 @@
 import type { AttachOptions, LogsOptions, WaitCondition } from '#model/engine-api/attach.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
-import { encodeOutput, serveAttach, serveWebSocket, streamType } from '../hijack.js'
+import { encodeLogFailure, encodeOutput, serveAttach, serveWebSocket, streamType } from '../hijack.js'
 import type { Query } from '../query.js'
 import { atLeast } from '../versions.js'
 import type { Handler } from '../route.js'
@@ -22,8 +22,13 @@ export function streamHandlers(containers: ContainersBackend, clock: Clock) {
     const options = { ...readLogsOptions(query), joinLines: readsStreams(exchange.headers['user-agent']) }
     const { tty, chunks, frames } = await containers.logs(exchange.param('id'), options, signal)
     exchange.startStream(streamType(tty, exchange.version))
-    if (frames) for await (const batch of frames) await exchange.write(batch)
-    else for await (const chunk of chunks) await exchange.write(encodeOutput(tty, chunk))
+    try {
+      if (frames) for await (const batch of frames) await exchange.write(batch)
+      else for await (const chunk of chunks) await exchange.write(encodeOutput(tty, chunk))
+    } catch (thrown) {
+      if (signal.aborted) throw thrown
+      await exchange.write(encodeLogFailure(tty, thrown))
+    }
     exchange.end()
   }
 

@@ -1,10 +1,10 @@
-import { ErrorKind, kindOf, messageOf } from '#base/errors.js'
+import { ErrorKind, kindOf } from '#base/errors.js'
 import { StdStream, stdcopyFrame } from '#base/stdcopy.js'
 import type { Control, LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import { LogPositions } from '#model/log-positions.js'
 import type { Exchange } from '../exchange.js'
 import { readLogsOptions } from '../containers/stream-handlers.js'
-import { streamType } from '../hijack.js'
+import { encodeLogFailure, streamType } from '../hijack.js'
 import type { Handler } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 
@@ -43,9 +43,7 @@ export function serviceLogHandlers(swarm: SwarmBackend) {
         if (messages.length > 0) await exchange.write(Buffer.concat(messages.map(framed)))
     } catch (thrown) {
       if (exchange.signal.aborted) throw thrown
-      // The lines so far are complete, so the answer ends as usual and says what is missing.
-      const text = Buffer.from(`Error grabbing logs: ${messageOf(thrown)}\n`)
-      await exchange.write(tty ? text : stdcopyFrame(StdStream.systemError, text))
+      await exchange.write(encodeLogFailure(tty, thrown))
     }
     exchange.end()
   }

@@ -1,19 +1,20 @@
 import { join } from 'node:path'
 import { existsSync } from 'node:fs'
-import { conflict, errnoOf } from '#base/errors.js'
-import type { Clock, Timer } from '#base/clock.js'
+import { conflict, errnoOf, internal, messageOf } from '#base/errors.js'
+import { withTimeout, type Clock, type Timer } from '#base/clock.js'
 import { parseBytes } from '#base/values.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { deliveryOf } from '../../log-drivers/delivery.js'
 import { onGrowth } from '../../log-drivers/growth.js'
-import { isReadable, isRemote, logLimits, type LogOptions } from '../../log-drivers/options.js'
-import type { LogPlugins } from '../../log-drivers/plugins.js'
+import { isBuiltIn, isReadable, isRemote, logLimits, type LogOptions } from '../../log-drivers/options.js'
+import { findLogPlugin, type LogPlugins } from '../../log-drivers/plugins.js'
 import type { LogWriter } from '../../log-drivers/read.js'
 import { LogSegments } from '../../log-drivers/segments.js'
 import { LogShipper } from '../../log-drivers/shipper.js'
 import { detailsText, requireTag, type LogContext } from '../../log-drivers/tag.js'
 import { openTarget } from '../../log-drivers/targets/factory.js'
+import type { LogTarget } from '../../log-drivers/targets/target.js'
 import { reopenLog } from '../../runtime/conmon.js'
 import type { Container } from '../container.js'
 import type { ContainerRecord } from '../container-record.js'
@@ -36,9 +37,14 @@ const ringBytes = 1024 * 1024
  */
 const overshootBytes = 32 * 1024 * 1024
 
+/** How long a reader of a plugin's log waits until the plugin has got the last lines. */
+const lastLinesMs = 5_000
+
 interface KnownLog {
   segments: LogSegments
   shipper?: LogShipper
+  /** The stream to a plugin from the container's start, until the shipper takes it. */
+  begun?: LogTarget
   /** Set while the log does not grow. */
   watch?: Disposable
   bytes: number
@@ -93,12 +99,76 @@ export class ContainerLogs {
   source(container: Container, restarts = false): LogSource {
     const { driver, options } = configOf(container.record)
     if (!isReadable(driver, options)) throw conflict('configured logging driver does not support reading')
+    return this.files(container, restarts)
+  }
+
+  private files(container: Container, restarts: boolean): LogSource {
+    const { driver, options } = configOf(container.record)
     return {
       segments: this.of(container).segments,
       writer: this.untilClosed(restarts ? allRunsOf(container) : runOf(container)),
       details: detailsText(contextOf(container.record), driver, options),
       tty: container.record.config.Tty ?? false,
     }
+  }
+
+  /**
+   * Like `source`, but as in Docker a plugin that can read its logs is asked for them. While it does not answer, the copy
+   * on this host is read, if there is one.
+   */
+  async sourceOrPlugin(container: Container, restarts = false): Promise<LogSource> {
+    const { driver, options } = configOf(container.record)
+    if (isBuiltIn(driver)) return this.source(container, restarts)
+    const { clock, plugins } = this.deps
+    const [{ readPluginLog, readsLogs }, { infoOf }] = await Promise.all([
+      import('../../log-drivers/plugin-reader.js'),
+      import('../../log-drivers/targets/plugin.js'),
+    ])
+    const client = await findLogPlugin(driver, plugins)
+      .then(async (found) => ((await readsLogs(found.client)) ? found.client : undefined))
+      .catch((thrown: unknown) => {
+        if (!isReadable(driver, options)) throw thrown
+      })
+    if (!client) return this.source(container, restarts)
+    const source = this.files(container, restarts)
+    const sent = async (): Promise<void> => {
+      const shipper = container.isOver ? this.known.get(container.id)?.shipper : undefined
+      if (shipper) await withTimeout(clock, lastLinesMs, shipper.finished(), () => new Error()).catch(() => undefined)
+    }
+    const info = infoOf(options, contextOf(container.record))
+    return {
+      ...source,
+      async *fromPlugin({ follow, ...wanted }, signal) {
+        await sent()
+        using end = follow && !source.writer.ended ? endOf(source.writer) : undefined
+        yield* readPluginLog(
+          client,
+          { ...wanted, info, ...(end && { followUntil: end.ended.then(sent) }) },
+          clock,
+          signal,
+        )
+      },
+    }
+  }
+
+  /** Before a start: tells a plugin of the container. Throws with Docker's text if it refuses or does not answer. */
+  async announce(container: Container): Promise<void> {
+    const { driver, options } = configOf(container.record)
+    if (isBuiltIn(driver)) return
+    const known = this.of(container)
+    // The stream of the last run goes on.
+    if (known.shipper || known.begun) return
+    const target = await openTarget(driver, options, contextOf(container.record), this.deps.clock, this.deps.plugins)
+    await target.begin?.().catch((thrown: unknown) => {
+      throw internal(`failed to initialize logging driver: ${messageOf(thrown)}`, thrown)
+    })
+    known.begun = target
+  }
+
+  /** The start has failed. */
+  withdraw(container: Container): void {
+    const known = this.known.get(container.id)
+    if (known && !known.shipper) takeBegun(known)?.close()
   }
 
   /** The supervisor's log options: where to write, and when to start a new file by itself. Throws for a wrong tag. */
@@ -126,7 +196,9 @@ export class ContainerLogs {
     const shipper = new LogShipper({
       segments: known.segments,
       writer: allRunsOf(container),
-      target: () => openTarget(driver, options, contextOf(container.record), this.deps.clock, this.deps.plugins),
+      target: async () =>
+        takeBegun(known) ??
+        openTarget(driver, options, contextOf(container.record), this.deps.clock, this.deps.plugins),
       positionPath: join(this.deps.paths.container(container.id), 'log-position.json'),
       ...(options['mode'] === 'non-blocking' && {
         bufferBytesMax: parseBytes(options['max-buffer-size'] ?? '') ?? ringBytes,
@@ -140,6 +212,7 @@ export class ContainerLogs {
     void shipper.finished().then(() => {
       if (known.shipper !== shipper) return
       delete known.shipper
+      takeBegun(known)?.close()
       // It was started again while the last run was ending.
       if (container.isUp) this.ship(container)
     })
@@ -147,6 +220,7 @@ export class ContainerLogs {
 
   /** The container's files will be removed. */
   forget(container: Container): void {
+    this.withdraw(container)
     const known = this.known.get(container.id)
     this.known.delete(container.id)
     known?.watch?.[Symbol.dispose]()
@@ -276,6 +350,18 @@ export class ContainerLogs {
     }
     return known
   }
+}
+
+function takeBegun(known: KnownLog): LogTarget | undefined {
+  const { begun } = known
+  delete known.begun
+  return begun
+}
+
+function endOf(writer: LogWriter): Disposable & { ended: Promise<void> } {
+  let stopListening = (): void => undefined
+  const ended = new Promise<void>((resolve) => (stopListening = writer.onChange(() => writer.ended && resolve())))
+  return { ended, [Symbol.dispose]: () => stopListening() }
 }
 
 function configOf({ hostConfig }: ContainerRecord): { driver: string; options: LogOptions } {

@@ -2,7 +2,7 @@ import type { LogsOptions, OutputChunk } from '#model/engine-api/attach.js'
 import { readAhead } from '#base/streams.js'
 import { LogDecoder, logTimeMs, logTimeUtc, type LogLine } from '../../log-drivers/log-line.js'
 import { LogFramer } from '../../log-drivers/frames.js'
-import { readRaw, type LogWriter } from '../../log-drivers/read.js'
+import { readRaw, type LogWriter, type RawPiece } from '../../log-drivers/read.js'
 import type { LogSegments } from '../../log-drivers/segments.js'
 
 const newline = Buffer.from('\n')
@@ -14,6 +14,8 @@ export interface LogSource {
   /** The text that `--details` adds before each line. */
   details: string
   tty: boolean
+  /** Set if the log is read from its plugin instead of the files. */
+  fromPlugin?: (options: LogsOptions, signal: AbortSignal) => AsyncIterable<Buffer>
 }
 
 /**
@@ -22,7 +24,7 @@ export interface LogSource {
  * includes a line without an end.
  */
 export async function* readLogs(
-  { segments, writer }: LogSource,
+  source: LogSource,
   options: LogsOptions,
   signal: AbortSignal,
   unfinished = true,
@@ -37,7 +39,7 @@ export async function* readLogs(
       if (line.ended) parts.push(newline)
       return [{ stream: line.stream, data: Buffer.concat(parts) }]
     })
-  for await (const { data, idle } of readRaw(segments, writer, rawOptions(options), signal)) {
+  for await (const { data, idle } of piecesOf(source, options, signal)) {
     yield* shown(decoder.decode(data))
     // Followers see a prompt at once, before its line is complete.
     if ((idle || decoder.hasPassed) && unfinished) yield* shown(decoder.flush())
@@ -47,10 +49,11 @@ export async function* readLogs(
 
 /** The same in the API's format, with many lines at a time, for logs of any size. */
 export async function* readLogFrames(
-  { segments, writer, details, tty }: LogSource,
+  source: LogSource,
   options: LogsOptions,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
+  const { details, tty } = source
   const { stdout, stderr, timestamps, sinceMs, untilMs, joinLines } = options
   const framer = new LogFramer({
     ...{ stdout, stderr, timestamps, tty },
@@ -60,7 +63,7 @@ export async function* readLogFrames(
     ...(joinLines && { joinLines }),
   })
   const stopping = new AbortController()
-  const raw = readRaw(segments, writer, rawOptions(options), AbortSignal.any([signal, stopping.signal]))
+  const raw = piecesOf(source, options, AbortSignal.any([signal, stopping.signal]))
   for await (const { data } of readAhead(raw, () => stopping.abort())) {
     const frames = data.length === 0 ? data : framer.encode(data)
     if (frames.length > 0) yield frames
@@ -68,6 +71,24 @@ export async function* readLogFrames(
   }
 }
 
-function rawOptions({ follow, tail, sinceMs }: LogsOptions) {
-  return { follow, ...(tail !== undefined && { tail }), ...(sinceMs !== undefined && { sinceMs }) }
+function piecesOf(
+  { segments, writer, fromPlugin }: LogSource,
+  options: LogsOptions,
+  signal: AbortSignal,
+): AsyncGenerator<Piece, void, undefined> {
+  if (fromPlugin) return withEnd(fromPlugin(options, signal))
+  const { follow, tail, sinceMs } = options
+  return readRaw(
+    segments,
+    writer,
+    { follow, ...(tail !== undefined && { tail }), ...(sinceMs !== undefined && { sinceMs }) },
+    signal,
+  )
+}
+
+type Piece = Pick<RawPiece, 'data' | 'idle'>
+
+async function* withEnd(chunks: AsyncIterable<Buffer>): AsyncGenerator<Piece, void, undefined> {
+  for await (const data of chunks) yield { data, idle: false }
+  yield { data: Buffer.alloc(0), idle: true }
 }

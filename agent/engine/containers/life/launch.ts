@@ -27,6 +27,7 @@ export async function launch(context: EngineContext, container: Container): Prom
   written.catch(() => undefined)
   const draft: StartDraft = { rootfs: '', mounts: [], network: 'own', parts: [] }
   try {
+    await context.logs.announce(container)
     for (const step of setUpSteps) {
       // Save the record first, so that it covers every running process.
       if (step === setUpSteps.at(-1)) await written
@@ -68,6 +69,7 @@ async function abandon(
   const { state, hostConfig, restartCount } = container.record
   container.hub?.end()
   container.hub = undefined
+  context.logs.withdraw(container)
   const { written } = await tearDown(context, container)
   context.exitWatch.forget(container.id)
   state.starting = false

@@ -4,9 +4,10 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import protobuf from 'protobufjs/minimal.js'
 import { onAbort } from '#base/abort.js'
-import { withTimeout, type Clock } from '#base/clock.js'
+import { delay, withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { makeNode, NodeKind } from '../../kernel/mknod.js'
+import { unreadBytes } from '../../kernel/pipe-fill.js'
 import type { FoundPlugin } from '../../plugin-protocol/plugins.js'
 import { logFraction, logTimeMs, sentTime, type LogLine } from '../log-line.js'
 import type { LogOptions } from '../options.js'
@@ -18,11 +19,15 @@ export const streamsFolder = '/run/docker/logging'
 const callMsMax = 30_000
 /** A plugin that reads nothing for this long has failed. */
 const writeMsMax = 30_000
+/** The longest pause between two looks at whether the plugin has read everything. */
+const drainPauseMsMax = 100
 
 interface Stream {
   /** Its path for the plugin. */
   file: string
   socket: Socket
+  /** That of the socket. */
+  fd: number
   plugin: FoundPlugin
   /** Its path on this host. */
   path: string
@@ -40,18 +45,18 @@ export function pluginTarget(
     const ended = stream
     stream = undefined
     if (!ended) return
-    // The plugin reads what is left in the FIFO before it answers.
     await ended.plugin.client.call('LogDriver.StopLogging', { File: ended.file }, callMsMax).catch(() => undefined)
     ended.socket.destroy()
     rmSync(ended.path, { force: true })
   }
+  const opened = async (): Promise<Stream> => (stream ??= await start(await find(), infoOf(options, context)))
   return {
+    begin: async () => void (await opened()),
     send: async (lines, signal) => {
       signal.throwIfAborted()
-      stream ??= await start(await find(), infoOf(options, context))
-      const { socket } = stream
+      const open = await opened()
       try {
-        await withTimeout(clock, writeMsMax, write(socket, Buffer.concat(lines.map(frameOf)), signal), () =>
+        await withTimeout(clock, writeMsMax, deliver(open, Buffer.concat(lines.map(frameOf)), clock, signal), () =>
           unavailable('the log plugin reads nothing'),
         )
       } catch (thrown) {
@@ -82,7 +87,17 @@ async function start(plugin: FoundPlugin, info: Record<string, unknown>): Promis
     rmSync(fifo, { force: true })
     throw thrown
   }
-  return { file, socket, plugin, path: fifo }
+  return { file, socket, fd, plugin, path: fifo }
+}
+
+/**
+ * Resolves when the plugin has read the data. What is still in the FIFO is lost if the plugin crashes, and many close it
+ * at once when they hear of the container's end.
+ */
+async function deliver({ socket, fd }: Stream, data: Buffer, clock: Clock, signal: AbortSignal): Promise<void> {
+  await write(socket, data, signal)
+  for (let pauseMs = 1; !socket.destroyed && unreadBytes(fd) > 0; pauseMs = Math.min(2 * pauseMs, drainPauseMsMax))
+    await delay(clock, pauseMs, signal)
 }
 
 function write(socket: Socket, data: Buffer, signal: AbortSignal): Promise<void> {
@@ -97,7 +112,7 @@ function write(socket: Socket, data: Buffer, signal: AbortSignal): Promise<void>
 }
 
 /** The description of a container for plugins, with the names of Docker's protocol. */
-function infoOf(options: LogOptions, context: LogContext): Record<string, unknown> {
+export function infoOf(options: LogOptions, context: LogContext): Record<string, unknown> {
   const [program = '', ...args] = context.command
   return {
     Config: options,

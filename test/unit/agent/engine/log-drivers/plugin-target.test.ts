@@ -172,9 +172,13 @@ describe('a log driver of others', () => {
   it('must exist when a container is created', async () => {
     await requireLogDriver('json-file', plugin.plugins)
     await requireLogDriver('guard', plugin.plugins)
-    await assert.rejects(requireLogDriver('awslogs', plugin.plugins), {
+    await assert.rejects(requireLogDriver('loki', plugin.plugins), {
       kind: 'invalid',
-      message: 'error looking up logging plugin awslogs: plugin "awslogs" not found',
+      message: 'error looking up logging plugin loki: plugin "loki" not found',
     })
+    await assert.rejects(
+      requireLogDriver('splunk', plugin.plugins),
+      /failed to initialize logging driver: .* It is not part of skepd/,
+    )
   })
 })
