@@ -137,6 +137,8 @@ describe('managed plugins', function () {
         'grep " /data " /proc/mounts | cut -d" " -f1,3; cat /data/x',
       )
     await eventually('the file is read', async () => (await read()) === 'folders tmpfs\nhere')
+    await host.docker('cp', 'writer:/data/x', join(host.folder, 'copied'))
+    assert.equal(await read(), 'folders tmpfs\nhere')
     await refused(['plugin', 'disable', name], /plugin \S+ is in use/)
     await refused(['plugin', 'rm', name], /plugin \S+ is in use/)
     assert.deepEqual(JSON.parse(await host.docker('info', '-f', '{{json .Plugins.Volume}}')), ['local'])

@@ -167,6 +167,17 @@ describe('volume plugins', () => {
     )
   })
 
+  it('keep a volume mounted for a copy that outlasts its container', async () => {
+    await volumes.create({ Name: 'data', Driver: 'folders' })
+    await volumes.acquire('data', 'c1')
+    {
+      await using _forCopy = await volumes.keepMounted('data')
+      await volumes.release('data', 'c1')
+      assert.equal(plugin.volumes.get('data')?.users.size, 1)
+    }
+    assert.equal(plugin.volumes.get('data')?.users.size, 0)
+  })
+
   it('show volumes that were made elsewhere, and let them be used', async () => {
     plugin.volumes.set('shared', { mountpoint: join(root, 'content'), users: new Set(), options: {} })
     assert.deepEqual(

@@ -79,6 +79,8 @@ async function readSmall(path: string): Promise<string | undefined> {
 }
 
 function parseAddress(text: string): PluginAddress {
+  if (!URL.canParse(text))
+    throw new Error(`${JSON.stringify(text.slice(0, 100))} is not an address such as unix:///path or tcp://host:port`)
   const url = new URL(text)
   if (url.protocol === 'unix:') return { kind: 'unix', path: decodeURIComponent(url.pathname) }
   if (url.protocol !== 'tcp:' && url.protocol !== 'http:' && url.protocol !== 'https:')
@@ -92,23 +94,20 @@ function parseAddress(text: string): PluginAddress {
   }
 }
 
+/** Keys may be written in any case, as Go reads them. */
+function fieldsOf(value: unknown): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(value ?? {}).map(([key, one]) => [key.toLowerCase(), one]))
+}
+
 function parseDescription(text: string): PluginAddress {
-  const { Addr, TLSConfig } = JSON.parse(text) as {
-    Addr?: unknown
-    TLSConfig?: { InsecureSkipVerify?: unknown; CAFile?: unknown; CertFile?: unknown; KeyFile?: unknown } | null
-  }
-  if (typeof Addr !== 'string') throw new Error('"Addr" must be a string')
-  const address = parseAddress(Addr)
-  if (!TLSConfig || address.kind !== 'tcp') return address
+  const { addr, tlsconfig } = fieldsOf(JSON.parse(text))
+  if (typeof addr !== 'string') throw new Error('"Addr" must be a string')
+  const address = parseAddress(addr)
+  const { insecureskipverify, cafile, certfile, keyfile } = fieldsOf(tlsconfig)
   const file = (value: unknown): string | undefined => (typeof value === 'string' && value !== '' ? value : undefined)
-  const [ca, cert, key] = [file(TLSConfig.CAFile), file(TLSConfig.CertFile), file(TLSConfig.KeyFile)]
-  return {
-    ...address,
-    tls: {
-      insecure: TLSConfig.InsecureSkipVerify === true,
-      ...(ca && { ca }),
-      ...(cert && { cert }),
-      ...(key && { key }),
-    },
-  }
+  const [ca, cert, key] = [file(cafile), file(certfile), file(keyfile)]
+  const insecure = insecureskipverify === true
+  // Empty settings do not turn a `tcp://` address into one with TLS.
+  if (address.kind !== 'tcp' || !(ca || cert || key || insecure)) return address
+  return { ...address, tls: { insecure, ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) } }
 }

@@ -269,6 +269,15 @@ export class VolumeStore {
     }
   }
 
+  /** Mounts a plugin's volume once more, as Docker does while it copies files, until the result is disposed. */
+  async keepMounted(name: string): Promise<AsyncDisposable> {
+    const driver = this.records.get(name)?.driver ?? localDriver
+    const plugin = driver === localDriver ? undefined : await this.pluginOf(driver, `mount ${name}`)
+    const userId = this.ids.hexId()
+    await plugin?.mount(name, userId)
+    return { [Symbol.asyncDispose]: async () => plugin?.unmount(name, userId) }
+  }
+
   /**
    * Fills an empty volume, or an empty folder in it, with the content and attributes of the image's folder at that
    * path. The path in `target` has no links. Does nothing if there is content, or `source` is not a folder.

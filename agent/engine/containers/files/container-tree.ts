@@ -35,10 +35,11 @@ export function openContainerTree(
         if (!process) throw unavailable(`container ${ref} ended just now; try again`)
         const root = rootOnly ? { root: await context.rootfs.mount(container.id) } : rootOf(process)
         const { idMapping: users } = container.record.state
+        const plan = planOf(container, ref, { ...root, ...(users && { users }) })
         resolve({
-          plan: planOf(container, ref, { ...root, ...(users && { users }) }),
+          plan,
           running: true,
-          [Symbol.asyncDispose]: () => Promise.resolve(),
+          [Symbol.asyncDispose]: await keepVolumes(context, rootOnly ? [] : container.record.mounts),
         })
         return
       }
@@ -48,6 +49,21 @@ export function openContainerTree(
     }
     container.exclusive(work).catch(reject)
   })
+}
+
+/** A plugin would unmount the volumes if the container ended during a copy. Returns what lets them go. */
+async function keepVolumes(
+  { volumes, log }: EngineContext,
+  mounts: ContainerRecord['mounts'],
+): Promise<() => Promise<void>> {
+  const kept: AsyncDisposable[] = []
+  // The container has them mounted, so the copy works without a plugin that fails.
+  const failed = (err: unknown): void => log.warn('a plugin failed to mount or unmount a volume for a copy', { err })
+  for (const { type, name } of mounts)
+    if (type === 'volume' && name !== undefined) await volumes.keepMounted(name).then((one) => kept.push(one), failed)
+  return async () => {
+    for (const one of kept.splice(0)) await one[Symbol.asyncDispose]().then(undefined, failed)
+  }
 }
 
 function planOf(

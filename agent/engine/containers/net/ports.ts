@@ -85,6 +85,8 @@ export interface VolumeProvider {
    * `notFound`.
    */
   use<T>(name: string, containerId: string, act: (folder: VolumeFolder) => Promise<T>): Promise<T>
+  /** Keeps a plugin's volume mounted until the result is disposed, also if its container ends. Does nothing for others. */
+  keepMounted(name: string): Promise<AsyncDisposable>
   /**
    * Fills an empty volume, or an empty folder in it, with the content of the image's folder `source`, with owners and
    * modes. The path in `target` has no links. Does nothing if there is content or the image has no such folder.
