@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { Readable } from 'node:stream'
+import { buffer } from 'node:stream/consumers'
 import { platformParameter } from '#api/images/platform.js'
 import { Filters } from '#api/filters.js'
 import { Query } from '#api/query.js'
@@ -124,6 +125,26 @@ describe('platforms of an image', () => {
     assert.equal((await images.prune(new Filters())).SpaceReclaimed, 10)
     await images.remove('app:1', { force: false, prune: true })
     host.assertEmpty()
+  })
+
+  it('include those of other systems, which are inspected and saved but not unpacked', async () => {
+    await using host = await RegistryHost.open(new QuickClock())
+    const { images, store } = host
+    const windows: TestImage = { os: 'windows', layers: [[{ name: 'Files/cmd.exe', content: 'x' }]] }
+    const linux = [architecture, 'riscv64'].map((one): TestImage => ({ architecture: one, layers: [[{ name: one }]] }))
+    const layout = tarOf(...ociLayout('docker.io/library/app:1', [windows, ...linux], { attested: true }))
+    await images.load(Readable.from([layout]), { quiet: true }, () => undefined, signal)
+    await store.collect()
+    const { Id, Os, Manifests } = await images.inspect('app:1', { platform: 'windows/amd64', manifests: true })
+    assert.deepEqual([Id, Os, store.snapshots.layers().length], [imageId(windows), 'windows', 2])
+    assert.deepEqual(
+      Manifests?.map(({ Kind, Available }) => `${Kind} ${Available}`),
+      ['image true', 'image true', 'image true', 'attestation true'],
+    )
+    assert.throws(() => images.forRun('app:1', 'windows/amd64'), /does not provide the specified platform/)
+    const hasWindows = async (...platforms: string[]): Promise<boolean> =>
+      (await buffer(await images.save(['app:1'], signal, platforms))).includes('"os":"windows","created"')
+    assert.deepEqual([await hasWindows(), await hasWindows(here, 'linux/riscv64')], [true, false])
   })
 
   it('are joined to an index, with what describes them', async () => {

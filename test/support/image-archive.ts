@@ -10,6 +10,7 @@ export interface TestImage {
   layers: TarFile[][]
   config?: Record<string, unknown>
   architecture?: string
+  os?: string
   created?: string
   history?: Record<string, unknown>[]
 }
@@ -18,7 +19,7 @@ function configOf(image: TestImage, tars: Uint8Array[]): Buffer {
   return Buffer.from(
     JSON.stringify({
       architecture: image.architecture ?? 'amd64',
-      os: 'linux',
+      os: image.os ?? 'linux',
       created: image.created ?? '2024-05-06T07:08:09Z',
       config: image.config ?? { Cmd: ['sh'], Env: ['PATH=/bin'] },
       rootfs: { type: 'layers', diff_ids: tars.map((tar) => `sha256:${sha(tar)}`) },
@@ -90,7 +91,7 @@ export function ociLayout(
     if (image === options.manifestJsonOf) saved.push({ name: 'manifest.json', content: JSON.stringify([entry]) })
     return {
       ...put(manifest.mediaType, Buffer.from(JSON.stringify(manifest))),
-      platform: { os: 'linux', architecture: image.architecture ?? 'amd64' },
+      platform: { os: image.os ?? 'linux', architecture: image.architecture ?? 'amd64' },
     }
   })
   const statement = {

@@ -6,6 +6,7 @@ import {
   chooseImages,
   indexFile,
   readLayout,
+  type FoundAttachment,
   type FoundImage,
   type FoundIndex,
   type FoundManifest,
@@ -139,13 +140,21 @@ function planEntry(
   if (!first) return undefined
   if (!index) return planned(first)
   const usable = others.filter(({ config }) => config.os === 'linux')
-  const digests = new Set([first, ...usable].map(({ descriptor }) => descriptor.digest))
+  const digests = new Set([first, ...others].map(({ descriptor }) => descriptor.digest))
+  // Without those for other systems, the index could not be pushed or saved whole.
+  const kept = others
+    .filter((image) => !usable.includes(image))
+    .map(({ descriptor, manifest: { config, layers } }): FoundAttachment => {
+      const descriptors = [config, ...layers]
+      const blobs = descriptors.map(({ digest }) => archive.blob(digest))
+      return { descriptor, manifest: archive.blob(descriptor.digest), descriptors, blobs }
+    })
   return {
     ...planned(first),
     index: {
       ...index,
       others: usable.map((image) => ({ ...planned(image), names: [] })),
-      attachments: index.attachments.filter(({ descriptor }) => belongsTo(descriptor, digests)),
+      attachments: [...kept, ...index.attachments.filter(({ descriptor }) => belongsTo(descriptor, digests))],
     },
   }
 }

@@ -27,7 +27,7 @@ export interface IndexEntry {
   descriptor: Descriptor
   /** The id of the image, which may have been removed since. Undefined if it never was here. */
   image?: Digest
-  /** The blobs of a manifest that is not an image, such as an attestation, if they are here. */
+  /** The blobs of a manifest that is not an image for Linux, such as an attestation, if they are here. */
   blobs?: Descriptor[]
 }
 
@@ -45,6 +45,17 @@ export const attestedAnnotation = 'vnd.docker.reference.digest'
 /** The digest of the manifest that an attestation describes. Undefined for other manifests. */
 export function attestedDigest({ annotations }: Descriptor): Digest | undefined {
   return annotations?.[attestationMark] === undefined ? undefined : (annotations[attestedAnnotation] ?? '')
+}
+
+/** Whether a manifest is an image for another system, such as Windows, which is kept without being unpacked. */
+export function isForOtherSystem({ platform }: Descriptor): boolean {
+  return platform !== undefined && platform.os !== 'linux' && platform.os !== 'unknown'
+}
+
+/** The digests of the manifests of these images, and of the index's images for other systems that are here. */
+export function imageManifests({ manifests }: IndexRecord, images: readonly IndexImage[]): Set<Digest> {
+  const others = manifests.filter(({ descriptor, blobs }) => blobs && isForOtherSystem(descriptor))
+  return new Set([...images.map(({ entry }) => entry), ...others].map(({ descriptor }) => descriptor.digest))
 }
 
 /** Whether a manifest that is not an image describes one of these, given by their manifests, or the whole index. */
@@ -96,7 +107,7 @@ export class ImageIndexes {
   async dropOrphans(): Promise<void> {
     for (const index of this.list()) {
       const { digest } = index.descriptor
-      const images = new Set(this.images(digest).map(({ entry }) => entry.descriptor.digest))
+      const images = imageManifests(index, this.images(digest))
       const isOrphan = ({ descriptor, blobs }: IndexEntry): boolean =>
         blobs !== undefined && !belongsTo(descriptor, images)
       if (!index.manifests.some(isOrphan)) continue

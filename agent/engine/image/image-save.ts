@@ -7,7 +7,7 @@ import {
   type Descriptor,
   type Digest,
 } from './descriptor.js'
-import { bestImage, fittingImage, type IndexImage, type IndexRecord } from './image-index.js'
+import { bestImage, fittingImage, isForOtherSystem, type IndexImage, type IndexRecord } from './image-index.js'
 import type { ImageRecord } from './image-record.js'
 import type { ImageStore } from './image-store.js'
 import { attachmentsOf, imageBlobs, indexDocument, isComplete } from './index-content.js'
@@ -90,7 +90,8 @@ function savedImage(
   const isAlone = platforms.length === 1 || (images.length === 1 && !isComplete(store, record))
   if (isAlone) return { names, images: [best.record] }
   const others = images.filter((image) => image !== best).map((image) => image.record)
-  return { names, images: [best.record, ...others], index: { record, images } }
+  const manifests = record.manifests.filter(({ descriptor }) => platforms.length === 0 || !isForOtherSystem(descriptor))
+  return { names, images: [best.record, ...others], index: { record: { ...record, manifests }, images } }
 }
 
 /** Throws `notFound` if it is for none of the platforms. */

@@ -6,11 +6,11 @@ import type {
   ImageManifestSummary,
   ImageSummary,
 } from '#model/engine-api/image.js'
-import { chainIds, type Descriptor, type Digest, type Platform } from './descriptor.js'
-import { attestedDigest, type IndexEntry } from './image-index.js'
+import { chainIds, parsePlatform, platformFit, type Descriptor, type Digest, type Platform } from './descriptor.js'
+import { attestedDigest, isForOtherSystem, type IndexEntry } from './image-index.js'
 import type { ImageRecord, ImageUsers } from './image-record.js'
 import { topChain, type ImageStore } from './image-store.js'
-import type { HistoryEntry, ImageConfigFile } from './manifest.js'
+import { documentBytesMax, parseImageConfig, type HistoryEntry, type ImageConfigFile } from './manifest.js'
 import { familiarName, matchesPattern, type Reference } from './reference.js'
 
 /** The parsed filters of a request. */
@@ -133,7 +133,10 @@ export function manifestsOf(store: ImageStore, users: ImageUsers, record: ImageR
     const { descriptor, image } = entry
     const present = image === undefined ? undefined : store.byId(image)
     const isImage = present !== undefined || (descriptor.platform !== undefined && descriptor.platform.os !== 'unknown')
-    return isImage ? imageManifest(store, users, descriptor, present) : otherManifest(store, entry)
+    if (!isImage) return otherManifest(store, entry)
+    const summary = imageManifest(store, users, descriptor, present)
+    // An image for another system has only its blobs.
+    return entry.blobs ? { ...summary, ...otherManifest(store, entry), Kind: 'image' } : summary
   })
 }
 
@@ -216,8 +219,9 @@ function cut(
  * `docker image inspect`. With a platform, it is the image for that one, with its manifest and not the index. Throws
  * errors of `ImageStore.find`.
  */
-export function inspectImage(store: ImageStore, ref: string, platform?: string): ImageInspect {
-  const record = store.find(ref, platform)
+export async function inspectImage(store: ImageStore, ref: string, platform?: string): Promise<ImageInspect> {
+  const other = platform === undefined ? undefined : await imageOfOtherSystem(store, ref, platform)
+  const record = other ?? store.find(ref, platform)
   const { config } = record
   const names = store.namesOf(store.find(ref).id)
   const top = topChain(record)
@@ -252,6 +256,20 @@ export function inspectImage(store: ImageStore, ref: string, platform?: string):
             platform: platformOf(config),
           },
   }
+}
+
+/** An image of an index that has only blobs here, because it is not for Linux. */
+async function imageOfOtherSystem(store: ImageStore, ref: string, platform: string): Promise<ImageRecord | undefined> {
+  const wanted = parsePlatform(platform)
+  const index = store.indexes.get(store.target(ref))
+  for (const { descriptor, blobs: [configuration] = [] } of index?.manifests ?? []) {
+    if (!index || !configuration || !descriptor.platform || !isForOtherSystem(descriptor)) continue
+    if (platformFit(wanted, descriptor.platform) === 0) continue
+    const { digest: id } = configuration
+    const config = parseImageConfig(await store.content.readAll(id, documentBytesMax), id)
+    return { id, manifest: descriptor, layers: [], config, addedAtMs: index.addedAtMs }
+  }
+  return undefined
 }
 
 function graphData(store: ImageStore, top: string | undefined): Record<string, string> {

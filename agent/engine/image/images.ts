@@ -109,14 +109,12 @@ export class Images {
     return later(() => listImages(this.store, this.users, options))
   }
 
-  inspect(
+  async inspect(
     ref: string,
     { platform, manifests = false }: { platform?: string; manifests?: boolean } = {},
   ): Promise<ImageInspect> {
-    return later(() => {
-      const found = inspectImage(this.store, ref, platform)
-      return manifests ? { ...found, Manifests: manifestsOf(this.store, this.users, this.store.find(ref)) } : found
-    })
+    const found = await inspectImage(this.store, ref, platform)
+    return manifests ? { ...found, Manifests: manifestsOf(this.store, this.users, this.store.find(ref)) } : found
   }
 
   history(ref: string, platform?: string): Promise<ImageHistoryResponseItem[]> {

@@ -1,5 +1,12 @@
 import { digestOf, platformPreference, hostPlatform, type Descriptor, type Digest } from './descriptor.js'
-import { attestedAnnotation, belongsTo, bestImage, type IndexImage, type IndexRecord } from './image-index.js'
+import {
+  attestedAnnotation,
+  belongsTo,
+  bestImage,
+  imageManifests,
+  type IndexImage,
+  type IndexRecord,
+} from './image-index.js'
 import type { ImageRecord } from './image-record.js'
 import type { ImageStore } from './image-store.js'
 import { documentBytesMax, isObject, parseObject } from './manifest.js'
@@ -17,11 +24,11 @@ export function imageBlobs({ id, manifest, layers }: ImageRecord): Digest[] {
 
 /** The attestations of these images that are on this host, each with its blobs. */
 export function attachmentsOf(
-  { manifests }: IndexRecord,
+  index: IndexRecord,
   images: readonly IndexImage[],
 ): { descriptor: Descriptor; blobs: Descriptor[] }[] {
-  const digests = new Set(images.map(({ entry }) => entry.descriptor.digest))
-  return manifests.flatMap(({ descriptor, blobs }) =>
+  const digests = imageManifests(index, images)
+  return index.manifests.flatMap(({ descriptor, blobs }) =>
     blobs && belongsTo(descriptor, digests) ? [{ descriptor, blobs }] : [],
   )
 }
