@@ -18,7 +18,7 @@ import { startFileThread, type FromThread, type ToThread } from './program.js'
  * The number of threads for all pulls, loads, commits and builds. More would only compete for the disk, and each needs
  * some memory.
  */
-const workersMax = availableParallelism() > 2 ? 2 : 1
+const workersMax = Math.min(2, availableParallelism())
 /**
  * An idle thread ends after this time, because it holds some megabytes. It stays longer after long work, because a new one
  * would first have to compile the same functions again, which takes up to a second. Builds and pulls often follow one

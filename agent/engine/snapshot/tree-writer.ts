@@ -20,6 +20,7 @@ import {
   type Stats,
 } from 'node:fs'
 import { promisify } from 'node:util'
+import { isMainThread } from 'node:worker_threads'
 import { errnoOf } from '#base/errors.js'
 import type { FileOwner } from '#model/id-mapping.js'
 import { creatingFor } from '../kernel/file-owner.js'
@@ -47,8 +48,8 @@ const whiteoutFile = (path: ByteString): ByteString => path.replace(/[^/]*$/, `$
 
 const writeAsync = promisify(write)
 const createExclusive = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW
-/** Smaller content is written at once, because using another thread would take longer. */
-const inlineWriteBytesMax = 128 * 1024
+/** Smaller content is written at once, because using another thread would take longer. A thread for files may wait. */
+const inlineWriteBytesMax = isMainThread ? 128 * 1024 : Infinity
 const symlinksFollowedMax = 40
 
 /** How to treat whiteouts in the archive. */
