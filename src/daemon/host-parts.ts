@@ -169,7 +169,8 @@ export async function openHostParts(
       downloadsAtOnce: config['max-concurrent-downloads'],
       uploadsAtOnce: config['max-concurrent-uploads'],
       downloadAttemptsMax: config['max-download-attempts'],
-      userAgent: `skep/${version}`,
+      // Some registries and their proxies tell engines from browsers by the first word.
+      userAgent: `docker/compatible skep/${version}`,
       proxies,
     },
   )

@@ -194,6 +194,15 @@ describe('builds, by the docker client', function () {
     )
   })
 
+  it('leaves a container for each step with --rm=false, with the limits of the build', async () => {
+    const folder = context({ Dockerfile: 'FROM busybox\nLABEL left=yes\nRUN true\n' })
+    await build(folder, '--rm=false', '--cpu-shares=100')
+    const ids = (await host.docker('ps', '-aq', '--filter', 'label=left=yes')).split('\n')
+    const format = '{{.State.Status}} {{.HostConfig.CpuShares}}'
+    assert.equal(await host.docker('inspect', '--format', format, ...ids), 'exited 100\ncreated 100')
+    await host.docker('rm', ...ids)
+  })
+
   it('reports errors with their line', async () => {
     const fails = async (dockerfile: string, pattern: RegExp): Promise<void> => {
       const outcome = await tryBuild(context({ Dockerfile: dockerfile, file: 'x' }), '--force-rm')

@@ -282,6 +282,16 @@ describe('the results of builds', function () {
     assert.match(copy ?? '', /^\/bin\/sh -c #\(nop\) COPY file:[0-9a-f]+ in \/ $/)
   })
 
+  it('come from a file named dockerfile if there is no Dockerfile', async () => {
+    const lower = { name: 'dockerfile', content: 'FROM scratch\nUSER lower\n' }
+    const userOf = async (archive: Buffer): Promise<string | undefined> => {
+      assert.match((await post(daemon.socketPath, '/build?t=cased', archive)).text, /Successfully tagged/)
+      return host.images.forRun('cased').config.User
+    }
+    assert.equal(await userOf(tarOf(lower)), 'lower')
+    assert.equal(await userOf(tarOf(lower, { name: 'Dockerfile', content: 'FROM scratch\nUSER usual\n' })), 'usual')
+  })
+
   it('are reported for each stage to clients of the classic builder', async () => {
     const text = 'FROM scratch AS unused\nADD file /\nFROM scratch\nADD file /\nFROM scratch\nADD Dockerfile /\n'
     const archive = tarOf({ name: 'Dockerfile', content: text }, { name: 'file', content: 'stage' })

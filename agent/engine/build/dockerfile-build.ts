@@ -162,20 +162,23 @@ export class DockerfileBuild {
         : await remoteContext(url, options.dockerfile, join(folder, 'remote'), this.remoteOptions(), emit, signal)
     const dockerfile = remote?.dockerfile ?? options.dockerfile
     const base = this.earlierFiles()
+    // As in Docker, the usual name may be in lower case.
+    const paths = dockerfile === 'Dockerfile' ? [dockerfile, 'dockerfile'] : [dockerfile]
     const ignoreFiles = [`${dockerfile}.dockerignore`, '.dockerignore']
     const { context, files } = await BuildContext.receive(
       remote?.archive ?? archive,
       join(folder, 'context'),
-      { wanted: [dockerfile, ...ignoreFiles], work: deps.files, base, ...(prefix !== undefined && { prefix }) },
+      { wanted: [...paths, ...ignoreFiles], work: deps.files, base, ...(prefix !== undefined && { prefix }) },
       signal,
     )
-    const text = files.get(dockerfile)
+    const path = paths.find((one) => files.has(one)) ?? dockerfile
+    const text = files.get(path)
     if (text === undefined) {
       await context[Symbol.asyncDispose]()
       throw invalid(`Cannot locate specified Dockerfile: ${dockerfile}`)
     }
     const ignored = ignoreFiles.map((name) => files.get(name)).find((rules) => rules !== undefined) ?? ''
-    return { context, path: dockerfile, text, ignored, ...(base && { earlier: base.name }) }
+    return { context, path, text, ignored, ...(base && { earlier: base.name }) }
   }
 
   private run(

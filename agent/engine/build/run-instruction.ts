@@ -12,6 +12,7 @@ import { devicesFor, parseRunDevice, type RunDevice } from './run-devices.js'
 import { createRequest, runToEnd } from './run-command.js'
 import { mountsKey, RunMounts } from './run-mounts.js'
 import type { StageBuilder } from './stage-builder.js'
+import type { StepLine } from './step-line.js'
 
 const networks = ['default', 'none', 'host']
 
@@ -120,6 +121,16 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
     if (remove) await engine.remove(id, { force: true, volumes: true, link: false })
     else await engine.keep(id)
   }
+}
+
+/** With `--rm=false`, the classic builder leaves a container also for a step that only changes settings. It never runs. */
+export async function leaveContainer({ around, image, config }: StageBuilder, line: StepLine): Promise<void> {
+  if (!image) return
+  const { Labels = {}, Env = [] } = config
+  const Cmd = ['/bin/sh', '-c', line.key.replace('/bin/sh -c ', '')]
+  const request = createRequest({ Image: image.id, Cmd, Labels, Env, HostConfig: around.options.hostConfig })
+  const { Id: id = '' } = await around.deps.engine.create(undefined, request, undefined, { withoutImageVolumes: true })
+  await around.emit({ stream: ` ---> Running in ${shortId(id)}\n` })
 }
 
 /** Why a command for this platform cannot run on this host. Undefined if it can. */

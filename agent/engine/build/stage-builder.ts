@@ -20,7 +20,7 @@ import type { Instruction } from './dockerfile.js'
 import { requireVolumeFolders, workingFolderInstruction } from './folder-instructions.js'
 import type { HeldImages } from './held-images.js'
 import { isHeredocMark, type Heredoc } from './logical-lines.js'
-import { runInstruction } from './run-instruction.js'
+import { leaveContainer, runInstruction } from './run-instruction.js'
 import { scriptsFolder } from './run-mounts.js'
 import type { BuildSession } from './session.js'
 import type { SharedSteps, StepClaim } from './shared-steps.js'
@@ -369,6 +369,7 @@ export class StageBuilder {
   async commit(line: StepLine, changes?: StepChanges | NewLayerFiles): Promise<void> {
     const { deps, platform, emit, signal } = this.around
     if (!changes && (await this.useCached(line))) return
+    if (!changes && !this.isBuildKit && !this.around.options.remove) await leaveContainer(this, line)
     const { epochMs } = this.around.args
     const [written, changed] = changes && 'draft' in changes ? [changes] : [undefined, changes]
     const made = await makeImage(
