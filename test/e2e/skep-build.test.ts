@@ -660,6 +660,8 @@ describe('skep build', function () {
     assert.equal(await run('seen'), 'default base\nlater')
     await build(['-t', 'seen', '--build-arg', 'LEVEL=given', folder])
     assert.equal(await run('seen'), 'given base\nlater')
+    const history = await host.docker('history', '--no-trunc', '--format', '{{.CreatedBy}}', 'seen')
+    assert.match(history, /^RUN \|2 LEVEL=later OTHER=base \/bin\/sh -c echo "\$LEVEL" >> seen # buildkit$/m)
     assert.equal(await run('seen', 'stat', '-c', '%U', '/srv', '/srv/deep/given'), 'nobody\nnobody')
   })
 

@@ -105,17 +105,21 @@ export class BuildArgs {
 /** The ARGs that one stage declares. */
 export class StageArgs {
   private readonly declared: Map<string, string | undefined>
+  /** Also those that an ENV has replaced. */
+  private readonly everDeclared: Set<string>
 
   constructor(
     private readonly build: BuildArgs,
     parent: StageArgs | undefined,
   ) {
     this.declared = new Map(parent?.declared)
+    this.everDeclared = new Set(parent?.everDeclared)
   }
 
   declare(name: string, whenMissing: string | undefined): void {
     // Without a value of its own, it keeps that of an earlier declaration, also of the stage below.
     const earlier = this.declared.get(name)
+    this.everDeclared.add(name)
     this.declared.set(name, this.build.givenValue(name) ?? whenMissing ?? this.build.global(name) ?? earlier)
   }
 
@@ -128,9 +132,9 @@ export class StageArgs {
     return this.declared.get(name)
   }
 
-  /** All declared ARGs in their order, as `name=value`. */
-  list(): string[] {
-    return [...this.declared].map(([name, value = '']) => `${name}=${value}`)
+  /** The names of all ARGs, in the order of their first declarations. */
+  names(): string[] {
+    return [...this.everDeclared]
   }
 
   /** The environment of commands, sorted: declared ARGs with a value, and other proxies. */

@@ -8,9 +8,11 @@ import type { StageBuilder } from './stage-builder.js'
 /** WORKDIR: the folder is created if the image does not have it. */
 export async function workingFolderInstruction(stage: StageBuilder, given: string): Promise<void> {
   const folder = posix.join(stage.absolute(given), '.').replace(/(?<=.)\/$/, '')
-  stage.config.WorkingDir = folder
-  const line = { key: `/bin/sh -c #(nop) WORKDIR ${folder}`, words: `WORKDIR ${folder}` }
-  if (folder === '/') return stage.commit(line)
+  // BuildKit keeps an absolute path as it is written.
+  const written = stage.isBuildKit && given.startsWith('/') ? given : folder
+  stage.config.WorkingDir = written
+  const line = { key: `/bin/sh -c #(nop) WORKDIR ${folder}`, words: `WORKDIR ${written}` }
+  if (written === '/') return stage.commit(line)
   if (await stage.useCached(line)) return
   const { User: user = '' } = stage.config
   const { epochMs } = stage.around.args

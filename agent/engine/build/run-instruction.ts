@@ -57,7 +57,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
   const command = withArgs(prefix)
   const line = {
     key: notes.length > 0 ? `${command} # ${notes.join(' ')}` : command,
-    words: `RUN ${withArgs(stage.args.list())} # buildkit`,
+    words: `RUN ${withArgs(stage.args.names().map((name) => `${name}=${stage.lookUp(name) ?? ''}`))} # buildkit`,
   }
   if (await stage.useCached(line)) return
 

@@ -175,7 +175,7 @@ export class StageBuilder {
         const ports = splitWords(text, this.around.escape).sort().join(' ')
         this.change(keyword, ports)
         line = `EXPOSE ${this.expandWords(ports)}`
-        words = `EXPOSE ${exposedPorts([this.expandWords(ports)]).join(' ')}`
+        words = `EXPOSE [${exposedPorts([this.expandWords(text)]).join(' ')}]`
         break
       }
       case 'HEALTHCHECK':
@@ -252,7 +252,7 @@ export class StageBuilder {
   }
 
   /** BuildKit has other words for the history. */
-  private get isBuildKit(): boolean {
+  get isBuildKit(): boolean {
     return this.around.options.steps === true
   }
 
