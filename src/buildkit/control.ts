@@ -48,6 +48,8 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
         await solver.ask(job, frontend, frontendAttrs, await contexts(), call.signal)
         return { response: {}, statements: [] }
       }
+      // An empty graph has no result. Without any graph, the client controls the build.
+      if (request.definition && !request.definition.def?.length && frontend === '') return { response: {}, statements: [] }
       const image = request.definition?.def?.length
         ? await solver.solveGraph(job, request.definition, call.signal)
         : frontend === ''

@@ -473,6 +473,11 @@ describe('builds, by a client of BuildKit', function () {
     await assert.rejects(buildx.call('/moby.buildkit.v1.Control/Nonsense', Buffer.alloc(0)), { code: 12 })
   })
 
+  it('solves an empty graph, which has no result', async () => {
+    await using buildctl = await client({ folders: {} })
+    assert.deepEqual({ ...(await buildctl.solve({ def: [] }, { type: 'moby', attrs: {} })) }, {})
+  })
+
   it('closes the connections of a client that disconnected', async () => {
     const folder = `/proc/${readFileSync(join(host.folder, 'skepd.pid'), 'utf8').trim()}/fd`
     const sockets = (): number => readdirSync(folder).filter((fd) => isSocket(join(folder, fd))).length
