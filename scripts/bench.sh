@@ -2,12 +2,12 @@
 # `npm run bench`: installs missing programs, then measures and prints a table and JSON (also in .cache/bench.json).
 #   npm run bench                                       every bench
 #   npm run bench -- run service memory network raft    only these
-#   npm run bench -- --peer docker                      compared with the distribution's Docker
+#   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's
 #   npm run bench -- build pull --peer buildah          compared with buildah, if it is installed
 #   npm run bench -- writes --peer etcd                 replicated writes beside etcd's
 #   npm run bench -- run --peer podman                  compared with podman, if it is installed
 #   npm run bench -- compose --compose PROGRAM          skep compose beside another program (docker-compose on the PATH)
-#   npm run bench -- projects --project FOLDER --image BASE.tar    builds of a project, with the images that it needs
+#   npm run bench -- projects --project FOLDER[:FILE] --image BASE.tar    builds of a project, with the images that it needs
 #   npm run bench -- large-pull --registry FOLDER       keeps the images of pulls there for the next run
 #   npm run bench -- scale --nodes 1000,5000 --tasks 10000,100000    swarms of simulated nodes, and how the cost grows
 #   npm run bench -- --scale 0.2                        fewer repetitions, for a quick look

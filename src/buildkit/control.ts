@@ -49,7 +49,8 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
         return { response: {}, statements: [] }
       }
       // An empty graph has no result. Without any graph, the client controls the build.
-      if (request.definition && !request.definition.def?.length && frontend === '') return { response: {}, statements: [] }
+      if (request.definition && !request.definition.def?.length && frontend === '')
+        return { response: {}, statements: [] }
       const image = request.definition?.def?.length
         ? await solver.solveGraph(job, request.definition, call.signal)
         : frontend === ''
