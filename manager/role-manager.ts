@@ -164,11 +164,10 @@ class RoleManager implements LoopHandler {
     for (const { nodeId, raftId, address, reachability } of this.raft.members()) {
       statuses.set(nodeId, { raftId, address, leader: raftId === this.raft.selfRaftId, reachability })
     }
-    const changed = this.deps.store
-      .view()
-      .list('node')
-      .filter((node) => !deepEqual(node.managerStatus, statuses.get(node.id)))
-    await batch(this.deps.store, changed, (tx, { id }) => {
+    const view = this.deps.store.view()
+    const ids = new Set([...view.managers().map(({ id }) => id), ...statuses.keys()])
+    const changed = [...ids].filter((id) => !deepEqual(view.get('node', id)?.managerStatus, statuses.get(id)))
+    await batch(this.deps.store, changed, (tx, id) => {
       const node = tx.get('node', id)
       if (!node) return
       const { managerStatus: _, ...rest } = node

@@ -108,10 +108,8 @@ function isHostSubnet(text: string): boolean {
 function withOwnKeys(tx: WriteTx, nodeId: string, description: NodeDescription): NodeDescription {
   const { encryption, ...rest } = description
   if (!encryption) return description
-  const taken = new Set<string>()
-  for (const { id, description: other } of tx.list('node'))
-    if (id !== nodeId) for (const { publicKey } of other?.encryption?.keys ?? []) taken.add(publicKey)
-  const keys = encryption.keys.filter(({ publicKey }) => !taken.has(publicKey)).slice(-encryptionKeysMax)
+  const isOwn = (publicKey: string): boolean => tx.nodesWithKey(publicKey).every((id) => id === nodeId)
+  const keys = encryption.keys.filter(({ publicKey }) => isOwn(publicKey)).slice(-encryptionKeysMax)
   return { ...rest, ...(keys.length > 0 && { encryption: { keys } }) }
 }
 

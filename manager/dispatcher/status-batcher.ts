@@ -49,8 +49,11 @@ export class StatusBatcher {
   private decide(tx: WriteTx, taskId: string, reported: TaskStatus): void {
     const task = tx.get('task', taskId)
     if (!task || task.status.state > reported.state) return
-    if (deepEqual(withoutStamp(task.status), withoutStamp(reported))) return
-    const status = { ...reported, appliedBy: this.managerId, appliedAtMs: Math.floor(this.clock.nowMs()) }
+    if (task.status.state === reported.state && deepEqual(withoutStamp(task.status), withoutStamp(reported))) return
+    const status = Object.assign({}, reported, {
+      appliedBy: this.managerId,
+      appliedAtMs: Math.floor(this.clock.nowMs()),
+    })
     tx.update('task', { ...task, status })
   }
 }

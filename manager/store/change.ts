@@ -7,6 +7,9 @@ export type StoreAction = {
     | { readonly table: K; readonly action: 'remove'; readonly id: string }
 }[TableName]
 
+/** The id of the object that a write concerns. */
+export const idOf = (action: StoreAction): string => (action.action === 'remove' ? action.id : action.object.id)
+
 /** The writes of one transaction: the content of one entry of the Raft log. */
 export interface StoreChange {
   readonly actions: readonly StoreAction[]

@@ -2,10 +2,10 @@ import { assert } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { ErrorKind, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
-import type { ChangeCodec, ReleasedAddress, StoreAction } from './change.js'
+import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
-import { emptyState, perform, type State } from './state.js'
-import type { ReadTx, Store, StoreEvent, WriteTx } from './store.js'
+import { Draft, emptyState, type State } from './state.js'
+import type { ReadTx, Store, StoreEvent, TableName, Tables, WriteTx } from './store.js'
 import { Transaction } from './transaction.js'
 import { View } from './view.js'
 
@@ -132,22 +132,27 @@ export class MemoryStore implements Store, StoreMachine {
     assert(index > this.appliedIndex, `entry ${index} applied after ${this.appliedIndex}`)
     const own = this.pending[0]
     const before = this.applied
-    let actions: readonly StoreAction[]
+    let events: (StoreEvent | undefined)[]
     if (own && sameBytes(own.data, data)) {
       // This transaction was decided here, so its state is known. Its objects get their version now, as on every other
       // manager.
       this.pending.shift()
-      actions = own.actions
-      for (const action of actions) stamp(action, index)
+      events = own.actions.map((action) => {
+        stamp(action, index)
+        return eventOf(index, action, before[action.table].rows.get(idOf(action)))
+      })
       this.applied = own.state
     } else {
-      actions = this.codec.decode(data).actions
-      for (const action of actions) stamp(action, index)
-      this.applied = actions.reduce(perform, before)
+      const draft = new Draft(before)
+      events = this.codec.decode(data).actions.map((action) => {
+        stamp(action, index)
+        return eventOf(index, action, draft.perform(action))
+      })
+      this.applied = draft.state
       this.rebase()
     }
     this.appliedIndex = index
-    for (const action of actions) this.publish(index, before, action)
+    for (const event of events) if (event) this.watchers.publish(event)
     this.watchers.publish({ table: 'commit', action: 'commit', index })
   }
 
@@ -194,29 +199,19 @@ export class MemoryStore implements Store, StoreMachine {
   private rebase(): void {
     let state = this.applied
     for (const pending of this.pending) {
-      state = pending.actions.reduce(perform, state)
-      pending.state = state
+      const draft = new Draft(state)
+      for (const action of pending.actions) draft.perform(action)
+      state = pending.state = draft.state
     }
-  }
-
-  private publish(index: number, before: State, action: StoreAction): void {
-    const event = eventOf(index, before, action)
-    if (event) this.watchers.publish(event)
   }
 }
 
 /** The event of a write, given the previous object. None for removing nothing. */
-function eventOf(index: number, before: State, action: StoreAction): StoreEvent | undefined {
+function eventOf(index: number, action: StoreAction, old: Tables[TableName] | undefined): StoreEvent | undefined {
   const { table } = action
-  if (action.action === 'remove') {
-    const object = before[table].rows.get(action.id)
-    return object && ({ table, action: 'remove', index, object } as StoreEvent)
-  }
-  const old = before[table].rows.get(action.object.id)
-  const { object } = action
-  return (
-    old ? { table, action: 'update', index, object, old } : { table, action: 'create', index, object }
-  ) as StoreEvent
+  if (action.action === 'remove')
+    return old && ({ table, action: 'remove', index, object: old, old: undefined } as StoreEvent)
+  return { table, action: old ? 'update' : 'create', index, object: action.object, old } as StoreEvent
 }
 
 /** Sets the version in place: nobody but the transaction that wrote the object can have it yet. */

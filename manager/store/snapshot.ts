@@ -1,6 +1,7 @@
 import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
 import type { ChangeCodec, ReleasedAddress, StoreAction, StoreChange } from './change.js'
-import { emptyState, perform, tableNames, type State } from './state.js'
+import { Draft, emptyState, tableNames, type State } from './state.js'
+import type { TableName } from './store.js'
 
 /**
  * A snapshot is a stream of records, each with a 4-byte big-endian length. The first record is the format's name.
@@ -24,7 +25,7 @@ export function* writeSnapshot(
   let count = 1
   for (const table of tableNames) {
     let actions: StoreAction[] = []
-    for (const object of state[table].rows) {
+    for (const object of objectsOf(state, table)) {
       actions.push({ table, action: 'create', object } as StoreAction)
       if (actions.length < count) continue
       const data = codec.encode({ actions })
@@ -49,7 +50,7 @@ export async function readSnapshot(
   chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
   codec: ChangeCodec,
 ): Promise<{ state: State; released: readonly ReleasedAddress[] }> {
-  let state = emptyState
+  const draft = new Draft(emptyState)
   let released: readonly ReleasedAddress[] = []
   let rest = Buffer.alloc(0)
   let started = false
@@ -68,13 +69,17 @@ export async function readSnapshot(
       } else if (length === 0) ended = true
       else {
         const change = decode(data, codec)
-        state = change.actions.reduce(perform, state)
+        for (const action of change.actions) draft.perform(action)
         if (change.released?.length) released = change.released
       }
     }
   }
   if (!ended || rest.length > 0) throw damaged('it ends too early')
-  return { state, released }
+  return { state: draft.state, released }
+}
+
+function* objectsOf(state: State, table: TableName): Generator<object, void, undefined> {
+  for (const part of state[table].rows.parts()) yield* part
 }
 
 function decode(data: Uint8Array, codec: ChangeCodec): StoreChange {

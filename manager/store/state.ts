@@ -1,5 +1,5 @@
-import type { StoreAction } from './change.js'
-import { SortedMap } from './sorted-map.js'
+import { idOf, type StoreAction } from './change.js'
+import { SortedMap, type Edit } from './sorted-map.js'
 import type { TableName, Tables } from './store.js'
 import {
   indexKey,
@@ -38,10 +38,10 @@ export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[
 }
 
 interface TableState<T> {
-  readonly rows: SortedMap<T>
+  rows: SortedMap<T>
   /** Maps an index key followed by the object's id to the id. */
-  readonly names: SortedMap<string>
-  readonly indexes: Readonly<Record<string, SortedMap<string>>>
+  names: SortedMap<string>
+  readonly indexes: Record<string, SortedMap<string>>
 }
 
 /** All tables at one moment. Immutable. */
@@ -70,27 +70,78 @@ function foldName(name: string): string {
   return name.toLowerCase()
 }
 
-/** The state with the object added, or replacing the one with its id. */
-export function put<K extends TableName>(state: State, name: K, object: Tables[K]): State {
-  const table: TableState<Tables[K]> = state[name]
-  const old = table.rows.get(object.id)
-  return {
-    ...state,
-    [name]: { rows: table.rows.set(object.id, object), ...reindexed(name, table, object.id, old, object) },
+/** A state that is being changed. The state that it starts from stays as it is. */
+export class Draft {
+  /** The changes so far. It may be kept only after the last one. */
+  readonly state: State
+  private readonly edit: Edit = {}
+
+  constructor(private readonly base: State) {
+    this.state = { ...base }
   }
-}
 
-/** The state without the object. The same state if there is none. */
-export function drop<K extends TableName>(state: State, name: K, id: string): State {
-  const table: TableState<Tables[K]> = state[name]
-  const old = table.rows.get(id)
-  if (old === undefined) return state
-  return { ...state, [name]: { rows: table.rows.delete(id), ...reindexed(name, table, id, old, undefined) } }
-}
+  /** Adds the object, or replaces `old`, which is the one with its id. */
+  put<K extends TableName>(name: K, object: Tables[K], old: Tables[K] | undefined): void {
+    const table = this.table(name)
+    // An object that was decoded has a copy of the id of its own, which need not stay in memory beside the key.
+    if (old) object.id = old.id
+    table.rows = table.rows.set(object.id, object, this.edit)
+    this.reindex(name, table, object.id, old, object)
+  }
 
-/** The state after one write. */
-export function perform(state: State, action: StoreAction): State {
-  return action.action === 'remove' ? drop(state, action.table, action.id) : put(state, action.table, action.object)
+  drop<K extends TableName>(name: K, old: Tables[K]): void {
+    const table = this.table(name)
+    table.rows = table.rows.delete(old.id, this.edit)
+    this.reindex(name, table, old.id, old, undefined)
+  }
+
+  /** Performs one write. Returns the object that it replaced or removed. */
+  perform(action: StoreAction): Tables[TableName] | undefined {
+    const { table } = action
+    const old = this.state[table].rows.get(idOf(action))
+    if (action.action !== 'remove') this.put(table, action.object, old)
+    else if (old) this.drop(table, old)
+    return old
+  }
+
+  /** This draft's own copy of a table. */
+  private table<K extends TableName>(name: K): TableState<Tables[K]> {
+    const table: TableState<Tables[K]> = this.state[name]
+    if (table !== this.base[name]) return table
+    const copy = { rows: table.rows, names: table.names, indexes: { ...table.indexes } }
+    Object.assign(this.state, { [name]: copy })
+    return copy
+  }
+
+  private reindex<K extends TableName>(
+    name: K,
+    table: TableState<Tables[K]>,
+    id: string,
+    old: Tables[K] | undefined,
+    next: Tables[K] | undefined,
+  ): void {
+    const declaration: TableDeclaration<Tables[K]> = declarations[name]
+    const before = old && declaration.name(old)
+    const after = next && declaration.name(next)
+    if (before !== after) table.names = this.moved(table.names, id, nameKeys(before), nameKeys(after))
+    for (const index in declaration.indexes) {
+      const { keysOf, isUnchanged } = declaration.indexes[index] as (typeof declaration.indexes)[string]
+      if (old && next && isUnchanged(old, next)) continue
+      const present = table.indexes[index] as SortedMap<string>
+      table.indexes[index] = this.moved(present, id, old ? keysOf(old) : [], next ? keysOf(next) : [])
+    }
+  }
+
+  private moved(
+    index: SortedMap<string>,
+    id: string,
+    before: readonly string[],
+    after: readonly string[],
+  ): SortedMap<string> {
+    for (const key of before) if (!after.includes(key)) index = index.delete(indexKey(key, id), this.edit)
+    for (const key of after) if (!before.includes(key)) index = index.set(indexKey(key, id), id, this.edit)
+    return index
+  }
 }
 
 /** Ids of the objects under an index key, or under every key that starts with the parts of `key`. */
@@ -103,38 +154,4 @@ export function idsNamed(state: State, name: TableName, objectName: string): str
   return state[name].names.withPrefix(`${foldName(objectName)}\0`)
 }
 
-function reindexed<K extends TableName>(
-  name: K,
-  table: TableState<Tables[K]>,
-  id: string,
-  old: Tables[K] | undefined,
-  next: Tables[K] | undefined,
-): Pick<TableState<Tables[K]>, 'names' | 'indexes'> {
-  const declaration: TableDeclaration<Tables[K]> = declarations[name]
-  const [before, after] = [old && declaration.name(old), next && declaration.name(next)]
-  const names = before === after ? table.names : moved(table.names, id, nameKeys(before), nameKeys(after))
-  let indexes = table.indexes
-  for (const index in declaration.indexes) {
-    const { keysOf, isUnchanged } = declaration.indexes[index] as (typeof declaration.indexes)[string]
-    if (old && next && isUnchanged(old, next)) continue
-    const present = table.indexes[index] as SortedMap<string>
-    const changed = moved(present, id, old ? keysOf(old) : [], next ? keysOf(next) : [])
-    if (changed !== present) indexes = { ...indexes, [index]: changed }
-  }
-  return { names, indexes }
-}
-
 const nameKeys = (name: string | undefined): string[] => (name ? [foldName(name)] : [])
-
-/** Most writes do not change the keys, so the index itself is returned. */
-function moved(
-  index: SortedMap<string>,
-  id: string,
-  before: readonly string[],
-  after: readonly string[],
-): SortedMap<string> {
-  if (before.length === after.length && before.every((key, at) => key === after[at])) return index
-  for (const key of before) if (!after.includes(key)) index = index.delete(indexKey(key, id))
-  for (const key of after) if (!before.includes(key)) index = index.set(indexKey(key, id), id)
-  return index
-}

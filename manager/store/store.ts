@@ -1,5 +1,6 @@
 import type { Subscription } from '#base/watch-queue.js'
 import type { ObjectKind, ObjectsByKind } from '#model/objects.js'
+import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { ReleasedAddress } from './change.js'
@@ -14,6 +15,12 @@ export interface ReadTx {
   get<K extends TableName>(table: K, id: string): Tables[K] | undefined
   /** All objects of a table, ordered by id. */
   list<K extends TableName>(table: K): Tables[K][]
+  /** As `list`, a few dozen objects at a time, for readers that pause. Not while a transaction writes. */
+  listInParts<K extends TableName>(table: K): Iterable<readonly Tables[K][]>
+  /** The nodes that have a `managerStatus`, ordered by id. */
+  managers(): Node[]
+  /** The ids of the nodes that offer this public key for encrypted networks. */
+  nodesWithKey(publicKey: string): string[]
   /** How many objects a table has. */
   count(table: TableName): number
   /**

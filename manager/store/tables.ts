@@ -1,5 +1,7 @@
+import type { Meta } from '#model/object.js'
 import type { TaskSpec } from '#model/service.js'
 import type { TableName, Tables } from './store.js'
+import { storedTask } from './stored-task.js'
 
 /** The declaration of one table, without its rows. */
 export interface TableDeclaration<T> {
@@ -9,6 +11,8 @@ export interface TableDeclaration<T> {
   readonly name: (object: T) => string | undefined
   /** Whether names are unique in this table. */
   readonly uniqueNames: boolean
+  /** The object as the store keeps it, given the one that it replaces. */
+  readonly stored: (object: Omit<T, 'meta'>, meta: Meta, old: T | undefined) => T
   /** The keys of an object in each index. It may have several in one index. */
   readonly indexes: Readonly<Record<string, Index<T>>>
 }
@@ -25,6 +29,7 @@ function table<K extends TableName>(
   declaration: {
     name?: (object: Tables[K]) => string | undefined
     uniqueNames?: boolean
+    stored?: TableDeclaration<Tables[K]>['stored']
     indexes?: Record<string, Index<Tables[K]>>
   } = {},
 ): TableDeclaration<Tables[K]> {
@@ -32,6 +37,7 @@ function table<K extends TableName>(
     kind,
     name: declaration.name ?? (() => undefined),
     uniqueNames: declaration.uniqueNames ?? false,
+    stored: declaration.stored ?? ((object, meta) => ({ ...object, meta }) as unknown as Tables[K]),
     indexes: declaration.indexes ?? {},
   }
 }
@@ -64,6 +70,16 @@ export const networkTable = table('network', {
 /** Several hosts may have the same name. Users then refer to nodes by id. */
 export const nodeTable = table('node', {
   name: (node) => (node.spec.name !== '' ? node.spec.name : node.description?.hostname),
+  indexes: {
+    managers: {
+      keysOf: ({ managerStatus }) => (managerStatus ? [''] : []),
+      isUnchanged: (old, next) => old.managerStatus === next.managerStatus,
+    },
+    keys: {
+      keysOf: ({ description }) => description?.encryption?.keys.map(({ publicKey }) => publicKey) ?? [],
+      isUnchanged: (old, next) => old.description === next.description,
+    },
+  },
 })
 
 export const secretTable = table('secret', { name: (secret) => secret.spec.name, uniqueNames: true })
@@ -86,6 +102,7 @@ export const serviceTable = table('service', {
 export const taskTable = table('task', {
   // A task's usual name ends with its id, which finds it. Only given names need an index.
   name: (task) => (task.annotations.name !== '' ? task.annotations.name : undefined),
+  stored: storedTask,
   indexes: {
     slot: {
       keysOf: (task) => (task.serviceId === '' ? [] : [indexKey(task.serviceId, slotKey(task.slot))]),
@@ -93,22 +110,36 @@ export const taskTable = table('task', {
     },
     node: { keysOf: (task) => [task.nodeId], isUnchanged: (old, next) => old.nodeId === next.nodeId },
     uses: {
-      keysOf: ({ spec, networks, volumes }) => [
-        ...referenceKeys('network', [...networksOf(spec), ...networks.map((attachment) => attachment.network.id)]),
-        ...referenceKeys('secret', secretsOf(spec)),
-        ...referenceKeys('config', configsOf(spec)),
-        ...referenceKeys(
-          'volume',
-          (volumes?.attachments ?? []).map(({ id }) => id),
-        ),
-      ],
+      keysOf: ({ spec, networks, volumes }) =>
+        usesNothing(spec) && networks.length === 0 && !volumes
+          ? []
+          : [
+              ...referenceKeys('network', [
+                ...networksOf(spec),
+                ...networks.map((attachment) => attachment.network.id),
+              ]),
+              ...referenceKeys('secret', secretsOf(spec)),
+              ...referenceKeys('config', configsOf(spec)),
+              ...referenceKeys(
+                'volume',
+                (volumes?.attachments ?? []).map(({ id }) => id),
+              ),
+            ],
       isUnchanged: (old, next) =>
-        old.spec === next.spec && old.networks === next.networks && old.volumes === next.volumes,
+        old.spec === next.spec &&
+        old.volumes === next.volumes &&
+        old.networks.length === next.networks.length &&
+        old.networks.every(({ network }, at) => network.id === next.networks[at]?.network.id),
     },
   },
 })
 
 export const volumeTable = table('volume', { name: (volume) => volume.spec.name, uniqueNames: true })
+
+/** Whether a task needs neither networks nor secrets nor configs. */
+function usesNothing({ networks, container }: TaskSpec): boolean {
+  return networks.length === 0 && !container?.secrets.length && !container?.configs.length && !container?.privileges
+}
 
 /** Ids of the networks that a task asks for. */
 function networksOf(spec: TaskSpec): string[] {

@@ -1,6 +1,6 @@
 import { conflict, ErrorKind, notFound, StatusError } from '#base/errors.js'
 import type { StoreAction } from './change.js'
-import { declarations, drop, put, type State } from './state.js'
+import { declarations, Draft, type State } from './state.js'
 import type { TableName, Tables, WriteTx } from './store.js'
 import type { TableDeclaration } from './tables.js'
 import { View } from './view.js'
@@ -10,7 +10,11 @@ import { View } from './view.js'
  * until the change is applied. The store then sets the index.
  */
 export class Transaction extends View implements WriteTx {
-  private readonly written = new Map<string, StoreAction>()
+  /** The writes in order. Those that a later one has replaced are missing. */
+  private readonly writes: (StoreAction | undefined)[] = []
+  /** The position of each object's write, by table and id. */
+  private readonly positions: Partial<Record<TableName, Map<string, number>>> = {}
+  private readonly draft: Draft
   private open = true
 
   constructor(
@@ -19,16 +23,18 @@ export class Transaction extends View implements WriteTx {
     private readonly nowMs: number,
     private readonly provisionalVersion: number,
   ) {
-    super(state, index)
+    const draft = new Draft(state)
+    super(draft.state, index)
+    this.draft = draft
   }
 
   create<K extends TableName>(table: K, object: Omit<Tables[K], 'meta'>): void {
     this.checkOpen()
     if (this.get(table, object.id)) throw conflict(`${declarations[table].kind} ${object.id} already exists`)
     const meta = { version: this.provisionalVersion, createdAtMs: this.nowMs, updatedAtMs: this.nowMs }
-    const created = { ...object, meta } as unknown as Tables[K]
+    const created = declarations[table].stored(object, meta, undefined)
     this.checkName(table, created)
-    this.write(table, 'create', created)
+    this.write(table, 'create', created, undefined)
   }
 
   update<K extends TableName>(table: K, object: Tables[K]): void {
@@ -39,42 +45,57 @@ export class Transaction extends View implements WriteTx {
       throw new StatusError(ErrorKind.outOfSequence, 'update out of sequence')
     }
     const meta = { version: this.provisionalVersion, createdAtMs: current.meta.createdAtMs, updatedAtMs: this.nowMs }
-    const updated: Tables[K] = { ...object, meta }
+    const updated = declarations[table].stored(object, meta, current)
     this.checkName(table, updated, current)
-    this.write(table, 'update', updated)
+    this.write(table, 'update', updated, current)
   }
 
   remove(table: TableName, id: string): void {
     this.checkOpen()
-    if (!this.get(table, id)) throw notFound(`${declarations[table].kind} ${id} not found`)
-    const key = `${table}\0${id}`
-    const earlier = this.written.get(key)
-    this.written.delete(key)
+    const current = this.get(table, id)
+    if (!current) throw notFound(`${declarations[table].kind} ${id} not found`)
     // An object that this transaction created leaves no trace.
-    if (earlier?.action !== 'create') this.written.set(key, { table, action: 'remove', id })
-    this.state = drop(this.state, table, id)
+    this.record(table, id, (earlier) => (earlier === 'create' ? undefined : { table, action: 'remove', id }))
+    this.draft.drop(table, current)
   }
 
   /** Ends the transaction. Returns its writes, each object once, and the new state. */
   finish(): { actions: StoreAction[]; state: State } {
     this.open = false
-    return { actions: [...this.written.values()], state: this.state }
+    return { actions: this.writes.filter((action) => action !== undefined), state: this.state }
   }
 
-  private write<K extends TableName>(table: K, action: 'create' | 'update', object: Tables[K]): void {
-    const key = `${table}\0${object.id}`
-    const earlier = this.written.get(key)
-    // Removing and creating an object with the same id is an update for everyone else.
-    const kind = earlier?.action === 'create' ? 'create' : earlier?.action === 'remove' ? 'update' : action
-    this.written.delete(key)
-    this.written.set(key, { table, action: kind, object } as StoreAction)
-    this.state = put(this.state, table, object)
+  private write<K extends TableName>(
+    table: K,
+    action: 'create' | 'update',
+    object: Tables[K],
+    current: Tables[K] | undefined,
+  ): void {
+    this.record(table, object.id, (earlier) => {
+      // Removing and creating an object with the same id is an update for everyone else.
+      const kind = earlier === 'create' ? 'create' : earlier === 'remove' ? 'update' : action
+      return { table, action: kind, object } as StoreAction
+    })
+    this.draft.put(table, object, current)
+  }
+
+  /** Puts an object's write last, in place of its earlier one. */
+  private record(
+    table: TableName,
+    id: string,
+    write: (earlier: StoreAction['action'] | undefined) => StoreAction | undefined,
+  ): void {
+    const positions = (this.positions[table] ??= new Map<string, number>())
+    const at = positions.get(id)
+    const action = write(at === undefined ? undefined : this.writes[at]?.action)
+    if (at !== undefined) this.writes[at] = undefined
+    positions.set(id, this.writes.push(action) - 1)
   }
 
   private checkName<K extends TableName>(table: K, object: Tables[K], current?: Tables[K]): void {
     const declaration: TableDeclaration<Tables[K]> = declarations[table]
-    const name = declaration.name(object)
-    if (!declaration.uniqueNames || !name || (current && declaration.name(current) === name)) return
+    const name = declaration.uniqueNames ? declaration.name(object) : undefined
+    if (!name || (current && declaration.name(current) === name)) return
     if (this.allByName(table, name).some((other) => other.id !== object.id)) {
       throw conflict(`name conflicts with an existing object: ${declaration.kind} ${name} already exists`)
     }

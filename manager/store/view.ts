@@ -1,3 +1,4 @@
+import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { idsIn, idsNamed, type State } from './state.js'
@@ -7,7 +8,7 @@ import { indexKey, slotKey } from './tables.js'
 /** Reads of one immutable state. */
 export class View implements ReadTx {
   constructor(
-    protected state: State,
+    protected readonly state: State,
     readonly index: number,
   ) {}
 
@@ -17,6 +18,21 @@ export class View implements ReadTx {
 
   list<K extends TableName>(table: K): Tables[K][] {
     return this.state[table].rows.values()
+  }
+
+  listInParts<K extends TableName>(table: K): Iterable<readonly Tables[K][]> {
+    return this.state[table].rows.parts()
+  }
+
+  managers(): Node[] {
+    return idsIn(this.state, 'node', 'managers', '').flatMap((id) => this.get('node', id) ?? [])
+  }
+
+  nodesWithKey(publicKey: string): string[] {
+    // A node can make up a key that has the index's separator, and begins with that of another node.
+    const hasIt = (id: string): boolean =>
+      this.get('node', id)?.description?.encryption?.keys.some((key) => key.publicKey === publicKey) === true
+    return idsIn(this.state, 'node', 'keys', publicKey).filter(hasIt)
   }
 
   count(table: TableName): number {

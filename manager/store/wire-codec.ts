@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import * as wire from '#wire/object-codecs.js'
-import type { ChangeCodec, StoreAction } from './change.js'
+import { idOf, type ChangeCodec, type StoreAction } from './change.js'
 
 /** Changes as the protobuf messages of `proto/objects.proto`, which the log and snapshots contain. */
 export const wireChangeCodec: ChangeCodec = {
@@ -24,7 +24,7 @@ function toWire(action: StoreAction): wire.StoreAction {
   return {
     action: action.action,
     table,
-    id: action.action === 'remove' ? action.id : action.object.id,
+    id: idOf(action),
     node: objectIf('node'),
     service: objectIf('service'),
     task: objectIf('task'),
@@ -36,11 +36,12 @@ function toWire(action: StoreAction): wire.StoreAction {
   } satisfies Record<typeof table | 'action' | 'table' | 'id', unknown> as wire.StoreAction
 }
 
-function toAction({ action, table, id, ...objects }: wire.StoreAction): StoreAction {
+function toAction(written: wire.StoreAction): StoreAction {
+  const { action, table, id } = written
   if (!(table in wire.objectCodecs))
     throw invalid(`a change names the unknown table ${JSON.stringify(table)}: it was written by a newer version`)
   if (action === 'remove') return { table, action, id }
-  const object = objects[table]
+  const object = written[table]
   if (!object || (action !== 'create' && action !== 'update'))
     throw invalid(`a change of the ${table} ${id} has no object`)
   return { table, action, object } as StoreAction

@@ -148,7 +148,7 @@ function noteProblem(tx: WriteTx, volume: Volume | undefined, problem: string): 
  * asked, because they may not see the volumes' secrets. Throws `notFound` with the remedy.
  */
 function controllerOf(tx: ReadTx, driver: string, attempt: number): string {
-  const managers = tx.list('node').filter(({ managerStatus }) => managerStatus)
+  const managers = tx.managers()
   const able = managers.filter((node) => storageDriverOn(node, driver)?.controller)
   if (able.length === 0)
     throw notFound(

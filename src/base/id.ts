@@ -11,7 +11,11 @@ export interface IdSource {
 
 /** Creates ids with a generator: unguessable with the system's, repeatable with a seeded one. */
 export function idSource(rng: Rng): IdSource {
-  const bytes = (count: number): Uint8Array => Uint8Array.from({ length: count }, () => rng.below(256))
+  const bytes = (count: number): Uint8Array => {
+    const random = new Uint8Array(count)
+    for (let at = 0; at < count; at++) random[at] = rng.below(256)
+    return random
+  }
   return {
     objectId: customRandom('0123456789abcdefghijklmnopqrstuvwxyz', 25, bytes),
     hexId: customRandom('0123456789abcdef', 64, bytes),

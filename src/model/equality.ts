@@ -51,7 +51,8 @@ export function withoutCredentials(spec: TaskSpec): TaskSpec {
  * ignored.
  */
 export function tasksEqualStable(a: Task, b: Task): boolean {
-  return (
-    a === b || deepEqual({ ...a, meta: undefined, status: undefined }, { ...b, meta: undefined, status: undefined })
-  )
+  for (const key in a)
+    if (key !== 'meta' && key !== 'status' && !deepEqual(a[key as keyof Task], b[key as keyof Task])) return false
+  for (const key in b) if (b[key as keyof Task] !== undefined && a[key as keyof Task] === undefined) return false
+  return true
 }
