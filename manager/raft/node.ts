@@ -4,7 +4,7 @@ import type { NamedKey } from '#sys/aes-gcm.js'
 import { NotAppliedError } from '#wire/error-status.js'
 import { Applier } from './applier.js'
 import { ConfChangeKind, type ConfChange } from './core/confchange.js'
-import type { InstallSnapshot, Message, PeerId } from './core/message.js'
+import { EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'
 import { LostEntriesError } from './core/raft-log.js'
 import { Raft, type Refusal } from './core/raft.js'
 import type { Ready } from './core/ready.js'
@@ -386,7 +386,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     this.transport.send(ready.messages)
     const { hardState, entries, snapshot } = ready
     if (snapshot) await this.incoming.commit(snapshot)
-    if (hardState || entries.length > 0 || snapshot) {
+    if (hardState && onlyCommitsChanges(ready)) this.storage.wal.defer(hardState)
+    else if (hardState || entries.length > 0 || snapshot) {
       const mark = snapshot ? { snapshot: { index: snapshot.index, term: snapshot.term } } : {}
       await this.storage.wal.append({ hardState, entries, ...mark }, ready.mustSync)
     }
@@ -477,4 +478,16 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop()
   }
+}
+
+/**
+ * Whether all that the turn has to save is that some changes of the store are committed. That a change of the members
+ * is committed is written at once: without it, a member that restarts may wait for votes of one that is gone.
+ */
+function onlyCommitsChanges({ mustSync, hardState, committedEntries }: Ready): boolean {
+  return (
+    !mustSync &&
+    committedEntries.at(-1)?.index === hardState?.commit &&
+    committedEntries.every(({ kind }) => kind === EntryKind.normal)
+  )
 }

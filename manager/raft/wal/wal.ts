@@ -56,6 +56,8 @@ export interface WalBatch {
 }
 
 interface Pending extends WalBatch {
+  /** A deferred hard state, which comes first. */
+  readonly earlier: HardState | undefined
   readonly sync: boolean
   readonly resolve: () => void
   readonly reject: (failure: Error) => void
@@ -83,6 +85,8 @@ export class Wal {
   private length = 0
   private synced = 0
   private hardState: HardState | undefined
+  /** A hard state that waits for the next write. */
+  private deferred: HardState | undefined
   private lastIndex: number
   private pending: Pending[] = []
   private flushing: Promise<void> | undefined
@@ -169,10 +173,21 @@ export class Wal {
   /** Resolves when the batch is written, or with `sync` when it would survive a crash. Batches keep their order. */
   append(batch: WalBatch, sync: boolean): Promise<void> {
     assert(!this.closed, 'the Raft log is closed')
+    const { deferred: earlier } = this
+    this.deferred = undefined
+    const { hardState, entries, snapshot } = batch
     return new Promise((resolve, reject) => {
-      this.pending.push({ ...batch, sync, resolve, reject })
+      this.pending.push({ earlier, hardState, entries, snapshot, sync, resolve, reject })
       this.flushing ??= this.flush()
     })
+  }
+
+  /**
+   * Writes a hard state before the next batch, or when the log is closed. For a commit index, which a crash may take
+   * back: a write of its own would take half of the time of each change, and keep the next from being synced in one step.
+   */
+  defer(hardState: HardState): void {
+    this.deferred = hardState
   }
 
   private async flush(): Promise<void> {
@@ -203,7 +218,12 @@ export class Wal {
       parts = []
       position = this.length
     }
+    const addHardState = (hardState: HardState): void => {
+      parts.push(...this.record(RecordKind.hardState, encodeHardState(hardState)))
+      this.hardState = hardState
+    }
     for (const batch of group) {
+      if (batch.earlier) addHardState(batch.earlier)
       if (batch.snapshot) {
         parts.push(...this.record(RecordKind.snapshot, encodeMark(batch.snapshot)))
         this.lastIndex = Math.max(this.lastIndex, batch.snapshot.index)
@@ -215,10 +235,7 @@ export class Wal {
         if (this.length - position >= writeBytesMax) await writeParts()
       }
       // Write this after the entries: after a torn write, the commit index must not exceed the last entry.
-      if (batch.hardState) {
-        parts.push(...this.record(RecordKind.hardState, encodeHardState(batch.hardState)))
-        this.hardState = batch.hardState
-      }
+      if (batch.hardState) addHardState(batch.hardState)
     }
     const mustSync = group.some((batch) => batch.sync)
     if (mustSync && this.synced === position && this.handle.writeSynced) {
@@ -318,6 +335,8 @@ export class Wal {
   /** Waits for current writes, syncs, and closes the file. */
   async close(): Promise<void> {
     if (this.closed) return
+    // A failure is kept in `failure`, and loses only what a crash may lose.
+    if (this.deferred) this.append({}, false).catch(() => undefined)
     this.closed = true
     await this.flushing
     if (!this.file) return

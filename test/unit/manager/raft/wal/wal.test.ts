@@ -40,6 +40,23 @@ describe('the Raft write-ahead log', () => {
     assert.deepEqual(content.entries, [...range(1, 24), ...range(25, 26, 2)])
   })
 
+  it('writes a deferred commit index before the next batch, and when it is closed', async () => {
+    const disk = new MemoryDisk()
+    const { wal } = await openOn(disk)
+    const commitOnDisk = async (): Promise<unknown> => (await openOn(disk)).content.hardState?.commit
+    await wal.append({ hardState: { term: 1, vote: 1, commit: 0 }, entries: range(1, 5) }, true)
+    wal.defer({ term: 1, vote: 1, commit: 2 })
+    assert.equal(await commitOnDisk(), 0)
+    await wal.append({ snapshot: { index: 2, term: 1 } }, true)
+    assert.equal(await commitOnDisk(), 2)
+    wal.defer({ term: 1, vote: 1, commit: 3 })
+    await wal.append({ hardState: { term: 2, vote: 2, commit: 4 } }, true)
+    assert.equal(await commitOnDisk(), 4)
+    wal.defer({ term: 2, vote: 2, commit: 5 })
+    await wal.close()
+    assert.equal(await commitOnDisk(), 5)
+  })
+
   it('needs one sync for appends that arrive together', async () => {
     const disk = new MemoryDisk()
     const { wal } = await openOn(disk)
