@@ -42,29 +42,28 @@ export class Allocations {
    * these are taken over.
    */
   restore(tx: ReadTx, clock: Clock, log: Logger, tasks: readonly Task[] = tx.list('task')): void {
-    const nowMs = clock.monotonicMs()
-    const attempt = (what: string, then: () => void) => {
-      try {
-        then()
-      } catch (thrown) {
-        log.error(`allocator: ${what}`, { err: thrown })
-      }
-    }
     for (const network of tx.list('network')) {
       if (isAllocated(network) && isReady(network))
-        attempt(`network ${network.spec.name}`, () => this.restoreNetwork(network))
+        attempt(log, `network ${network.spec.name}`, () => this.restoreNetwork(network))
     }
     for (const service of tx.list('service')) {
       const clashes = this.ports.claim({ id: service.id, name: service.spec.name }, service.endpoint?.ports ?? [])
       for (const port of clashes)
         log.error(`allocator: port ${port.publishedPort} of service ${service.spec.name} belongs to another service`)
       for (const { networkId, address } of service.endpoint?.virtualIps ?? []) {
-        attempt(`virtual IP of service ${service.spec.name}`, () =>
+        attempt(log, `virtual IP of service ${service.spec.name}`, () =>
           this.ipam.claim(networkId, address, serviceOwner(service.id)),
         )
       }
     }
+    this.restoreTasks(tasks, clock, log)
+  }
+
+  /** Takes over the addresses of more tasks, after `restore`. */
+  restoreTasks(tasks: readonly Task[], clock: Clock, log: Logger): void {
+    const nowMs = clock.monotonicMs()
     for (const task of tasks) {
+      if (task.networks.length === 0) continue
       // The last leader's clock may have been ahead.
       const endedAgoMs = Math.max(0, clock.nowMs() - (task.status.appliedAtMs ?? task.status.timestampMs))
       for (const attachment of task.networks) {
@@ -73,7 +72,7 @@ export class Allocations {
         const vni = vniIn(attachment.network)
         if (vni !== undefined) this.vnis.pass(vni)
         if (task.status.state <= TaskState.running)
-          attempt(`task ${task.id}`, () => this.restoreAttachment(task, attachment))
+          attempt(log, `task ${task.id}`, () => this.restoreAttachment(task, attachment))
         else if (endedAgoMs < addressRestMs) {
           for (const address of attachment.addresses)
             this.ipam.rest(attachment.network.id, address, nowMs - endedAgoMs + addressRestMs)
@@ -261,4 +260,12 @@ function poolsOf(cluster: Cluster | undefined): readonly string[] {
 
 function subnetSizeOf(cluster: Cluster | undefined): number {
   return cluster && cluster.subnetSize > 0 ? cluster.subnetSize : defaults.subnetSize
+}
+
+function attempt(log: Logger, what: string, then: () => void): void {
+  try {
+    then()
+  } catch (thrown) {
+    log.error(`allocator: ${what}`, { err: thrown })
+  }
 }

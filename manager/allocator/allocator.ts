@@ -4,9 +4,11 @@ import { deepEqual } from '#model/equality.js'
 import { isPluginDriver, type Network } from '#model/network.js'
 import type { Service } from '#model/service.js'
 import { overlaps, parseSubnet } from '#model/subnet.js'
+import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import { TaskState } from '#model/task-state.js'
-import { pendingScheduling, type NetworkAttachment, type Task } from '#model/task.js'
+import { pendingScheduling, type NetworkAttachment, type Task, type TaskStatus } from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { Allocations } from './allocations.js'
@@ -81,12 +83,19 @@ class Allocator implements LoopHandler {
       this.wake()
     })
     this.plugins = plugins
-    this.state.restore(tx, this.deps.clock, this.deps.log)
+    this.state.restore(tx, this.deps.clock, this.deps.log, [])
+  }
+
+  *read(tx: ReadTx): Steps {
+    for (const tasks of tx.listInParts('task')) {
+      this.state.restoreTasks(tasks, this.deps.clock, this.deps.log)
+      for (const task of tasks) if (task.status.state === TaskState.new) this.tasks.add(task.id)
+      yield
+    }
     for (const { networkId, address, restsUntilMs } of this.released?.resting() ?? [])
       this.state.ipam.rest(networkId, address, restsUntilMs)
     for (const network of tx.list('network')) this.networks.add(network.id)
     for (const service of tx.list('service')) this.services.add(service.id)
-    for (const task of tx.list('task')) if (task.status.state === TaskState.new) this.tasks.add(task.id)
   }
 
   observe(change: StoreChange): void {
@@ -244,16 +253,17 @@ class Allocator implements LoopHandler {
       if (problem !== undefined) throw new Error(problem)
       const { wanted, asked } = this.attachments(tx, task, service)
       const networks = this.state.attach(task.id, wanted, asked, this.deps.clock.monotonicMs())
-      const status = {
-        ...task.status,
+      const status: TaskStatus = {
         state: TaskState.pending,
         timestampMs,
         appliedAtMs: timestampMs,
         message: pendingScheduling,
         err: '',
+        ports: task.status.ports,
+        appliedBy: task.status.appliedBy,
       }
-      const endpoint = service && (service.endpoint ?? { spec: endpointSpecOf(service), ports: [], virtualIps: [] })
-      tx.update('task', { ...task, networks, ...(endpoint && { endpoint }), status })
+      const endpoint = service ? (service.endpoint ?? emptyEndpointOf(service)) : task.endpoint
+      tx.update('task', { ...task, networks, endpoint, status })
     } catch (thrown) {
       this.stuckTasks.add(id)
       const err = messageOf(thrown)

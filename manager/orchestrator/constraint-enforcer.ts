@@ -5,10 +5,13 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { batch } from '../store/batch.js'
 import type { ReadTx } from '../store/store.js'
-import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { deepEqual, taskSpecsEqual } from '#model/equality.js'
 import { matchesPlacement } from './placement.js'
 import { byCreation } from './slots.js'
+
+/** The most nodes and tasks to look at without a pause. A new leader has to look at all of them. */
+const lookedAtMax = 1_000
 
 /**
  * The tasks that their node may no longer run, because its labels, role or platform break a constraint, or its
@@ -94,14 +97,25 @@ class ConstraintEnforcer implements LoopHandler {
   }
 
   async run(): Promise<void> {
+    while (this.nodes.size > 0) {
+      await this.checkSome()
+      if (this.nodes.size > 0) await nextTurn()
+    }
+  }
+
+  private async checkSome(): Promise<void> {
     const view = this.deps.store.view()
     const rejected: Task[] = []
+    let lookedAt = 0
     for (const id of this.nodes) {
+      if (lookedAt++ >= lookedAtMax) break
       this.nodes.delete(id)
       const node = view.get('node', id)
       // The resources of a node are unknown until it has described itself.
-      if (node?.description)
-        rejected.push(...misfits(node, view.tasksByNode(id), (serviceId) => view.get('service', serviceId)))
+      if (!node?.description) continue
+      const tasks = view.tasksByNode(id)
+      lookedAt += tasks.length
+      rejected.push(...misfits(node, tasks, (serviceId) => view.get('service', serviceId)))
     }
     const timestampMs = this.deps.clock.nowMs()
     await batch(this.deps.store, rejected, (tx, { id }) => {

@@ -4,6 +4,7 @@ import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { nextTurn, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { inFlight } from './init-tasks.js'
@@ -47,7 +48,7 @@ interface Filling {
 const stepsMax = 200
 
 /** The most tasks to look at in one transaction. A new leader has to look at all of them. */
-const lookedAtMax = 5_000
+const lookedAtMax = 2_000
 
 /**
  * The orchestrator of one kind of service. It records which services and tasks changed. Then, in transactions against
@@ -60,6 +61,10 @@ export class ServiceLoop implements LoopHandler {
   readonly updates: UpdateSupervisor
   private readonly dirty = new Set<ServiceId>()
   private readonly changedTasks = new Set<TaskId>()
+  /** Nodes whose tasks have to be checked. */
+  private readonly changedNodes = new Set<string>()
+  /** All services of this kind. */
+  private readonly services = new Set<ServiceId>()
   /** Plans that take several transactions. Each of these need not compare the service with all of its tasks again. */
   private readonly filling = new Map<ServiceId, Filling>()
   private readonly factory: TaskFactory
@@ -77,21 +82,29 @@ export class ServiceLoop implements LoopHandler {
     this.updates = new UpdateSupervisor(deps.clock, this.factory, this.restarts, deps.log, wake)
   }
 
-  reset(tx: ReadTx): void {
+  reset(): void {
     this.stop()
     this.dirty.clear()
     this.changedTasks.clear()
+    this.changedNodes.clear()
+    this.services.clear()
     this.filling.clear()
+  }
+
+  *read(tx: ReadTx): Steps {
     for (const service of tx.list('service')) {
       if (!this.kind.relates(service)) continue
+      this.services.add(service.id)
       this.dirty.add(service.id)
       const tasks = tx.tasksByService(service.id)
       const nowMs = this.deps.clock.nowMs()
       const { delayed, restarts, ended } = inFlight(service, tasks, nowMs)
       this.restarts.restoreHistory(isJob(service), restarts, ended)
       for (const { task, remainingMs, old } of delayed) this.restarts.delayStart(tx, task.id, remainingMs, old)
-      for (const task of tasks) {
-        this.changedTasks.add(task.id)
+      for (const [at, task] of tasks.entries()) {
+        if (at % stepsMax === 0) yield
+        if (isWanted(task) && this.kind.verdict(service, task, tx.get('node', task.nodeId)) !== 'keep')
+          this.changedTasks.add(task.id)
         const { state } = task.status
         // If nobody saw the task end, only its creation shows how long it may have run.
         const sinceMs = state === TaskState.running ? statusTimeMs(task) : task.meta.createdAtMs
@@ -127,11 +140,19 @@ export class ServiceLoop implements LoopHandler {
   }
 
   private hasWork(): boolean {
-    return this.dirty.size > 0 || this.changedTasks.size > 0 || this.restarts.hasDue || this.updates.hasReady
+    return (
+      this.dirty.size > 0 ||
+      this.changedTasks.size > 0 ||
+      this.changedNodes.size > 0 ||
+      this.restarts.hasDue ||
+      this.updates.hasReady
+    )
   }
 
   private observeService(service: Service, removed: boolean): void {
     if (!this.kind.relates(service)) return
+    if (removed) this.services.delete(service.id)
+    else this.services.add(service.id)
     if (removed || service.pendingDelete) {
       this.dirty.delete(service.id)
       this.filling.delete(service.id)
@@ -143,19 +164,22 @@ export class ServiceLoop implements LoopHandler {
   }
 
   private observeTask(task: Task, removed: boolean): void {
-    if (task.serviceId === '') return
-    const service = this.deps.store.view().get('service', task.serviceId)
-    if (!service || !this.kind.relates(service)) return
-    this.updates.touch(service.id)
-    if (this.kind.followsTasks || (removed && isWanted(task))) this.dirty.add(service.id)
-    if (!removed && isWanted(task)) this.changedTasks.add(task.id)
+    const serviceId = task.serviceId as ServiceId
+    if (!this.services.has(serviceId)) return
+    this.updates.touch(serviceId, task)
+    if (this.kind.followsTasks || (removed && isWanted(task))) this.dirty.add(serviceId)
+    if (removed || !isWanted(task)) return
+    // Most changes are steps on the way to running, about which nothing is to decide. Each later one is observed too.
+    const view = this.deps.store.view()
+    const service = view.get('service', serviceId)
+    if (service && this.kind.verdict(service, task, view.get('node', task.nodeId)) !== 'keep')
+      this.changedTasks.add(task.id)
   }
 
   private observeNode(node: Node): void {
-    const view = this.deps.store.view()
-    for (const task of view.tasksByNode(node.id)) if (isWanted(task)) this.changedTasks.add(task.id)
-    if (!this.kind.followsNodes) return
-    for (const service of view.list('service')) if (this.kind.relates(service)) this.dirty.add(service.id)
+    if (this.services.size === 0) return
+    this.changedNodes.add(node.id)
+    if (this.kind.followsNodes) for (const id of this.services) this.dirty.add(id)
   }
 
   /** The work of one transaction. */
@@ -166,6 +190,11 @@ export class ServiceLoop implements LoopHandler {
     const { started, ended } = this.restarts.startDue(tx, left)
     left -= started
     for (const taskId of ended) this.changedTasks.add(taskId)
+    for (const nodeId of this.changedNodes) {
+      if (this.changedTasks.size >= lookedAtMax) break
+      this.changedNodes.delete(nodeId)
+      for (const task of tx.tasksByNode(nodeId)) if (isWanted(task)) this.changedTasks.add(task.id)
+    }
     for (const taskId of this.changedTasks) {
       if (left <= 0 || lookedAt++ >= lookedAtMax) return
       this.changedTasks.delete(taskId)

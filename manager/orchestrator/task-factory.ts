@@ -1,9 +1,10 @@
 import type { IdSource } from '#base/id.js'
 import type { Cluster } from '#model/cluster.js'
+import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import type { TaskId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
-import { EndpointMode, UpdateState, type EndpointSpec, type Service, type TaskSpec } from '#model/service.js'
+import { UpdateState, type Service, type TaskSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { matchesPlacement } from './placement.js'
@@ -25,9 +26,13 @@ export interface TaskFactory {
 /** One object for all tasks, of which there may be a million. */
 const unnamed: Annotations = { name: '', labels: {} }
 
-/** The endpoint settings of services that have none. */
-function endpointSpec(service: Pick<Service, 'spec'>): EndpointSpec {
-  return service.spec.endpoint ?? { mode: EndpointMode.vip, ports: [] }
+const serviceAnnotations = new WeakMap<Service['spec'], Annotations>()
+
+/** One object for all tasks of a spec, which is encoded once too. */
+function annotationsOf({ spec }: Service): Annotations {
+  let annotations = serviceAnnotations.get(spec)
+  if (!annotations) serviceAnnotations.set(spec, (annotations = { name: spec.name, labels: spec.labels }))
+  return annotations
 }
 
 /**
@@ -42,14 +47,14 @@ export function newTask(
   desiredState: TaskState = runState(service),
 ): NewTask {
   const logDriver = service.spec.task.logDriver ?? cluster?.spec.taskDefaults.logDriver
-  return {
+  const task: NewTask = {
     id: factory.ids.objectId() as TaskId,
     spec: service.spec.task,
     specVersion: service.specVersion,
     serviceId: service.id,
     slot: 'slot' in place ? place.slot : 0,
     nodeId: 'nodeId' in place ? place.nodeId : '',
-    serviceAnnotations: { name: service.spec.name, labels: service.spec.labels },
+    serviceAnnotations: annotationsOf(service),
     annotations: unnamed,
     status: {
       state: TaskState.new,
@@ -61,11 +66,12 @@ export function newTask(
     },
     desiredState,
     networks: [],
-    endpoint: { spec: endpointSpec(service), ports: [], virtualIps: [] },
-    ...(logDriver ? { logDriver } : {}),
+    endpoint: emptyEndpointOf(service),
     assignedGenericResources: [],
-    ...(isJob(service) ? { jobIteration: service.jobStatus?.jobIteration ?? 0 } : {}),
   }
+  if (logDriver) task.logDriver = logDriver
+  if (isJob(service)) task.jobIteration = service.jobStatus?.jobIteration ?? 0
+  return task
 }
 
 /**
@@ -97,6 +103,6 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   return (
     !sameContainer ||
     !samePlacement ||
-    (task.endpoint !== undefined && !deepEqual(endpointSpec(service), task.endpoint.spec))
+    (task.endpoint !== undefined && !deepEqual(emptyEndpointOf(service).spec, task.endpoint.spec))
   )
 }

@@ -4,6 +4,7 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { Service } from '#model/service.js'
 import { batch } from '../store/batch.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { raiseDesired } from './plan.js'
@@ -50,7 +51,9 @@ function isGone(task: Task, nodeExists: boolean): boolean {
  */
 class TaskReaper implements LoopHandler {
   readonly name = 'task reaper'
-  private readonly dirty = new Map<string, DirtySlot>()
+  private dirty = new Map<string, DirtySlot>()
+  /** The slots that were dirty when the present check began, and that it has not reached. */
+  private checking: Iterator<[string, DirtySlot]> | undefined
   /** Tasks to delete if they have stopped. One that has not comes back with its next change. */
   private readonly leaving = new Set<string>()
   private readonly orphanedServices = new Set<string>()
@@ -58,22 +61,33 @@ class TaskReaper implements LoopHandler {
   private readonly strays = new Set<string>()
   private timer: Timer | undefined
   private slotsDue = false
+  /** How many of the dirty slots the last check has left for the next one. */
+  private repeated = 0
 
   constructor(
     private readonly deps: LoopDeps,
     private readonly wake: () => void,
   ) {}
 
-  reset(tx: ReadTx): void {
+  reset(): void {
     this.stop()
     this.dirty.clear()
     this.leaving.clear()
     this.orphanedServices.clear()
     this.strays.clear()
-    for (const task of tx.list('task')) {
-      this.noteTask(task)
-      this.noteSlot(task)
-      if (task.serviceId !== '' && !tx.get('service', task.serviceId)) this.orphanedServices.add(task.serviceId)
+    this.checking = undefined
+  }
+
+  *read(tx: ReadTx): Steps {
+    for (const tasks of tx.listInParts('task')) {
+      for (const task of tasks) {
+        this.noteTask(task)
+        if (task.serviceId === '') continue
+        const isAlone = isWanted(task) && task.slot > 0 && tx.tasksBySlot(task.serviceId, task.slot).length === 1
+        if (!isAlone) this.noteSlot(task)
+        if (!tx.get('service', task.serviceId)) this.orphanedServices.add(task.serviceId)
+      }
+      yield
     }
     for (const service of tx.list('service')) if (service.pendingDelete) this.orphanedServices.add(service.id)
     this.slotsDue = true
@@ -108,11 +122,18 @@ class TaskReaper implements LoopHandler {
     await this.releaseServices()
     await this.orphanStrays()
     const doomed = this.takeGone()
-    if (this.slotsDue || this.dirty.size > dirtySlotsMax) doomed.push(...this.takeExcess())
+    if (!this.checking && (this.slotsDue || this.dirty.size - this.repeated > dirtySlotsMax)) {
+      this.checking = this.dirty.entries()
+      this.dirty = new Map()
+      this.slotsDue = false
+      this.repeated = 0
+    }
+    doomed.push(...this.takeExcess())
     await batch(this.deps.store, doomed, (tx, id) => {
       if (tx.get('task', id)) tx.remove('task', id)
     })
-    if (this.dirty.size > 0) this.schedule()
+    if (this.checking) this.wake()
+    else if (this.dirty.size > 0) this.schedule()
   }
 
   stop(): void {
@@ -186,15 +207,19 @@ class TaskReaper implements LoopHandler {
     return gone
   }
 
+  /** Continues the check of slots. */
   private takeExcess(): string[] {
-    this.slotsDue = false
     const view = this.deps.store.view()
     const retention =
       view.list('cluster')[0]?.spec.orchestration.taskHistoryRetentionLimit ?? defaults.taskHistoryRetentionLimit
     const excess: string[] = []
-    const slots = [...this.dirty]
-    this.dirty.clear()
-    for (const [key, { serviceId, slot, nodeId }] of slots) {
+    for (let count = 0; this.checking && count < dirtySlotsMax; count++) {
+      const next = this.checking.next()
+      if (next.done) {
+        this.checking = undefined
+        break
+      }
+      const [key, { serviceId, slot, nodeId }] = next.value
       const service = view.get('service', serviceId)
       if (!service) continue
       const limit = historyLimit(service, retention)
@@ -207,7 +232,9 @@ class TaskReaper implements LoopHandler {
         limit,
       )
       excess.push(...remove.map((task) => task.id))
-      if (again) this.dirty.set(key, { serviceId, slot, nodeId })
+      if (!again) continue
+      this.dirty.set(key, { serviceId, slot, nodeId })
+      this.repeated++
     }
     return excess
   }

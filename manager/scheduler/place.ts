@@ -146,7 +146,11 @@ function settle(task: Task, node: NodeInfo, volumes: VolumeSet | undefined): Dec
   const choice = volumes?.choose(task, node.node)
   const attachments = choice && 'attachments' in choice ? choice.attachments : []
   const nodeId = node.node.id
-  node.add({ ...task, assignedGenericResources: generic })
+  node.add(
+    generic.length > 0 || task.assignedGenericResources.length > 0
+      ? { ...task, assignedGenericResources: generic }
+      : task,
+  )
   if (attachments.length === 0) return { task, nodeId, generic }
   const status = { ...task.status, state: TaskState.assigned }
   volumes?.setTask({ ...task, nodeId, status, volumes: { attachments } })

@@ -9,6 +9,7 @@ import {
   type TaskStatus,
 } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { Filter } from './filters/filter.js'
@@ -42,16 +43,25 @@ export class Scheduler implements LoopHandler {
 
   constructor(private readonly deps: LoopDeps) {}
 
-  reset(tx: ReadTx): void {
+  reset(): void {
     this.nodes = new NodeSet()
     this.volumes = this.newVolumes()
     this.filters = [...defaultFilters, volumesFilter(this.volumes)]
     this.queue.clear()
     this.stuck.clear()
     this.decided.clear()
-    for (const node of tx.list('node')) this.nodes.setNode(node)
+  }
+
+  *read(tx: ReadTx): Steps {
+    for (const nodes of tx.listInParts('node')) {
+      for (const node of nodes) this.nodes.setNode(node)
+      yield
+    }
     for (const volume of tx.list('volume')) this.volumes.setVolume(volume)
-    for (const task of tx.list('task')) this.noteTask(task)
+    for (const tasks of tx.listInParts('task')) {
+      for (const task of tasks) this.noteTask(task)
+      yield
+    }
   }
 
   observe(change: StoreChange): void {

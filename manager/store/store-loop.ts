@@ -5,6 +5,7 @@ import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
+import { finishSteps, stepForAWhile, type Steps } from './steps.js'
 import type { ReadTx, Store, StoreEvent } from './store.js'
 
 /** The dependencies of every loop of a leader. */
@@ -25,6 +26,8 @@ export interface LoopHandler {
   readonly name: string
   /** Forgets everything and reads the whole store. Called at the start, and whenever changes may have been missed. */
   reset(tx: ReadTx): void
+  /** The part of `reset` that may take long. Neither `observe` nor `run` is called before it has ended. */
+  read?(tx: ReadTx): Steps
   /** Records what a change requires, in commit order. Must be fast, and may be called while `run` is waiting. */
   observe(change: StoreChange): void
   /** Does the recorded work. Never runs twice at once. After a failure, `reset` is called and it runs again. */
@@ -45,6 +48,9 @@ export function nextTurn(): Promise<void> {
 export class StoreLoop implements AsyncDisposable {
   private stopped = false
   private wanted = false
+  private isRunning = false
+  /** Set while the handler reads the store, with the events that have come since. */
+  private reading: { steps: Steps; backlog: StoreEvent[][] } | undefined
   private wakeRunner: (() => void) | undefined
   private subscription: Subscription<StoreEvent> | undefined
   private ending: Promise<unknown> | undefined
@@ -91,7 +97,22 @@ export class StoreLoop implements AsyncDisposable {
     const { tx, events } = this.deps.store.viewAndWatch()
     this.subscription = events
     this.handler.reset(tx)
+    const backlog: StoreEvent[][] = []
+    const steps = this.catchUp(tx, backlog)
+    this.reading = { steps, backlog }
+    // A run that waits for its commit must not go on with a part of the store.
+    if (this.isRunning) finishSteps(steps)
+    else stepForAWhile(steps, this.deps.clock)
     this.wake()
+  }
+
+  private *catchUp(tx: ReadTx, backlog: StoreEvent[][]): Steps {
+    if (this.handler.read) yield* this.handler.read(tx)
+    for (const batch of backlog) {
+      this.observe(batch)
+      yield
+    }
+    this.reading = undefined
   }
 
   private async pump(): Promise<void> {
@@ -117,6 +138,11 @@ export class StoreLoop implements AsyncDisposable {
 
   private deliver(batch: StoreEvent[]): void {
     if (batch.some((event) => event.table === 'restore')) return this.resubscribe()
+    if (this.reading) this.reading.backlog.push(batch)
+    else this.observe(batch)
+  }
+
+  private observe(batch: StoreEvent[]): void {
     let changed = false
     for (const event of batch) {
       if (event.table === 'commit' || event.table === 'restore') continue
@@ -133,9 +159,14 @@ export class StoreLoop implements AsyncDisposable {
       // Wait one turn of the event loop, to include everything that was committed at the same time.
       await nextTurn()
       if (this.stopped) return
-      this.wanted = false
       try {
-        await this.handler.run()
+        if (this.reading) {
+          stepForAWhile(this.reading.steps, this.deps.clock)
+          continue
+        }
+        this.wanted = false
+        this.isRunning = true
+        await this.handler.run().finally(() => (this.isRunning = false))
         this.backoff.reset()
       } catch (thrown) {
         await this.recover(thrown)

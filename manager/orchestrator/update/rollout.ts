@@ -38,6 +38,7 @@ type SlotWork =
 
 /** A task of the rollout, with times of the clock given to `step`. */
 interface MadeTask {
+  taskId: TaskId
   slot: SlotKey
   /** When it was first seen running. */
   startedAtMs?: number
@@ -58,9 +59,14 @@ export class Rollout {
   private readonly config: UpdateConfig
   private readonly rollingBack: boolean
   private readonly all: Set<SlotKey>
-  private readonly waiting: SlotKey[]
+  private readonly waiting: Set<SlotKey>
   private readonly active = new Map<SlotKey, SlotWork>()
-  private readonly made = new Map<TaskId, MadeTask>()
+  private readonly made = new Map<SlotKey, MadeTask[]>()
+  /**
+   * The slots that the next step looks at: those that changed, and those that wait for a time or a node. Looking at all
+   * of them after each change would take time by the square of the replicas.
+   */
+  private readonly watched = new Set<SlotKey>()
   private readonly failed = new Set<TaskId>()
   /** The slots of failed tasks. However often a slot fails, it counts once. */
   private readonly failedSlots = new Set<SlotKey>()
@@ -82,7 +88,7 @@ export class Rollout {
     // node that was paused. Their failures must not undo the update.
     const isOver = state === UpdateState.completed || state === UpdateState.rollbackCompleted
     this.config = isOver ? { ...config, failureAction: FailureAction.continue } : config
-    this.waiting = [...slots]
+    this.waiting = new Set(slots)
     this.all = new Set(slots)
   }
 
@@ -99,20 +105,28 @@ export class Rollout {
   /** When to call `step` if nothing changes before, by the clock given to `step`. */
   get wakeAtMs(): number | undefined {
     if (this.ended) return undefined
-    const times = [...this.active.values()].flatMap((work) => (work.phase === 'resting' ? [work.untilMs] : []))
-    if (this.monitorUntilMs !== undefined) times.push(this.monitorUntilMs)
-    for (const { unplacedSinceMs } of this.made.values())
-      if (unplacedSinceMs !== undefined) times.push(unplacedSinceMs + unplacedMaxMs)
-    return times.length > 0 ? Math.min(...times) : undefined
+    let atMs = this.monitorUntilMs ?? Infinity
+    for (const key of this.watched) {
+      const work = this.active.get(key)
+      if (work?.phase === 'resting') atMs = Math.min(atMs, work.untilMs)
+      for (const { unplacedSinceMs = Infinity } of this.made.get(key) ?? [])
+        atMs = Math.min(atMs, unplacedSinceMs + unplacedMaxMs)
+    }
+    return atMs === Infinity ? undefined : atMs
+  }
+
+  /** A task of the slot was created, changed or removed. */
+  slotChanged(key: SlotKey): void {
+    if (this.made.has(key)) this.watched.add(key)
   }
 
   /** Adds slots that appeared later: a paused node became active, or a task got its node late. */
   include(slots: SlotKey[]): void {
     for (const key of slots) {
       // Replace the remains of a tolerated failure after the rollout, which would not end otherwise.
-      if (this.active.has(key) || this.waiting.includes(key) || this.failedSlots.has(key)) continue
+      if (this.active.has(key) || this.waiting.has(key) || this.failedSlots.has(key)) continue
       this.all.add(key)
-      this.waiting.push(key)
+      this.waiting.add(key)
       this.monitorUntilMs = undefined
     }
   }
@@ -140,12 +154,13 @@ export class Rollout {
     this.advance(view, nowMs, actions, actionsMax)
     const parallelism = this.config.parallelism > 0 ? this.config.parallelism : this.all.size
     while (this.active.size < parallelism) {
-      if (actions.length >= actionsMax && this.waiting.length > 0) {
+      if (actions.length >= actionsMax && this.waiting.size > 0) {
         this.unfinished = true
         break
       }
-      const key = this.waiting.shift()
+      const [key] = this.waiting
       if (key === undefined) break
+      this.waiting.delete(key)
       this.enter(key, view, nowMs, actions)
     }
     if (this.active.size === 0) {
@@ -180,7 +195,8 @@ export class Rollout {
 
   /** Counts new tasks that ended while they were monitored. Returns what to do if there are too many. */
   private watchFailures(view: RolloutView, nowMs: number): RolloutAction | undefined {
-    for (const [taskId, made] of this.made) {
+    for (const made of [...this.watched].flatMap((key) => this.made.get(key) ?? [])) {
+      const { taskId } = made
       if (this.failed.has(taskId)) continue
       const task = view.task(taskId)
       if (!task) continue
@@ -262,30 +278,47 @@ export class Rollout {
   }
 
   private advance(view: RolloutView, nowMs: number, actions: RolloutAction[], actionsMax: number): void {
-    for (const [key, work] of this.active) {
+    for (const key of this.watched) {
       if (actions.length >= actionsMax) {
         this.unfinished = true
         return
       }
-      if (work.phase === 'resting') {
-        if (nowMs >= work.untilMs) this.active.delete(key)
-        continue
+      this.advanceSlot(key, view, nowMs, actions)
+      const lacksNode = ({ taskId }: MadeTask): boolean => {
+        const task = view.task(taskId)
+        return task !== undefined && isUnplaced(task)
       }
-      const task = view.task(work.taskId)
-      if (task && isWanted(task) && task.status.state < TaskState.running && !this.failed.has(task.id)) {
-        // With no room for both, the old task stops first.
-        if (work.stopOthers && task.status.message === waitsForPredecessor)
-          this.shutDownOthers(view.slot(key), task, 'there is no room for its replacement beside it', actions)
-        if (!isUnplaced(task) || this.lacksNode(task, key, view)) continue
-      }
-      if (work.stopOthers && task?.status.state === TaskState.running) {
-        this.shutDownOthers(view.slot(key), task, 'its replacement runs', actions)
-      }
-      const delayMs = this.config.delayNs / 1e6
-      // The delay separates slots, so there is none after the last.
-      if (delayMs > 0 && this.waiting.length > 0) this.active.set(key, { phase: 'resting', untilMs: nowMs + delayMs })
-      else this.active.delete(key)
+      if (this.active.get(key)?.phase !== 'resting' && !this.made.get(key)?.some(lacksNode)) this.watched.delete(key)
     }
+  }
+
+  private advanceSlot(key: SlotKey, view: RolloutView, nowMs: number, actions: RolloutAction[]): void {
+    const work = this.active.get(key)
+    if (!work) return
+    if (work.phase === 'resting') {
+      if (nowMs >= work.untilMs) this.active.delete(key)
+      return
+    }
+    const task = view.task(work.taskId)
+    if (task && isWanted(task) && task.status.state < TaskState.running && !this.failed.has(task.id)) {
+      // With no room for both, the old task stops first.
+      if (work.stopOthers && task.status.message === waitsForPredecessor)
+        this.shutDownOthers(view.slot(key), task, 'there is no room for its replacement beside it', actions)
+      if (!isUnplaced(task) || this.lacksNode(task, key, view)) return
+    }
+    if (work.stopOthers && task?.status.state === TaskState.running) {
+      this.shutDownOthers(view.slot(key), task, 'its replacement runs', actions)
+    }
+    const delayMs = this.config.delayNs / 1e6
+    // The delay separates slots, so there is none after the last.
+    if (delayMs > 0 && this.waiting.size > 0) this.active.set(key, { phase: 'resting', untilMs: nowMs + delayMs })
+    else this.active.delete(key)
+  }
+
+  private watch(made: MadeTask): void {
+    const others = this.made.get(made.slot)?.filter(({ taskId }) => taskId !== made.taskId) ?? []
+    this.made.set(made.slot, [...others, made])
+    this.watched.add(made.slot)
   }
 
   private enter(key: SlotKey, view: RolloutView, nowMs: number, actions: RolloutAction[]): void {
@@ -308,12 +341,12 @@ export class Rollout {
     }
     if (existing) {
       // Nothing may change any more of a task without a node, so its time runs from now.
-      this.made.set(existing.id, { slot: key, ...(isUnplaced(existing) && { unplacedSinceMs: nowMs }) })
+      this.watch({ taskId: existing.id, slot: key, ...(isUnplaced(existing) && { unplacedSinceMs: nowMs }) })
       return this.useExisting(key, existing, wanted, startFirst, actions)
     }
 
     const task = view.make(key, like)
-    this.made.set(task.id, { slot: key })
+    this.watch({ taskId: task.id, slot: key })
     const cause = `task ${like.id} is out of date`
     actions.push({ kind: 'create', task, cause })
     // With stop-first, the image is pulled while the old task stops.

@@ -73,8 +73,11 @@ export class UpdateSupervisor {
   }
 
   /** A task of the service changed. */
-  touch(serviceId: ServiceId): void {
-    if (this.rollouts.has(serviceId)) this.ready.add(serviceId)
+  touch(serviceId: ServiceId, task: Task): void {
+    const rollout = this.rollouts.get(serviceId)?.rollout
+    if (!rollout) return
+    rollout.slotChanged(slotKey(rollout.service, task))
+    this.ready.add(serviceId)
   }
 
   /** Advances the rollouts that have something to do, by about `limit` actions. */
@@ -120,7 +123,7 @@ export class UpdateSupervisor {
     return {
       slot: (key) =>
         global
-          ? tx.tasksByService(service.id).filter((task) => slotKey(service, task) === key)
+          ? tx.tasksByNode(key).filter((task) => task.serviceId === service.id)
           : tx.tasksBySlot(service.id, Number(key)),
       task: (id) => tx.get('task', id),
       isDirty: (task) => this.isDirty(tx, service, task),

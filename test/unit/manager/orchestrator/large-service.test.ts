@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { nullLogger } from '#base/log.js'
 import type { ServiceId } from '#model/ids.js'
+import { finishSteps } from '#manager/store/steps.js'
 import { seededRng } from '#base/rng.js'
 import type { ServiceKind } from '#manager/orchestrator/service-loop.js'
 import { ServiceLoop } from '#manager/orchestrator/service-loop.js'
@@ -46,7 +47,7 @@ describe('a service with very many replicas', () => {
       kindWith({ verdict }),
       () => undefined,
     )
-    loop.reset(store.view())
+    for (const steps = loop.read(store.view()); !steps.next().done; ) inOneGo = 0
     await loop.run()
     assert.equal(all, 12_000)
     assert.ok(most <= 5_000, `${most} in one go`)
@@ -69,7 +70,7 @@ describe('a service with very many replicas', () => {
       tx.create('cluster', cluster())
       tx.create('service', service('web', { spec }))
     })
-    loop.reset(store.view())
+    finishSteps(loop.read(store.view()))
     await loop.run()
     const slots = store
       .view()

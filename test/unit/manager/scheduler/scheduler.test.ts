@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { nullLogger } from '#base/log.js'
+import { finishSteps } from '#manager/store/steps.js'
 import { seededRng } from '#base/rng.js'
 import { Forecast } from '#manager/forecast.js'
 import { batch } from '#manager/store/batch.js'
@@ -117,7 +118,8 @@ describe('the scheduler', () => {
       tx.create('task', task('t1', { status: pending }))
     })
     const scheduler = new Scheduler({ store, clock, ids, rng: seededRng(1), log: nullLogger })
-    scheduler.reset(store.view())
+    scheduler.reset()
+    finishSteps(scheduler.read(store.view()))
     cluster.hold()
     // The change is proposed, but the scheduler has not seen it yet.
     const drained = store.update((tx) => {
@@ -134,7 +136,8 @@ describe('the scheduler', () => {
     const { store, cluster, clock, ids } = createTestStore()
     await store.update((tx) => tx.create('task', task('t1', { status: pending })))
     const scheduler = new Scheduler({ store, clock, ids, rng: seededRng(1), log: nullLogger })
-    scheduler.reset(store.view())
+    scheduler.reset()
+    finishSteps(scheduler.read(store.view()))
     cluster.hold()
     const placed = scheduler.run()
     const events = store.watch((event) => event.table === 'node')

@@ -78,6 +78,7 @@ class SteppedRollout {
 
   private change(id: string, over: Partial<Task>): void {
     this.tasks.set(id, { ...this.tasks.get(id)!, ...over })
+    this.rollout.slotChanged(String(this.tasks.get(id)!.slot))
   }
 
   private apply(action: RolloutAction): string {
