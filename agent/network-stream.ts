@@ -10,6 +10,8 @@ export interface NetworkUpdate {
   changes: NetworkChange[]
   /** UDP port of VXLAN. */
   dataPathPort: number
+  /** The number of nodes in the swarm, of which the tables may have only some. 0 if unknown. */
+  nodeCount: number
 }
 
 /** Applies the tables to the kernel. */
@@ -43,7 +45,7 @@ class NetworkAssembler {
     const changes = this.parts.flatMap((part) => part.changes)
     this.parts = []
     this.sequence = message.resultsIn
-    return { kind: message.type, changes, dataPathPort: message.dataPathPort }
+    return { kind: message.type, changes, dataPathPort: message.dataPathPort, nodeCount: message.nodeCount }
   }
 }
 
@@ -83,7 +85,7 @@ export async function followNetworks(deps: FollowNetworksDeps, signal: AbortSign
   }
   while (!signal.aborted) {
     const assembler = new NetworkAssembler()
-    for await (const message of dispatcher.networks({ sessionId }, { signal })) {
+    for await (const message of dispatcher.networks({ sessionId, neededPeersOnly: true }, { signal })) {
       const update = assembler.add(message)
       if (update === undefined) continue
       if (update === 'gap') {

@@ -1,5 +1,4 @@
 import { onAbort } from '#base/abort.js'
-import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
@@ -21,12 +20,13 @@ import { clientOf, type Transport } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
+import { ReconnectPace } from './reconnect-pace.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {
   identity: SessionIdentity
   managers: ManagerList
-  connections: { to(address: string): Transport }
+  connections: { to(address: string): Transport; stopConnecting?(address: string): void }
   consumer: AssignmentConsumer
   /** Without it, network tables are not requested. */
   networks?: NetworkConsumer
@@ -74,6 +74,7 @@ export type SessionState = { connected: true; manager: string } | { connected: f
 export class Session {
   private sessionId = ''
   private current: SessionState = { connected: false, error: 'not connected to a manager yet' }
+  private readonly pace: ReconnectPace
   private restart: AbortController | undefined
   /** No further session will start. */
   private over = false
@@ -81,7 +82,9 @@ export class Session {
   /** Callers that wait for a session. */
   private readonly waiting = new Set<() => void>()
 
-  constructor(private readonly deps: SessionDeps) {}
+  constructor(private readonly deps: SessionDeps) {
+    this.pace = new ReconnectPace(deps.rng)
+  }
 
   get state(): SessionState {
     return this.current
@@ -130,25 +133,32 @@ export class Session {
 
   /** Keeps a session open until the signal is aborted. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, rng, managers, log, identity } = this.deps
-    const backoff = new Backoff(rng, 100, 4_000)
+    const { clock, managers, log, identity } = this.deps
+    let again: string | undefined
     // The managers read the role from the certificate at the start of a session.
     const stop = identity.onRole(() => this.refresh())
     try {
       while (!signal.aborted) {
-        const address = managers.choose()
+        const address = again ?? managers.choose()
+        again = undefined
+        const startMs = clock.monotonicMs()
         try {
           if (address === undefined)
             throw new StatusError('unavailable', 'no manager is known: leave the swarm with --force and join again')
-          await this.once(address, signal, () => backoff.reset())
+          await this.once(address, signal, () => this.pace.reset())
         } catch (thrown) {
           if (signal.aborted) return
           if (this.restart?.signal.aborted) continue
           if (kindOf(thrown) === 'notFound') this.sessionId = ''
-          if (address !== undefined) managers.failed(address)
+          const hadBegun = this.current.connected
+          // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
+          if (hadBegun && this.pace.spreadMs > 0 && kindOf(thrown) !== 'deadline') again = address
+          else if (address !== undefined) managers.failed(address)
+          if (address !== undefined) this.deps.connections.stopConnecting?.(address)
           this.current = { connected: false, error: messageOf(thrown) }
           log.warn(`session with manager ${address ?? '(none)'} ended`, { err: thrown })
-          await delay(clock, backoff.nextMs(), signal).catch(() => undefined)
+          const pauseMs = hadBegun ? this.pace.afterSession() : this.pace.afterAttempt(clock.monotonicMs() - startMs)
+          await delay(clock, pauseMs, signal).catch(() => undefined)
         }
       }
     } finally {
@@ -266,11 +276,14 @@ export class Session {
     const { clock, rng, log } = this.deps
     let periodMs = firstHeartbeatMs
     while (!signal.aborted) {
-      const answer = await dispatcher.heartbeat({ sessionId: this.sessionId }, { signal, timeoutMs: periodMs })
+      // Giving up on a busy manager would make it busier.
+      const timeoutMs = periodMs + this.pace.spreadMs / 4
+      const answer = await dispatcher.heartbeat({ sessionId: this.sessionId }, { signal, timeoutMs })
       const nextMs = answer.periodMs > 0 ? answer.periodMs : firstHeartbeatMs
       // Smaller differences are the managers' jitter.
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
       periodMs = nextMs
+      this.pace.spreadMs = answer.reconnectSpreadMs
       // Slightly early, because the transfer takes time too.
       await delay(clock, Math.max(1, jittered(rng, periodMs * 0.85, 0.1)), signal)
     }

@@ -79,7 +79,7 @@ export function leaderLoops({
 }
 
 /** A service as a loop. It keeps its object over the terms, while loops are created for each. */
-const whileLeading = (service: { start(): void; stop(): Promise<void> }): LeaderLoop => ({
+const whileLeading = (service: { start(): void | Promise<void>; stop(): Promise<void> }): LeaderLoop => ({
   start: () => service.start(),
   [Symbol.asyncDispose]: () => service.stop(),
 })

@@ -3,8 +3,8 @@ import { nextTurn } from './store/store-loop.js'
 
 /** Something that runs only while this manager leads. Each term gets new ones. */
 export interface LeaderLoop extends AsyncDisposable {
-  /** Starts, and returns at once. */
-  start(): void
+  /** Starts. Returns at once, or resolves when it can serve. */
+  start(): void | Promise<void>
 }
 
 /**
@@ -44,7 +44,7 @@ export class Leader implements AsyncDisposable {
       if (this.leading && this.running.length === 0) {
         this.running = this.makeLoops()
         for (const loop of this.running) {
-          loop.start()
+          await loop.start()
           // Each reads the whole store. The other managers must hear from their leader in between.
           await nextTurn()
         }

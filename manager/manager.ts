@@ -77,7 +77,14 @@ export class Manager implements AsyncDisposable {
 
   private static async assemble(scope: Scope, options: ManagerOptions): Promise<Manager> {
     const { identity, clock, rng, ids, log, network = grpcNetwork, networkPlugins } = options
-    const connections = scope.use(network.connections(identity, clock))
+    const ofRaft = scope.use(network.connections(identity, clock))
+    // Raft's messages must not wait behind those of a thousand nodes, nor lose their connection with them: HTTP/2 closes
+    // one on which very many calls are cancelled at once.
+    const forwarding = scope.use(network.connections(identity, clock))
+    const connections = {
+      to: (address: string) => ofRaft.to(address),
+      forget: (address: string) => [ofRaft, forwarding].forEach((pool) => pool.forget(address)),
+    }
     const leadership = new LeaderTracker()
     const raft = new RaftGroup(clock)
     const store = new MemoryStore(raft, wireChangeCodec, clock)
@@ -85,7 +92,7 @@ export class Manager implements AsyncDisposable {
     const deps = { identity, store, raft, leadership, clock, rng, ids, log }
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
-    const services = createServices({ ...deps, connections })
+    const services = createServices({ ...deps, connections: forwarding })
     const isRevoked = (nodeId: string): boolean => isBlacklisted(store.view().list('cluster')[0], nodeId)
     const server = scope.use(
       await network.listen({ address: options.listenAddress, identity, isRevoked, clock, log }, services.methods),

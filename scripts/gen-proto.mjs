@@ -57,7 +57,9 @@ function generate(folder, out, name) {
   // Without Long, 64-bit numbers are JavaScript numbers, as in the model.
   const text = readFileSync(js, 'utf8')
   if (!text.includes(importLine)) throw new Error('pbjs writes its import differently now: adapt scripts/gen-proto.mjs')
-  writeFileSync(js, text.replace(importLine, `${importLine}$protobuf.util.Long = undefined;\n$protobuf.configure();\n`))
+  // Only plain objects of the model are encoded, which inherit no fields. Asking each field takes a third of the time.
+  const lean = name === 'skep' ? text.replaceAll(/ && \$Object\.hasOwnProperty\.call\(message, "[\w$]+"\)/g, '') : text
+  writeFileSync(js, lean.replace(importLine, `${importLine}$protobuf.util.Long = undefined;\n$protobuf.configure();\n`))
 }
 
 writeFileSync(join(root, 'proto/specs.proto'), specsProto())

@@ -33,7 +33,7 @@ export class AssignmentSequence<Change = AssignmentChange> {
     const parts: Change[][] = [[]]
     let bytes = 0
     for (const change of changes) {
-      const size = roughBytes(change)
+      const size = changes.length > 1 ? roughBytes(change) : 0
       const last = parts.at(-1) ?? []
       if (last.length > 0 && (last.length >= partChangesMax || bytes + size > partBytesMax)) {
         parts.push([change])
@@ -47,12 +47,24 @@ export class AssignmentSequence<Change = AssignmentChange> {
   }
 }
 
+/** By object, because thousands of tasks share a spec. */
+const bytesOfSpecs = new WeakMap<object, number>()
+
 /** The approximate size on the wire: texts and bytes as they are, a little for everything else. */
 function roughBytes(value: unknown): number {
   if (typeof value === 'string') return value.length + 2
-  if (value instanceof Uint8Array) return value.length + 4
   if (typeof value !== 'object' || value === null) return 4
+  if (value instanceof Uint8Array) return value.length + 4
   let bytes = 2
-  for (const part of Object.values(value)) bytes += roughBytes(part)
+  for (const key in value) {
+    const part: unknown = (value as Record<string, unknown>)[key]
+    bytes += key === 'spec' && typeof part === 'object' && part !== null ? specBytes(part) : roughBytes(part)
+  }
+  return bytes
+}
+
+function specBytes(spec: object): number {
+  let bytes = bytesOfSpecs.get(spec)
+  if (bytes === undefined) bytesOfSpecs.set(spec, (bytes = roughBytes(spec)))
   return bytes
 }

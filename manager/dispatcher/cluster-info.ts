@@ -7,7 +7,7 @@ const managerWeight = 10
 
 /** The managers that can be reached, or all of them if none can. */
 export function managersOf(tx: ReadTx): WeightedPeer[] {
-  const managers = tx.list('node').filter((node) => node.managerStatus && node.managerStatus.address !== '')
+  const managers = tx.managers().filter(({ managerStatus }) => managerStatus?.address !== '')
   const reachable = managers.filter(({ managerStatus }) => managerStatus?.reachability !== 'unreachable')
   return (reachable.length > 0 ? reachable : managers).map(peerOf)
 }
@@ -20,6 +20,19 @@ function peerOf({ id, managerStatus }: Node): WeightedPeer {
 export function rootCaOf(tx: ReadTx): string {
   const rootCa = tx.list('cluster')[0]?.rootCa
   return [rootCa?.certPem, rootCa?.rotation?.certPem].filter((pem) => pem !== undefined && pem !== '').join('\n')
+}
+
+/** So many nodes can start their sessions at once. */
+const reconnectingAtOnce = 100
+/** About what the managers need for the handshake and the streams of one node. */
+const reconnectMsPerNode = 10
+
+/**
+ * The time over which nodes spread their new sessions after they lost their manager. If thousands came at once, the
+ * managers would miss each other's heartbeats, elect another leader, and so end all sessions again.
+ */
+export function reconnectSpreadMsOf(tx: ReadTx): number {
+  return Math.max(0, tx.count('node') - reconnectingAtOnce) * reconnectMsPerNode
 }
 
 /** The heartbeat period of the cluster, in milliseconds. */

@@ -21,22 +21,38 @@ const namedMax = 3
  * others cannot reach. A node that reaches nobody says little about the others, and much about itself.
  */
 export class DataPaths {
+  /** Only those that name a fault. */
   private readonly reports = new Map<string, DataPathReport>()
 
-  report(nodeId: string, { problem, silent, answering }: DataPathReport): void {
-    this.reports.set(nodeId, {
-      problem: problem.slice(0, problemLengthMax),
-      silent: silent.slice(0, silentMax),
-      answering,
-    })
+  /** Returns the ids of the nodes whose messages may have to change. */
+  report(nodeId: string, { problem, silent, answering }: DataPathReport): Set<string> {
+    const isClean = problem === '' && silent.length === 0
+    const before = this.involved()
+    // Nearly all reports are like this, and every node sends one when its session begins.
+    if (isClean && !before.has(nodeId)) return new Set()
+    if (isClean) this.reports.delete(nodeId)
+    else
+      this.reports.set(nodeId, {
+        problem: problem.slice(0, problemLengthMax),
+        silent: silent.slice(0, silentMax),
+        answering,
+      })
+    return new Set([...before, ...this.involved()])
   }
 
-  forget(nodeId: string): void {
-    this.reports.delete(nodeId)
+  /** Returns as `report` does. */
+  forget(nodeId: string): Set<string> {
+    return this.report(nodeId, { problem: '', silent: [], answering: 0 })
   }
 
   clear(): void {
     this.reports.clear()
+  }
+
+  private involved(): Set<string> {
+    const ids = new Set(this.reports.keys())
+    for (const { silent } of this.reports.values()) for (const id of silent) ids.add(id)
+    return ids
   }
 
   /** A message for each node whose data path has a fault. */

@@ -23,11 +23,13 @@ import type {
   UpdateTaskStatusRequest,
 } from '#wire/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
+import { finishSteps, stepForAWhile } from '../store/steps.js'
+import { nextTurn } from '../store/store-loop.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { AssignmentSequence } from './assignment-messages.js'
 import { AssignmentSet } from './assignment-set.js'
 import { Attachments } from './attachments.js'
-import { heartbeatPeriodMsOf, managersOf, rootCaOf } from './cluster-info.js'
+import { heartbeatPeriodMsOf, managersOf, reconnectSpreadMsOf, rootCaOf } from './cluster-info.js'
 import { DataPaths } from './data-paths.js'
 import { Heartbeats } from './heartbeats.js'
 import { NetworkDispatch } from './network-dispatch.js'
@@ -84,11 +86,13 @@ export class Dispatcher {
 
   constructor(private readonly deps: DispatcherDeps) {
     const { store, clock, rng, ids, nodeId } = deps
-    this.sessions = new Sessions(ids)
+    this.sessions = new Sessions(ids, clock)
     this.heartbeats = new Heartbeats(clock, rng, {
       periodMs: () => this.periodMs,
       onExpired: (id) => this.expire(id),
       missedMax: defaults.heartbeatsMissedMax,
+      // A node waits a quarter of the spread longer for the answer to a heartbeat, and then up to all of it.
+      reconnectMs: () => 1.25 * reconnectSpreadMsOf(store.view()),
     })
     this.updates = new NodeUpdates(store)
     this.statuses = new StatusBatcher(store, clock, nodeId, deps.log)
@@ -126,11 +130,12 @@ export class Dispatcher {
   }
 
   /** Accepts nodes. Called when this manager becomes the leader. */
-  start(): void {
+  async start(): Promise<void> {
     if (this.running) return
     const { tx, events } = this.deps.store.viewAndWatch(concernsDispatcher)
     this.periodMs = heartbeatPeriodMsOf(tx) ?? this.periodMs
-    this.networkTables.reset(tx)
+    const reading = this.networkTables.read(tx)
+    while (!stepForAWhile(reading, this.deps.clock)) await nextTurn()
     const stop = new AbortController()
     this.running = { stop, events, ended: this.pump(events, stop.signal) }
     this.awaitNodes(tx)
@@ -174,7 +179,7 @@ export class Dispatcher {
     this.news.set(nodeId, news)
     // Questions on an earlier stream will not be answered.
     this.questions.forget(nodeId)
-    this.heartbeats.beat(nodeId)
+    this.heartbeats.arrived(nodeId)
     this.downUntil.delete(nodeId)
     this.deps.log.info('node registered', { node: nodeId, session: session.id })
     await this.updates.ready(
@@ -209,7 +214,7 @@ export class Dispatcher {
   private async heartbeat({ sessionId }: HeartbeatRequest, call: CallContext): Promise<HeartbeatResponse> {
     const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
     this.networkTables.heard(nodeId)
-    return { periodMs: this.heartbeats.beat(nodeId) }
+    return { periodMs: this.heartbeats.beat(nodeId), reconnectSpreadMs: reconnectSpreadMsOf(this.deps.store.view()) }
   }
 
   private async *assignments(
@@ -248,11 +253,8 @@ export class Dispatcher {
     return {}
   }
 
-  private networks(
-    { sessionId }: NetworksRequest,
-    call: CallContext,
-  ): AsyncGenerator<NetworksMessage, void, undefined> {
-    return this.networkTables.stream(this.sessions.get(this.callerOf(call), sessionId), call.signal)
+  private networks(request: NetworksRequest, call: CallContext): AsyncGenerator<NetworksMessage, void, undefined> {
+    return this.networkTables.stream(this.sessions.get(this.callerOf(call), request.sessionId), request, call.signal)
   }
 
   private async acknowledgeNetworks(
@@ -271,16 +273,15 @@ export class Dispatcher {
 
   private async reportDataPath({ sessionId, ...report }: ReportDataPathRequest, call: CallContext): Promise<Empty> {
     const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
-    this.dataPaths.report(nodeId, report)
-    await this.showDataPaths()
+    await this.showDataPaths(this.dataPaths.report(nodeId, report))
     return {}
   }
 
-  /** Writes the nodes' data path faults into their status. */
-  private async showDataPaths(): Promise<void> {
-    const nodes = this.deps.store
-      .view()
-      .list('node')
+  /** Writes the data path faults of these nodes into their status. */
+  private async showDataPaths(nodeIds: ReadonlySet<string>): Promise<void> {
+    const view = this.deps.store.view()
+    const nodes = [...nodeIds]
+      .flatMap((id) => view.get('node', id) ?? [])
       .filter(({ status }) => status.state === 'ready')
     const messages = this.dataPaths.messages(nodes)
     const changed = nodes.filter(({ id, status }) => status.message !== (messages.get(id) ?? ''))
@@ -299,7 +300,8 @@ export class Dispatcher {
   private awaitNodes(tx: ReadTx): void {
     const graceMs =
       this.periodMs * defaults.heartbeatsMissedMax +
-      Math.min(reconnectGraceMsMax, this.periodMs * reconnectGracePeriods)
+      Math.min(reconnectGraceMsMax, this.periodMs * reconnectGracePeriods) +
+      reconnectSpreadMsOf(tx)
     for (const { id, status } of tx.list('node')) {
       if (status.state === 'down') {
         this.downUntil.set(id, this.deps.clock.monotonicMs() + defaults.orphanAfterMs)
@@ -320,7 +322,7 @@ export class Dispatcher {
     this.forgetReports(nodeId)
     const written = this.updates.down(nodeId, `heartbeat failure for node in "${state}" state`)
     written.catch((thrown: unknown) => {
-      if (!this.running || this.sessions.nodeIds().includes(nodeId)) return
+      if (!this.running || this.sessions.has(nodeId)) return
       this.deps.log.warn('cannot record that a node is down', { node: nodeId, err: thrown })
       this.heartbeats.expect(nodeId, 0)
     })
@@ -350,7 +352,7 @@ export class Dispatcher {
   private startOver(): void {
     const view = this.deps.store.view()
     this.periodMs = heartbeatPeriodMsOf(view) ?? this.periodMs
-    this.networkTables.reset(view)
+    finishSteps(this.networkTables.read(view))
     for (const nodeId of this.sessions.nodeIds()) {
       this.tell(nodeId, { node: true, managers: true, root: true })
       const stream = this.assignmentStreams.get(nodeId)
@@ -414,9 +416,9 @@ export class Dispatcher {
 
   /** Forgets what a node that is gone reported about others, and fails the questions to it. */
   private forgetReports(nodeId: string): void {
-    this.dataPaths.forget(nodeId)
+    const concerned = this.dataPaths.forget(nodeId)
     this.questions.forget(nodeId)
-    if (this.running) this.ignoreLoss(this.showDataPaths())
+    if (this.running) this.ignoreLoss(this.showDataPaths(concerned))
   }
 
   private nodeChanged({ action, object, old }: Extract<StoreEvent, { table: 'node' }>): void {

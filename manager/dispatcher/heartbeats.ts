@@ -5,16 +5,25 @@ import { jittered, type Rng } from '#base/rng.js'
 const jitterFraction = 0.1
 const sweepMsMin = 50
 const sweepMsMax = 1_000
+/** This many new sessions within a heartbeat period are a wave, as after the loss of a manager in a large swarm. */
+const waveSessions = 10
+/** A wave delays the news that a node is down for at most this long. */
+const waveMsMax = 600_000
+/** Nodes that failed in a wave come back within this many times their usual time: see `ReconnectPace`. */
+const stragglerFactor = 4
 
 /**
  * The nodes' heartbeat deadlines. One timer checks all of them. If this manager was frozen (stopped, or without CPU
  * time), the check itself is late, and nodes get the missed time as well: they may have sent heartbeats that nobody
- * could read.
+ * could read. They also get the time of a wave of new sessions, in which they may be waiting for their turn.
  */
 export class Heartbeats {
   private readonly deadlines = new Map<string, number>()
   private timer: Timer | undefined
   private expectedMs = 0
+  private waveUntilMs = -Infinity
+  /** When each node began its last session, for the last few nodes that did. */
+  private readonly arrivals = new Map<string, number>()
 
   constructor(
     private readonly clock: Clock,
@@ -25,6 +34,8 @@ export class Heartbeats {
       /** Called for a node that missed its deadline, which is then forgotten until `beat` or `expect`. */
       onExpired: (nodeId: string) => void
       missedMax: number
+      /** The time that a node may need to find another manager, which it gets as well. */
+      reconnectMs?: () => number
     },
   ) {}
 
@@ -36,13 +47,28 @@ export class Heartbeats {
     this.timer?.cancel()
     this.timer = undefined
     this.deadlines.clear()
+    this.arrivals.clear()
+    this.waveUntilMs = -Infinity
   }
 
   /** Records a heartbeat. Returns the time until the next one is due, in milliseconds. */
   beat(nodeId: string): number {
     const periodMs = jittered(this.rng, this.options.periodMs(), jitterFraction)
-    this.expect(nodeId, periodMs * this.options.missedMax)
+    this.expect(nodeId, periodMs * this.options.missedMax + (this.options.reconnectMs?.() ?? 0))
     return periodMs
+  }
+
+  /** The node began a session, which counts as a heartbeat. */
+  arrived(nodeId: string): void {
+    this.beat(nodeId)
+    const nowMs = this.clock.monotonicMs()
+    this.arrivals.delete(nodeId)
+    this.arrivals.set(nodeId, nowMs)
+    const [oldest] = this.arrivals
+    if (!oldest || this.arrivals.size < waveSessions) return
+    this.arrivals.delete(oldest[0])
+    if (nowMs - oldest[1] < this.options.periodMs())
+      this.waveUntilMs = nowMs + stragglerFactor * (this.options.reconnectMs?.() ?? 0)
   }
 
   /** Requires a heartbeat of the node within `withinMs`. */
@@ -71,8 +97,9 @@ export class Heartbeats {
       for (const [nodeId, deadlineMs] of this.deadlines) this.deadlines.set(nodeId, deadlineMs + lateMs)
       return
     }
-    for (const [nodeId, deadlineMs] of [...this.deadlines]) {
-      if (deadlineMs > nowMs) continue
+    const isWave = nowMs < this.waveUntilMs
+    for (const [nodeId, deadlineMs] of this.deadlines) {
+      if (deadlineMs + (isWave ? waveMsMax : 0) > nowMs) continue
       this.deadlines.delete(nodeId)
       this.options.onExpired(nodeId)
     }

@@ -1,10 +1,11 @@
 import { delay, type Clock, type Timer } from '#base/clock.js'
 import { defaults } from '#model/defaults.js'
-import type { NetworksMessage } from '#wire/dispatcher-service.js'
+import type { NetworksMessage, NetworksRequest } from '#wire/dispatcher-service.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { DrainWatch } from './drain-watch.js'
-import { NetworkFeed, NetworkFollowers } from './network-feed.js'
-import { NetworkTables, type TableChange } from './network-tables.js'
+import { everyPeer, NetworkFeed, NetworkFollowers } from './network-feed.js'
+import { hasNetworks, NetworkTables, type TableChange } from './network-tables.js'
 import type { Session, Sessions } from './sessions.js'
 
 export interface NetworkDispatchDeps {
@@ -18,7 +19,7 @@ const staysAfterMs = 60_000
 
 /**
  * News of other nodes are sent to this many nodes per second in a large swarm, because each node that joins is news for
- * all others. Nodes need them to check their data path. The addresses of tasks do not wait.
+ * many others. Nodes need them to check their data path. The addresses of tasks do not wait.
  */
 const newsPerSecondMax = 200
 /** A smaller swarm gets them at once. */
@@ -46,8 +47,8 @@ export class NetworkDispatch {
   }
 
   /** Starts over from a snapshot of the store: every node gets all its tables again. */
-  reset(tx: ReadTx): void {
-    this.tables.reset(tx)
+  *read(tx: ReadTx): Steps {
+    yield* this.tables.read(tx)
     for (const feed of this.feeds.values()) feed.reset(tx)
     this.notifyAll()
   }
@@ -59,7 +60,7 @@ export class NetworkDispatch {
         if (event.action === 'remove') this.drains.forget(event.object.id)
         else this.drains.changed()
       }
-      if (event.table !== 'task') continue
+      if (event.table !== 'task' || !hasNetworks(event)) continue
       const feed = this.feeds.get(event.object.nodeId)
       if (!feed) continue
       const task = tx.get('task', event.object.id)
@@ -88,9 +89,13 @@ export class NetworkDispatch {
   }
 
   /** The stream of one node's network tables. */
-  async *stream(session: Session, signal: AbortSignal): AsyncGenerator<NetworksMessage, void, undefined> {
+  async *stream(
+    session: Session,
+    { neededPeersOnly }: NetworksRequest,
+    signal: AbortSignal,
+  ): AsyncGenerator<NetworksMessage, void, undefined> {
     using wakeup = this.deps.sessions.stream(session, 'networks', signal)
-    const feed = new NetworkFeed(session.nodeId, this.tables, this.followers, ++this.streams)
+    const feed = new NetworkFeed(session.nodeId, this.tables, this.followers, ++this.streams, neededPeersOnly)
     this.feeds.get(session.nodeId)?.close()
     this.feeds.set(session.nodeId, feed)
     this.heard(session.nodeId)
@@ -101,7 +106,7 @@ export class NetworkDispatch {
       while (await wakeup.wait()) {
         if (feed.isEmpty) continue
         const dataPathPort = this.deps.store.view().list('cluster')[0]?.dataPathPort ?? defaults.dataPathPort
-        for (const message of feed.take()) yield { ...message, dataPathPort }
+        for (const message of feed.take()) yield { ...message, dataPathPort, nodeCount: this.tables.peers.size }
       }
     } finally {
       feed.close()
@@ -155,14 +160,18 @@ export class NetworkDispatch {
     for (const change of changes) {
       const { networkId } = change
       const { network, peer, action } = change.change
-      const isForAll = networkId === undefined || (network?.spec.ingress === true && action === 'update')
-      const waits = peer !== undefined && !peer.encryption && this.feeds.size > fewFeeds
-      for (const feed of isForAll ? this.feeds.values() : this.followers.of(networkId)) {
+      const feeds = peer
+        ? [...this.followers.of(everyPeer), ...this.followers.of(peer.nodeId)]
+        : networkId === undefined || (network?.spec.ingress === true && action === 'update')
+          ? [...this.feeds.values()]
+          : this.followers.of(networkId)
+      const waits = peer !== undefined && !peer.encryption && feeds.length > fewFeeds
+      for (const feed of feeds) {
         feed.tableChanged(change)
         if (!waits) this.due.add(feed)
       }
       if (waits)
-        this.later ??= this.deps.clock.setTimer((this.feeds.size / newsPerSecondMax) * 1000, () => {
+        this.later ??= this.deps.clock.setTimer((feeds.length / newsPerSecondMax) * 1000, () => {
           this.later = undefined
           this.notifyAll()
         })

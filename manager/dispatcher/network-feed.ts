@@ -1,4 +1,5 @@
 import { onAbort } from '#base/abort.js'
+import { isEncrypted } from '#model/encrypted-option.js'
 import { isPlaced, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'
@@ -8,34 +9,48 @@ import { overlaysOf, type NetworkTables, type TableChange } from './network-tabl
 /** The most sequence numbers remembered for a node that does not acknowledge. */
 const sentMax = 1_000
 
-/** The feeds that have each network, by its id. */
+/** In a swarm of at most this many nodes, each knows all others. */
+const smallSwarmMax = 100
+/** In a larger one, each knows this many besides those that it needs, to check the data path with them. */
+const probedPeers = 10
+
+/** Stands for the id of every node in `NetworkFollowers`. */
+export const everyPeer = '*'
+
+/** The feeds that have each network or node, by its id. */
 export class NetworkFollowers {
   private readonly feeds = new Map<string, Set<NetworkFeed>>()
 
-  of(networkId: string): NetworkFeed[] {
-    return [...(this.feeds.get(networkId) ?? [])]
+  of(id: string): NetworkFeed[] {
+    return [...(this.feeds.get(id) ?? [])]
   }
 
-  add(networkId: string, feed: NetworkFeed): void {
-    const feeds = this.feeds.get(networkId)
+  add(id: string, feed: NetworkFeed): void {
+    const feeds = this.feeds.get(id)
     if (feeds) feeds.add(feed)
-    else this.feeds.set(networkId, new Set([feed]))
+    else this.feeds.set(id, new Set([feed]))
   }
 
-  remove(networkId: string, feed: NetworkFeed): void {
-    const feeds = this.feeds.get(networkId)
-    if (feeds?.delete(feed) && feeds.size === 0) this.feeds.delete(networkId)
+  remove(id: string, feed: NetworkFeed): void {
+    const feeds = this.feeds.get(id)
+    if (feeds?.delete(feed) && feeds.size === 0) this.feeds.delete(id)
   }
 }
 
 /**
- * The network tables that one node gets: those of its tasks' networks, of the ingress networks, and the other nodes.
- * The newest change of each row is kept until it is sent. Acknowledgements tell which state the node's kernel has.
+ * The network tables that one node gets: those of its tasks' networks, of the ingress networks, and other nodes. The
+ * newest change of each row is kept until it is sent. Acknowledgements tell which state the node's kernel has.
+ *
+ * To tell each of 5,000 nodes of all others would take 25 million rows. So in a large swarm a node gets only the nodes
+ * that have endpoints in its tables. It needs all if it is on an encrypted network, or has a task on an ingress network,
+ * whose answers may have to go back through any node.
  */
 export class NetworkFeed {
   /** The node's tasks on each network. */
   private readonly users = new Map<string, Set<string>>()
   private readonly known = new Set<string>()
+  /** The ids of the nodes that it has, or only `everyPeer`. */
+  private readonly peers = new Set<string>()
   private readonly pending = new Map<string, NetworkChange>()
   private readonly sequence: AssignmentSequence<NetworkChange>
   private complete = true
@@ -52,6 +67,7 @@ export class NetworkFeed {
     private readonly tables: NetworkTables,
     private readonly followers: NetworkFollowers,
     stream: number,
+    private readonly neededPeersOnly: boolean,
   ) {
     this.sequence = new AssignmentSequence(`${stream}.`)
   }
@@ -63,11 +79,12 @@ export class NetworkFeed {
   /** Starts over with everything pending. */
   reset(tx: ReadTx): void {
     this.users.clear()
-    this.forgetNetworks()
+    this.forgetAll()
     this.pending.clear()
     this.complete = true
     this.queued++
-    for (const peer of this.tables.peers.values()) this.put({ action: 'update', peer })
+    if (!this.neededPeersOnly || this.tables.peers.size <= smallSwarmMax) this.showAllPeers()
+    else for (const id of [this.nodeId, ...this.tables.somePeers(probedPeers)]) this.showPeer(id)
     for (const id of this.tables.ingressIds()) this.show(id)
     for (const task of tx.tasksByNode(this.nodeId)) this.taskChanged(task)
   }
@@ -79,6 +96,7 @@ export class NetworkFeed {
       const users = this.users.get(networkId) ?? new Set()
       this.users.set(networkId, users.add(task.id))
       this.show(networkId)
+      if (this.tables.networks.get(networkId)?.network.spec.ingress) this.showAllPeers()
     }
   }
 
@@ -149,7 +167,7 @@ export class NetworkFeed {
   /** The stream has ended. The node gets everything again on the next one. */
   close(): void {
     this.closed = true
-    this.forgetNetworks()
+    this.forgetAll()
     for (const { resolve } of this.waiting) resolve(false)
   }
 
@@ -173,11 +191,37 @@ export class NetworkFeed {
     return this.known.delete(networkId)
   }
 
-  private forgetNetworks(): void {
+  private forgetAll(): void {
     for (const networkId of this.known) this.forget(networkId)
+    this.forgetPeers()
+  }
+
+  private showPeer(nodeId: string): void {
+    if (this.peers.has(everyPeer) || this.peers.has(nodeId)) return
+    this.peers.add(nodeId)
+    this.followers.add(nodeId, this)
+    const peer = this.tables.peers.get(nodeId)
+    if (peer) this.put({ action: 'update', peer })
+  }
+
+  private showAllPeers(): void {
+    if (this.peers.has(everyPeer)) return
+    for (const peer of this.tables.peers.values())
+      if (!this.peers.has(peer.nodeId)) this.put({ action: 'update', peer })
+    this.forgetPeers()
+    this.peers.add(everyPeer)
+    this.followers.add(everyPeer, this)
+  }
+
+  private forgetPeers(): void {
+    for (const id of this.peers) this.followers.remove(id, this)
+    this.peers.clear()
   }
 
   private put(change: NetworkChange): void {
+    const { action, endpoint, network } = change
+    if (action === 'update' && endpoint) this.showPeer(endpoint.nodeId)
+    if (action === 'update' && network && isEncrypted(network.spec.driver.options)) this.showAllPeers()
     const key = keyOf(change)
     // The newest change is sent last.
     this.pending.delete(key)

@@ -13,6 +13,7 @@ import { EndpointMode, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/dispatcher-service.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 
 /** One cluster network with its rows, by task and by service. */
@@ -35,17 +36,35 @@ export interface TableChange {
 export class NetworkTables {
   readonly networks = new Map<string, NetworkTable>()
   readonly peers = new Map<string, NetworkPeer>()
+  private nextPeers: Iterator<string> = this.peers.keys()
   /** The networks on which a task or service has rows. */
   private readonly placed = new Map<string, Set<string>>()
   /** Tasks that their nodes are about to stop. They get no new connections, whatever the store says. */
   private readonly leaving = new Set<string>()
 
-  reset(tx: ReadTx): void {
+  /** The ids of some nodes. Each call continues where the last one ended, so all nodes are named equally often. */
+  somePeers(count: number): string[] {
+    return Array.from({ length: Math.min(count, this.peers.size) }, () => {
+      const next = this.nextPeers.next()
+      if (!next.done) return next.value
+      this.nextPeers = this.peers.keys()
+      return this.nextPeers.next().value as string
+    })
+  }
+
+  /** Starts over from a snapshot of the store. */
+  *read(tx: ReadTx): Steps {
     for (const map of [this.networks, this.peers, this.placed]) map.clear()
     for (const network of tx.list('network')) this.setNetwork(network)
-    for (const node of tx.list('node')) this.setPeer(node.id, node)
+    for (const nodes of tx.listInParts('node')) {
+      for (const node of nodes) this.setPeer(node.id, node)
+      yield
+    }
     for (const service of tx.list('service')) this.setService(service.id, service)
-    for (const task of tx.list('task')) this.setTask(tx, task.id, task)
+    for (const tasks of tx.listInParts('task')) {
+      for (const task of tasks) if (task.networks.length > 0) this.setTask(tx, task.id, task)
+      yield
+    }
   }
 
   /** Applies a change of the store. Returns the resulting changes of the tables. */
@@ -59,7 +78,7 @@ export class NetworkTables {
       case 'service':
         return this.setService(event.object.id, tx.get('service', event.object.id))
       case 'task':
-        return this.setTask(tx, event.object.id, tx.get('task', event.object.id))
+        return hasNetworks(event) ? this.setTask(tx, event.object.id, tx.get('task', event.object.id)) : []
       case 'node': {
         const { id } = event.object
         const changes = this.setPeer(id, tx.get('node', id))
@@ -79,7 +98,7 @@ export class NetworkTables {
   /** The task's node is about to stop it. Returns the resulting changes. Does nothing for another node's task. */
   leave(tx: ReadTx, taskId: string, nodeId: string): TableChange[] {
     const task = tx.get('task', taskId)
-    if (task?.nodeId !== nodeId || !isServing(task)) return []
+    if (task?.nodeId !== nodeId || !isServing(task) || task.networks.length === 0) return []
     this.leaving.add(taskId)
     return this.setTask(tx, taskId, task)
   }
@@ -222,6 +241,11 @@ export class NetworkTables {
     const node = tx.get('node', nodeId)
     return node ? peerOf(node).address : ''
   }
+}
+
+/** Whether a change concerns a task on some network. */
+export function hasNetworks({ object, old }: { object: Task; old?: Task | undefined }): boolean {
+  return object.networks.length > 0 || (old !== undefined && old.networks.length > 0)
 }
 
 /** Whether the task accepts new connections. `running` is reported only after the health check has passed. */

@@ -1,6 +1,8 @@
 import { onAbort } from '#base/abort.js'
+import type { Clock } from '#base/clock.js'
 import { notFound, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import { WakeQueue } from '#base/wake-queue.js'
 
 /** A node's registration with this dispatcher. Its streams end with it. */
 export interface Session {
@@ -19,7 +21,19 @@ type StreamKind = 'session' | 'assignments' | 'networks'
 export class Sessions {
   private readonly byNode = new Map<string, OpenSession>()
 
-  constructor(private readonly ids: IdSource) {}
+  /** One for each kind, so that network tables do not wait behind the tasks of a large service. */
+  private readonly wakeQueues: Record<StreamKind, WakeQueue>
+
+  constructor(
+    private readonly ids: IdSource,
+    clock: Clock,
+  ) {
+    this.wakeQueues = {
+      session: new WakeQueue(clock),
+      assignments: new WakeQueue(clock),
+      networks: new WakeQueue(clock),
+    }
+  }
 
   /** Continues the session with that id, or opens a new one in place of the node's old one. */
   open(nodeId: string, wantedId: string): Session {
@@ -50,7 +64,7 @@ export class Sessions {
     if (open?.id !== session.id)
       throw notFound(`session ${session.id} of node ${session.nodeId} not found: start a new one`)
     open.streams.get(kind)?.close(new StatusError('cancelled', 'another stream of the same session took its place'))
-    const wakeup = new Wakeup()
+    const wakeup = new Wakeup(this.wakeQueues[kind])
     open.streams.set(kind, wakeup)
     const cancelled = onAbort(caller, () => wakeup.close())
     return Object.assign(wakeup, {
@@ -64,6 +78,10 @@ export class Sessions {
   /** The node's stream of that kind, if it has one. */
   streamOf(nodeId: string, kind: StreamKind): Wakeup | undefined {
     return this.byNode.get(nodeId)?.streams.get(kind)
+  }
+
+  has(nodeId: string): boolean {
+    return this.byNode.has(nodeId)
   }
 
   nodeIds(): string[] {
@@ -91,21 +109,28 @@ class Wakeup {
   private ended: { failure?: Error } | undefined
   private wake: (() => void) | undefined
 
+  constructor(private readonly queue: WakeQueue) {}
+
   notify(): void {
     this.pending = true
-    this.wake?.()
+    this.wakeInTurn()
   }
 
   /** Ends the waiting. The reader gets `failure` thrown, or stops quietly without one. */
   close(failure?: Error): void {
     this.ended ??= { ...(failure && { failure }) }
-    this.wake?.()
+    this.wakeInTurn()
+  }
+
+  private wakeInTurn(): void {
+    const { wake } = this
+    this.wake = undefined
+    if (wake) this.queue.add(wake)
   }
 
   /** True after a notification, false at the quiet end. */
   async wait(): Promise<boolean> {
     while (!this.pending && !this.ended) await new Promise<void>((resolve) => (this.wake = resolve))
-    this.wake = undefined
     if (this.ended) {
       if (this.ended.failure) throw this.ended.failure
       return false

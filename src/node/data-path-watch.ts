@@ -73,6 +73,7 @@ export class DataPathWatch {
         address: controller.kernel.localAddress(place.dataPathAddress),
         onHost: (act) => controller.kernel.run(act),
         peers: () => controller.tables.peers.values(),
+        nodeCount: () => controller.tables.nodeCount,
         isBusy: () => controller.tables.hasServices,
         onResult: (result) => this.report(result),
         onLost: (nodeIds) => this.given.onLost(nodeIds),

@@ -100,8 +100,9 @@ export class LocalAgent implements AgentSide {
     this.questions.set(csiQuestion, (body) => this.answerStorage(body))
     this.networks = {
       // Keep the order also across sessions.
-      onNetworks: ({ kind, changes, dataPathPort }) =>
+      onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
         this.applying.run(async () => {
+          deps.parts.networks.tables.nodeCount = nodeCount
           await this.cluster.apply(kind, changes, dataPathPort)
           // This is the first message of a session, so whatever waited for the managers can continue.
           if (kind !== 'complete') return

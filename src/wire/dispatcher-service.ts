@@ -53,6 +53,7 @@ export interface HeartbeatRequest {
 
 export interface HeartbeatResponse {
   periodMs: number
+  reconnectSpreadMs: number
 }
 
 export interface AssignmentsRequest {
@@ -92,6 +93,7 @@ export interface UpdateTaskStatusRequest {
 
 export interface NetworksRequest {
   sessionId: string
+  neededPeersOnly: boolean
 }
 
 /** Exactly one of the items. */
@@ -111,6 +113,7 @@ export interface NetworksMessage {
   more: boolean
   /** UDP port of VXLAN, the same in the whole cluster. */
   dataPathPort: number
+  nodeCount: number
 }
 
 export interface AcknowledgeNetworksRequest {
@@ -172,13 +175,16 @@ export const dispatcherService = service('Dispatcher', {
     codec<HeartbeatRequest>(skep.v1.HeartbeatRequest),
     codec<HeartbeatResponse>(skep.v1.HeartbeatResponse),
     nodes,
+    { frequent: true },
   ),
   assignments: serverStream(
     codec<AssignmentsRequest>(skep.v1.AssignmentsRequest),
     codec<AssignmentsMessage>(skep.v1.AssignmentsMessage),
     nodes,
   ),
-  updateTaskStatus: unary(codec<UpdateTaskStatusRequest>(skep.v1.UpdateTaskStatusRequest), emptyCodec, nodes),
+  updateTaskStatus: unary(codec<UpdateTaskStatusRequest>(skep.v1.UpdateTaskStatusRequest), emptyCodec, nodes, {
+    frequent: true,
+  }),
   networks: serverStream(
     codec<NetworksRequest>(skep.v1.NetworksRequest),
     codec<NetworksMessage>(skep.v1.NetworksMessage),
@@ -186,6 +192,7 @@ export const dispatcherService = service('Dispatcher', {
   ),
   acknowledgeNetworks: unary(codec<AcknowledgeNetworksRequest>(skep.v1.AcknowledgeNetworksRequest), emptyCodec, nodes, {
     readOnly: true,
+    frequent: true,
   }),
   awaitDrain: unary(codec<AwaitDrainRequest>(skep.v1.AwaitDrainRequest), emptyCodec, nodes, { readOnly: true }),
   attachNetwork: unary(
@@ -203,6 +210,7 @@ export const dispatcherService = service('Dispatcher', {
   findNetwork: unary(codec<FindNetworkRequest>(skep.v1.FindNetworkRequest), networkCodec, nodes, { readOnly: true }),
   reportDataPath: unary(codec<ReportDataPathRequest>(skep.v1.ReportDataPathRequest), emptyCodec, nodes, {
     readOnly: true,
+    frequent: true,
   }),
   answerQuestion: unary(codec<AnswerQuestionRequest>(skep.v1.AnswerQuestionRequest), emptyCodec, nodes),
 })

@@ -1,6 +1,7 @@
 import { Metadata, status as Status, type ServiceError } from '@grpc/grpc-js'
 import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
 import { errorKinds, grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
+import type { CallFailure } from './batch-messages.js'
 
 /**
  * `unavailable`, and the call certainly had no effect: there was no connection, or the manager does not lead. Any such
@@ -37,6 +38,25 @@ export function toStatus(thrown: unknown): Error & { code: Status; details: stri
   if (thrown instanceof NotAManagerError) metadata.set(notAManagerKey, '1')
   const details = messageOf(thrown).slice(0, grpcMessageLengthMax)
   return Object.assign(new Error(details), { code: grpcStatusCodes[kind], details, metadata })
+}
+
+/** As `toStatus`, for a call in a batch. */
+export function toFailure(thrown: unknown): CallFailure {
+  const message = messageOf(thrown).slice(0, grpcMessageLengthMax)
+  return { kind: kindOf(thrown), message, notApplied: thrown instanceof NotAppliedError }
+}
+
+/** The error for the caller of a failed call in a batch. */
+export function fromFailure({ kind, message, notApplied }: CallFailure): StatusError {
+  if (notApplied) return new NotAppliedError(message)
+  return new StatusError(kind in grpcStatusCodes ? (kind as ErrorKind) : ErrorKind.internal, message)
+}
+
+/** The error for a caller that cancelled its call. */
+export function abortError(signal: AbortSignal | undefined): Error {
+  return signal?.reason instanceof StatusError
+    ? signal.reason
+    : new StatusError('cancelled', 'the call was cancelled', { cause: signal?.reason })
 }
 
 /** The error for the caller of a failed call to `address`. */

@@ -11,13 +11,15 @@ import {
 import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
+import { BatchClient } from './batch-client.js'
+import { exchangePath } from './batch-messages.js'
 import { BoundedCredentials } from './bounded-credentials.js'
 import { messageBytesMax } from './codec.js'
 import { asBuffer, frameContent, type EncodedMessage } from './encoded-message.js'
-import { fromStatus, NotAppliedError } from './error-status.js'
+import { abortError, fromStatus, NotAppliedError } from './error-status.js'
 import { writeForwarded } from './forwarded.js'
 import type { IdentitySource } from './tls-identity.js'
-import type { Transport, TransportOptions } from './transport.js'
+import { once, only, type Transport, type TransportOptions } from './transport.js'
 
 type Stream = ClientDuplexStream<EncodedMessage, Uint8Array>
 
@@ -43,6 +45,7 @@ export class GrpcConnection implements Transport, Disposable {
   private whenIdle: (() => void) | undefined
   private whenClosed: (() => void) | undefined
   private readonly channelCredentials: ChannelCredentials
+  private readonly batches: BatchClient
 
   constructor(
     /** host:port */
@@ -53,6 +56,21 @@ export class GrpcConnection implements Transport, Disposable {
   ) {
     this.channelCredentials = new BoundedCredentials(channelCredentials, clock, limits.handshakeMs)
     this.channel = this.open()
+    this.batches = new BatchClient({
+      address,
+      clock,
+      open: () => this.openBatches(),
+      callAlone: (path, request, options) => only(this.call(path, once(request), options)),
+    })
+  }
+
+  /** Whether its last attempt to connect has failed. The library then tries again and again. */
+  get isFailing(): boolean {
+    return stateOf(this.channel) === connectivityState.TRANSIENT_FAILURE
+  }
+
+  ask(path: string, request: Uint8Array, options: TransportOptions): Promise<Uint8Array> {
+    return this.batches.ask(path, request, options)
   }
 
   async *call(
@@ -109,6 +127,7 @@ export class GrpcConnection implements Transport, Disposable {
   retire(whenClosed: () => void = () => undefined): void {
     const { channel } = this
     this.whenClosed = whenClosed
+    this.batches.end()
     if (this.underWay === 0 || this.disposed || stateOf(channel) !== connectivityState.READY)
       return this[Symbol.dispose]()
     this.whenIdle = () => this[Symbol.dispose]()
@@ -121,8 +140,17 @@ export class GrpcConnection implements Transport, Disposable {
     if (this.disposed) return
     this.disposed = true
     this.connecting?.cancel()
+    this.batches.end()
     this.channel.close()
     this.whenClosed?.()
+  }
+
+  private openBatches(): Stream {
+    const stream: Stream = this.channel.makeBidiStreamRequest(exchangePath, frameContent, asBuffer, new Metadata(), {})
+    this.boundConnecting()
+    this.underWay++
+    stream.once('status', () => --this.underWay === 0 && this.whenIdle?.())
+    return stream
   }
 
   /** Starts over if connecting takes too long. Waiting calls fail with `NotAppliedError`. */
@@ -203,12 +231,6 @@ class Sending {
   }
 }
 
-function abortError(signal: AbortSignal | undefined): Error {
-  return signal?.reason instanceof StatusError
-    ? signal.reason
-    : new StatusError('cancelled', 'the call was cancelled', { cause: signal?.reason })
-}
-
 /**
  * Connections to managers by address, with this node's certificate. After a renewal, new calls use new connections, and
  * current calls finish on the old ones.
@@ -218,6 +240,8 @@ export class ConnectionPool implements Disposable {
   /** Old connections with unfinished calls. */
   private readonly retired = new Set<GrpcConnection>()
   private readonly stop: () => void
+  /** Kept, because reading the key and the certificates takes as long as a handshake. */
+  private current: ChannelCredentials | undefined
 
   constructor(
     private readonly identity: IdentitySource,
@@ -225,6 +249,7 @@ export class ConnectionPool implements Disposable {
     private readonly limits?: ConnectLimits,
   ) {
     this.stop = identity.onChange(() => {
+      this.current = undefined
       for (const address of [...this.connections.keys()]) this.forget(address)
     })
   }
@@ -234,7 +259,18 @@ export class ConnectionPool implements Disposable {
    * Calls fail with `NotAppliedError` while nobody answers there.
    */
   to(address: string): Transport {
-    return { call: (path, requests, options) => this.connection(address).call(path, requests, options) }
+    return {
+      call: (path, requests, options) => this.connection(address).call(path, requests, options),
+      ask: (path, request, options) => this.connection(address).ask(path, request, options),
+    }
+  }
+
+  /**
+   * Makes no more attempts to connect until the next call. Thousands of nodes that each begin a handshake every few
+   * seconds would keep a busy manager from finishing any.
+   */
+  stopConnecting(address: string): void {
+    if (this.connections.get(address)?.isFailing) this.forget(address)
   }
 
   /** Forgets the connection to a manager that is gone. Its current calls finish. */
@@ -255,7 +291,7 @@ export class ConnectionPool implements Disposable {
   private connection(address: string): GrpcConnection {
     let connection = this.connections.get(address)
     if (!connection) {
-      connection = new GrpcConnection(address, this.credentials(), this.clock, this.limits)
+      connection = new GrpcConnection(address, (this.current ??= this.credentials()), this.clock, this.limits)
       this.connections.set(address, connection)
     }
     return connection

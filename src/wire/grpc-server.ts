@@ -1,16 +1,27 @@
+import { setMaxListeners } from 'node:events'
 import { drained, unlessAborted } from '#base/abort.js'
-import { experimental, logVerbosity, Server, setLogVerbosity, type ServerDuplexStream } from '@grpc/grpc-js'
+import {
+  experimental,
+  logVerbosity,
+  Server,
+  setLogVerbosity,
+  type sendUnaryData,
+  type ServerDuplexStream,
+  type ServerUnaryCall,
+} from '@grpc/grpc-js'
 import { withTimeout, type Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
+import { exchangePath, noBytes, type BatchedCall } from './batch-messages.js'
+import { serveBatches } from './batch-server.js'
 import { messageBytesMax } from './codec.js'
 import { asBuffer } from './encoded-message.js'
 import { NotAManagerError, NotAppliedError, toStatus } from './error-status.js'
 import { readForwarded } from './forwarded.js'
-import type { CallContext, Caller, CallerRole } from './service-table.js'
+import { CallKind, type CallContext, type Caller, type CallerRole } from './service-table.js'
 import { ServerCertificates, type IdentitySource } from './tls-identity.js'
-import type { ServedMethod } from './transport.js'
+import { once, only, type OnBehalfOf, type ServedMethod } from './transport.js'
 
 export interface GrpcServerOptions {
   /** `0.0.0.0:2377`; port 0 lets the system choose. */
@@ -23,9 +34,20 @@ export interface GrpcServerOptions {
 }
 
 type Call = ServerDuplexStream<Uint8Array, Uint8Array>
+type UnaryCall = ServerUnaryCall<Uint8Array, Uint8Array>
+
+/** The other end of a call. */
+interface Peer {
+  /** The node in its certificate, which TLS has verified. Undefined without a certificate of this cluster. */
+  readonly identity: Caller | undefined
+  /** Its host, without the port. */
+  readonly address: string
+  readonly signal: AbortSignal
+}
 
 /** Made once, because a new error for each call takes a twentieth of the time of a short one. */
 const callIsOver = new StatusError('cancelled', 'the call is over')
+const callerWentAway = new StatusError('cancelled', 'the caller went away')
 
 /** How long calls may take to finish when the server closes. */
 const closeGraceMs = 1_000
@@ -40,7 +62,8 @@ export class GrpcServer implements AsyncDisposable {
   private readonly certificates: ServerCertificates
   private readonly server: Server
   /** By connection, because reading a certificate takes a tenth of the time of a short call. */
-  private readonly identities = new WeakMap<object, Caller | undefined>()
+  private readonly peers = new WeakMap<object, Omit<Peer, 'signal'>>()
+  private readonly methods = new Map<string, ServedMethod>()
   private boundPort = 0
 
   private constructor(private readonly options: GrpcServerOptions) {
@@ -52,7 +75,8 @@ export class GrpcServer implements AsyncDisposable {
       'grpc.enable_channelz': 0,
       // A follower forwards all of its agents' streams over one connection.
       'grpc.max_concurrent_streams': 16_384,
-      'grpc.keepalive_time_ms': 8_000,
+      // Clients check their connections themselves, and more often. This only frees those of clients that are gone.
+      'grpc.keepalive_time_ms': 30_000,
       'grpc.keepalive_timeout_ms': 8_000,
       // MB.
       'grpc-node.max_session_memory': 128,
@@ -64,6 +88,7 @@ export class GrpcServer implements AsyncDisposable {
     // Failures arrive as errors, so the library need not write to standard error.
     setLogVerbosity(logVerbosity.NONE)
     const server = new GrpcServer(options)
+    server.register(exchangePath, (call, signal) => server.exchange(call, signal))
     server.serve(methods)
     await server.bind()
     return server
@@ -77,8 +102,15 @@ export class GrpcServer implements AsyncDisposable {
   /** Adds methods. All others are answered with `unsupported`. */
   serve(methods: readonly ServedMethod[]): void {
     for (const served of methods) {
-      // On the wire, every kind of call has a stream in each direction.
-      this.server.register(served.path, (call: Call) => void this.handle(served, call), asBuffer, asBuffer, 'bidi')
+      this.methods.set(served.path, served)
+      const respondTo = (call: Call | UnaryCall, requests: AsyncIterable<Uint8Array>, signal: AbortSignal) =>
+        served.handle(requests, this.contextOf(served, this.peerOf(call, signal), readForwarded(call.metadata)))
+      if (served.method.kind === CallKind.unary)
+        this.registerUnary(served.path, (call, signal) => only(respondTo(call, once(call.request), signal)))
+      else
+        this.register(served.path, (call, signal) =>
+          unlessAborted(respond(call, respondTo(call, requestsOf(call, signal), signal), signal), signal),
+        )
     }
   }
 
@@ -113,36 +145,73 @@ export class GrpcServer implements AsyncDisposable {
     })
   }
 
-  private async handle(served: ServedMethod, call: Call): Promise<void> {
+  private register(path: string, work: (call: Call, signal: AbortSignal) => Promise<void>): void {
+    const handler = (call: Call): void =>
+      void this.handle(path, call, (signal) => work(call, signal)).then(
+        () => call.end(),
+        (status: unknown) => call.cancelled || call.emit('error', status),
+      )
+    // On the wire, every kind of call has a stream in each direction.
+    this.server.register(path, handler, asBuffer, asBuffer, 'bidi')
+  }
+
+  /** As `register`, without the library's streams, which take a third of the time of a short call. */
+  private registerUnary(path: string, work: (call: UnaryCall, signal: AbortSignal) => Promise<Uint8Array>): void {
+    const handler = (call: UnaryCall, answer: sendUnaryData<Uint8Array>): void => {
+      const run = (signal: AbortSignal): Promise<Uint8Array> => unlessAborted(work(call, signal), signal)
+      this.handle(path, call, run).then((response) => answer(null, response), answer)
+    }
+    this.server.register(path, handler, asBuffer, asBuffer, 'unary')
+  }
+
+  /** The signal is aborted when the caller goes away or the server closes. Rejects with the error for the caller. */
+  private async handle<T>(path: string, call: Call | UnaryCall, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const controller = new AbortController()
     this.calls.add(controller)
-    call.once('cancelled', () => controller.abort(new StatusError('cancelled', 'the caller went away')))
+    call.once('cancelled', () => controller.abort(callerWentAway))
     try {
-      const context = this.contextOf(served, call, controller.signal)
-      const { signal } = controller
-      await unlessAborted(respond(call, served.handle(requestsOf(call, signal), context), signal), signal)
-      call.end()
+      return await work(controller.signal)
     } catch (thrown) {
-      if (!call.cancelled) {
-        const status = toStatus(thrown)
-        const fields = { method: served.path, peer: call.getPeer(), err: thrown }
-        if (thrown instanceof StatusError) this.options.log.debug('call refused', fields)
-        else this.options.log.error('call failed', fields)
-        call.emit('error', status)
-      }
+      if (!call.cancelled) this.logFailure(path, call, thrown)
+      throw toStatus(thrown)
     } finally {
       this.calls.delete(controller)
       controller.abort(callIsOver)
     }
   }
 
+  private logFailure(path: string, call: Call | UnaryCall, thrown: unknown): void {
+    const fields = { method: path, peer: call.getPeer(), err: thrown }
+    if (thrown instanceof StatusError) this.options.log.debug('call refused', fields)
+    else this.options.log.error('call failed', fields)
+  }
+
+  /** Serves a stream of batches. Each of its calls is checked by itself, because a node may be removed at any time. */
+  private exchange(call: Call, signal: AbortSignal): Promise<void> {
+    const peer = this.peerOf(call, signal)
+    requireRole(['worker', 'manager'], peer.identity, exchangePath)
+    // All calls of the stream share it.
+    setMaxListeners(0, signal)
+    const answer = async ({ path, request = noBytes, onBehalfOf }: BatchedCall): Promise<Uint8Array> => {
+      try {
+        const served = this.methods.get(path)
+        if (!served?.answer) throw new StatusError('unsupported', `${path} cannot be called in a batch`)
+        return await served.answer(request, this.contextOf(served, peer, onBehalfOf))
+      } catch (thrown) {
+        this.logFailure(path, call, thrown)
+        throw thrown
+      }
+    }
+    return serveBatches(call, answer, signal)
+  }
+
   /**
    * Identifies the caller. Throws `unauthorized` or `forbidden`, or `unavailable` if a worker forwarded the call, which
    * is not the caller's fault.
    */
-  private contextOf(served: ServedMethod, call: Call, signal: AbortSignal): CallContext {
-    const direct = this.callerOf(call)
-    const forwarded = readForwarded(call.metadata)
+  private contextOf(served: ServedMethod, peer: Peer, forwarded: OnBehalfOf | undefined): CallContext {
+    const direct = peer.identity
+    this.refuseRevoked(direct)
     if (forwarded && direct?.role !== 'manager') {
       // A manager that was just demoted still serves for a moment.
       if (direct)
@@ -151,41 +220,35 @@ export class GrpcServer implements AsyncDisposable {
         )
       throw new StatusError('forbidden', 'only managers may forward calls of other nodes')
     }
+    if (forwarded) this.refuseRevoked(forwarded.caller)
     const caller = forwarded ? forwarded.caller : direct
-    if (caller && this.options.isRevoked(caller.nodeId)) {
-      throw new StatusError(
-        'unauthorized',
-        `node ${caller.nodeId} was removed from the swarm: leave with --force and join again`,
-      )
-    }
     requireRole(served.method.roles, caller, served.path)
     return {
       caller,
-      remoteAddress: forwarded?.remoteAddress ?? hostOf(call.getPeer()),
-      signal,
+      remoteAddress: forwarded?.remoteAddress ?? peer.address,
+      signal: peer.signal,
       forwardedBy: forwarded ? direct?.nodeId : undefined,
     }
   }
 
-  /** The node in the caller's certificate, which TLS has verified. Undefined if there is none. */
-  private callerOf(call: Call): Caller | undefined {
-    const identity = this.identityOf(call)
-    if (!identity || identity.clusterId !== this.options.identity.current().clusterId) return undefined
-    if (this.options.isRevoked(identity.nodeId)) {
-      throw new StatusError(
-        'unauthorized',
-        `node ${identity.nodeId} was removed from the swarm: leave with --force and join again`,
-      )
-    }
-    return identity
+  private refuseRevoked(caller: Caller | undefined): void {
+    if (!caller || !this.options.isRevoked(caller.nodeId)) return
+    throw new StatusError(
+      'unauthorized',
+      `node ${caller.nodeId} was removed from the swarm: leave with --force and join again`,
+    )
   }
 
-  private identityOf(call: Call): Caller | undefined {
+  private peerOf(call: Call | UnaryCall, signal: AbortSignal): Peer {
     const connection = connectionOf(call)
-    if (connection && this.identities.has(connection)) return this.identities.get(connection)
-    const identity = identityOfSubject(call.getAuthContext().sslPeerCertificate?.subject)
-    if (connection) this.identities.set(connection, identity)
-    return identity
+    let known = connection && this.peers.get(connection)
+    if (!known) {
+      const identity = identityOfSubject(call.getAuthContext().sslPeerCertificate?.subject)
+      const isOurs = identity?.clusterId === this.options.identity.current().clusterId
+      known = { identity: isOurs ? identity : undefined, address: hostOf(call.getPeer()) }
+      if (connection) this.peers.set(connection, known)
+    }
+    return { identity: known.identity, address: known.address, signal }
   }
 }
 

@@ -3,6 +3,7 @@ import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, StatusError } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
+import { WakeQueue } from '#base/wake-queue.js'
 import { NotAppliedError } from './error-status.js'
 import {
   type CallContext,
@@ -21,6 +22,7 @@ import {
   results,
   servedMethods,
   takesMany,
+  unaryTimeoutMs,
   type AnyHandler,
   type AnyMethod,
   type ServedMethod,
@@ -47,6 +49,8 @@ export interface LeaderRouterOptions {
   patienceMs?: number
 }
 
+type Answer = NonNullable<ServedMethod['answer']>
+
 /** How long a call waits for an election. */
 const leaderPatienceMs = 10_000
 
@@ -57,21 +61,43 @@ const leaderPatienceMs = 10_000
  * term, so such a call finds out there whether it had succeeded.
  */
 export class LeaderRouter {
-  constructor(private readonly options: LeaderRouterOptions) {}
+  /** A change of the leader concerns the streams of all nodes, and the managers have to hear each other meanwhile. */
+  private readonly wakeQueue: WakeQueue
+
+  constructor(private readonly options: LeaderRouterOptions) {
+    this.wakeQueue = new WakeQueue(options.clock)
+  }
 
   /** Serves methods on this manager: here if it leads, otherwise forwarded to the leader. */
   served<M>(table: ServiceTable<M>, handlers: Handlers<M>): ServedMethod[] {
-    return servedMethods(table, handlers).map(({ path, method, handle }) => ({
-      path,
-      method,
-      handle: (requests, call) => {
+    return servedMethods(table, handlers).map(({ path, method, handle, answer }) => {
+      const routed: ServedMethod['handle'] = (requests, call) => {
         if (call.forwardedBy !== undefined) return this.here(() => handle(requests, call), call)
         return this.route(method, requests, call.signal, (leader, input, signal) => {
           if (leader.self) return handle(input, { ...call, signal })
           return this.options.connections.to(leader.address).call(path, input, { signal, onBehalfOf: call })
         })
-      },
-    }))
+      }
+      return { path, method, handle: routed, ...(answer && { answer: this.answering(path, answer, routed) }) }
+    })
+  }
+
+  /** Tries a call of a batch once with the present leader. If that had no effect, it is routed as other calls are. */
+  private answering(path: string, answer: Answer, routed: ServedMethod['handle']): Answer {
+    const { leadership, connections } = this.options
+    return async (request, call) => {
+      if (call.forwardedBy !== undefined) return this.here(() => answer(request, call), call)
+      const leader = leadership.current()
+      try {
+        if (leader?.self) return await answer(request, call)
+        const asked =
+          leader && connections.to(leader.address).ask?.(path, request, { timeoutMs: unaryTimeoutMs, onBehalfOf: call })
+        if (asked) return await asked
+      } catch (thrown) {
+        if (!(thrown instanceof NotAppliedError)) throw thrown
+      }
+      return only(routed(once(request), call))
+    }
   }
 
   /** A client for this process. It calls the handlers directly if this manager leads, and the leader otherwise. */
@@ -107,7 +133,7 @@ export class LeaderRouter {
   }
 
   /** A call that another manager forwarded is not forwarded again. */
-  private here<T>(handle: () => AsyncIterable<T>, call: CallContext): AsyncIterable<T> {
+  private here<T>(handle: () => T, call: CallContext): T {
     if (this.options.leadership.current()?.self !== true) {
       throw new NotAppliedError(`this manager does not lead (asked by ${String(call.forwardedBy)})`)
     }
@@ -131,7 +157,7 @@ export class LeaderRouter {
       outer?.throwIfAborted()
       const leader = leadership.current()
       if (leader) {
-        const term = new LeaderTerm(leadership, leader, outer)
+        const term = new LeaderTerm(leadership, leader, outer, this.wakeQueue)
         let begun = false
         try {
           for await (const response of attempt(leader, again === undefined ? requests : once(again), term.signal)) {
@@ -162,13 +188,14 @@ export class LeaderRouter {
     }
   }
 
-  /** Waits until the leader changes, at most `ms`. */
+  /** Waits until the leader changes, at most `ms`, and then for this call's turn. */
   private async changeOrDelay(ms: number, outer: AbortSignal | undefined): Promise<void> {
     const woken = new AbortController()
     const stop = this.options.leadership.onChange(() => woken.abort())
     const signal = outer ? AbortSignal.any([outer, woken.signal]) : woken.signal
-    await delay(this.options.clock, ms, signal).catch(() => outer?.throwIfAborted())
+    await delay(this.options.clock, ms, signal).catch(() => undefined)
     stop()
+    await new Promise<void>((resolve) => this.wakeQueue.add(resolve))
   }
 }
 
@@ -183,15 +210,15 @@ class LeaderTerm {
   /** Whether another leader took over. */
   over = false
 
-  constructor(leadership: Leadership, leader: Leader, outer: AbortSignal | undefined) {
+  constructor(leadership: Leadership, leader: Leader, outer: AbortSignal | undefined, wakeQueue: WakeQueue) {
     // `AbortSignal.any` would take several times as long, and every heartbeat of a node passes here.
     this.outer = onAbort(outer, () => this.controller.abort(outer?.reason))
     this.stop = leadership.onChange(() => {
       const now = leadership.current()
       // After a moment without a leader, it may be the same one again.
-      if (!now || sameLeader(now, leader) || this.signal.aborted) return
+      if (!now || sameLeader(now, leader) || this.over || this.signal.aborted) return
       this.over = true
-      this.controller.abort(new StatusError('unavailable', 'the leader changed'))
+      wakeQueue.add(() => this.controller.abort(new StatusError('unavailable', 'the leader changed')))
     })
   }
 

@@ -27,6 +27,11 @@ export interface Method<Request, Response, Kind extends CallKind> {
    * (the name is taken).
    */
   readonly onceOnly?: boolean
+  /**
+   * Every node calls it often, so its calls share a stream (proto/batches.proto). Only for unary methods that workers
+   * may call, whose handlers end soon without being cancelled.
+   */
+  readonly frequent?: boolean
 }
 
 /** A declared service. `GrpcServer` serves it, and `clientOf` calls it. Paths are derived from the names. */
@@ -49,7 +54,7 @@ const declare =
     request: Codec<Request>,
     response: Codec<Response>,
     roles: readonly CallerRole[],
-    options: { readOnly?: boolean; onceOnly?: boolean } = {},
+    options: { readOnly?: boolean; onceOnly?: boolean; frequent?: boolean } = {},
   ): Method<Request, Response, Kind> => ({ kind, request, response, roles, ...options })
 
 export const unary = declare(CallKind.unary)

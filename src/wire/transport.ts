@@ -30,6 +30,8 @@ export interface Transport {
    * for long has to end by itself.
    */
   call(path: string, requests: AsyncIterable<EncodedMessage>, options: TransportOptions): AsyncIterable<Uint8Array>
+  /** A cheaper way to call a method that is `frequent`, if the transport has one. */
+  ask?(path: string, request: Uint8Array, options: TransportOptions): Promise<Uint8Array>
 }
 
 /** Any method, if its types do not matter. */
@@ -37,13 +39,15 @@ export type AnyMethod = Method<unknown, unknown, CallKind>
 export type AnyHandler = (request: unknown, call: CallContext) => Promise<unknown> | AsyncIterable<unknown>
 
 /** The time limit of unary calls without their own. */
-const unaryTimeoutMs = 30_000
+export const unaryTimeoutMs = 30_000
 
 /** A method with its handler. */
 export interface ServedMethod {
   readonly path: string
   readonly method: AnyMethod
   readonly handle: (requests: AsyncIterable<Uint8Array>, call: CallContext) => AsyncIterable<Uint8Array>
+  /** As `handle`, for a call in a batch. Only methods that are `frequent` have it. */
+  readonly answer?: (request: Uint8Array, call: CallContext) => Promise<Uint8Array>
 }
 
 /** The methods of a table with their names. */
@@ -67,6 +71,10 @@ export function servedMethods<M>(table: ServiceTable<M>, handlers: Handlers<M>):
           yield method.response.encode(response)
         }
       },
+      ...(method.frequent && {
+        answer: async (request: Uint8Array, call: CallContext) =>
+          method.response.encode(await handler(method.request.decode(request), call)),
+      }),
     }
   })
 }
@@ -76,6 +84,12 @@ export function clientOf<M>(table: ServiceTable<M>, transport: Transport, onBeha
   const client: Record<string, unknown> = {}
   for (const [name, method] of methodsOf(table)) {
     const path = methodPath(table.name, name)
+    if (method.frequent && transport.ask) {
+      const ask = transport.ask.bind(transport)
+      client[name] = async (input: unknown, { signal, timeoutMs = unaryTimeoutMs }: CallOptions = {}) =>
+        method.response.decode(await ask(path, method.request.encode(input), { signal, timeoutMs, onBehalfOf }))
+      continue
+    }
     const stream = (input: unknown, options: CallOptions) =>
       decodeResponses(
         method,

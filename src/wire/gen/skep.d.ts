@@ -8,6 +8,521 @@ export namespace skep {
     namespace v1 {
 
         /**
+         * Properties of a CallBatch.
+         * @deprecated Use skep.v1.CallBatch.$Properties instead.
+         */
+        interface ICallBatch extends skep.v1.CallBatch.$Properties {
+        }
+
+        /** Represents a CallBatch. */
+        class CallBatch {
+
+            /**
+             * Constructs a new CallBatch.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CallBatch.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallBatch calls. */
+            calls: skep.v1.BatchedCall.$Properties[];
+
+            /**
+             * Creates a new CallBatch instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CallBatch instance
+             */
+            static create(properties: skep.v1.CallBatch.$Shape): skep.v1.CallBatch & skep.v1.CallBatch.$Shape;
+            static create(properties?: skep.v1.CallBatch.$Properties): skep.v1.CallBatch;
+
+            /**
+             * Encodes the specified CallBatch message. Does not implicitly {@link skep.v1.CallBatch.verify|verify} messages.
+             * @param message CallBatch message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CallBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallBatch message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CallBatch & skep.v1.CallBatch.$Shape} CallBatch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallBatch & skep.v1.CallBatch.$Shape;
+        }
+
+        namespace CallBatch {
+
+            /** Properties of a CallBatch. */
+            interface $Properties {
+
+                /** CallBatch calls */
+                calls?: (skep.v1.BatchedCall.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallBatch. */
+            type $Shape = skep.v1.CallBatch.$Properties;
+        }
+
+        /**
+         * Properties of a BatchedCall.
+         * @deprecated Use skep.v1.BatchedCall.$Properties instead.
+         */
+        interface IBatchedCall extends skep.v1.BatchedCall.$Properties {
+        }
+
+        /** Represents a BatchedCall. */
+        class BatchedCall {
+
+            /**
+             * Constructs a new BatchedCall.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BatchedCall.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BatchedCall id. */
+            id: number;
+
+            /** BatchedCall path. */
+            path: string;
+
+            /** BatchedCall request. */
+            request: Uint8Array;
+
+            /** BatchedCall onBehalfOf. */
+            onBehalfOf?: (skep.v1.ForwardedCaller.$Properties|null);
+
+            /**
+             * Creates a new BatchedCall instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BatchedCall instance
+             */
+            static create(properties: skep.v1.BatchedCall.$Shape): skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape;
+            static create(properties?: skep.v1.BatchedCall.$Properties): skep.v1.BatchedCall;
+
+            /**
+             * Encodes the specified BatchedCall message. Does not implicitly {@link skep.v1.BatchedCall.verify|verify} messages.
+             * @param message BatchedCall message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BatchedCall.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BatchedCall message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape} BatchedCall
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BatchedCall & skep.v1.BatchedCall.$Shape;
+        }
+
+        namespace BatchedCall {
+
+            /** Properties of a BatchedCall. */
+            interface $Properties {
+
+                /** BatchedCall id */
+                id?: (number|null);
+
+                /** BatchedCall path */
+                path?: (string|null);
+
+                /** BatchedCall request */
+                request?: (Uint8Array|null);
+
+                /** BatchedCall onBehalfOf */
+                onBehalfOf?: (skep.v1.ForwardedCaller.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BatchedCall. */
+            type $Shape = skep.v1.BatchedCall.$Properties;
+        }
+
+        /**
+         * Properties of a ForwardedCaller.
+         * @deprecated Use skep.v1.ForwardedCaller.$Properties instead.
+         */
+        interface IForwardedCaller extends skep.v1.ForwardedCaller.$Properties {
+        }
+
+        /** Represents a ForwardedCaller. */
+        class ForwardedCaller {
+
+            /**
+             * Constructs a new ForwardedCaller.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ForwardedCaller.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ForwardedCaller caller. */
+            caller?: (skep.v1.CallerIdentity.$Properties|null);
+
+            /** ForwardedCaller remoteAddress. */
+            remoteAddress: string;
+
+            /**
+             * Creates a new ForwardedCaller instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ForwardedCaller instance
+             */
+            static create(properties: skep.v1.ForwardedCaller.$Shape): skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape;
+            static create(properties?: skep.v1.ForwardedCaller.$Properties): skep.v1.ForwardedCaller;
+
+            /**
+             * Encodes the specified ForwardedCaller message. Does not implicitly {@link skep.v1.ForwardedCaller.verify|verify} messages.
+             * @param message ForwardedCaller message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ForwardedCaller.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ForwardedCaller message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape} ForwardedCaller
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ForwardedCaller & skep.v1.ForwardedCaller.$Shape;
+        }
+
+        namespace ForwardedCaller {
+
+            /** Properties of a ForwardedCaller. */
+            interface $Properties {
+
+                /** ForwardedCaller caller */
+                caller?: (skep.v1.CallerIdentity.$Properties|null);
+
+                /** ForwardedCaller remoteAddress */
+                remoteAddress?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ForwardedCaller. */
+            type $Shape = skep.v1.ForwardedCaller.$Properties;
+        }
+
+        /**
+         * Properties of a CallerIdentity.
+         * @deprecated Use skep.v1.CallerIdentity.$Properties instead.
+         */
+        interface ICallerIdentity extends skep.v1.CallerIdentity.$Properties {
+        }
+
+        /** Represents a CallerIdentity. */
+        class CallerIdentity {
+
+            /**
+             * Constructs a new CallerIdentity.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CallerIdentity.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallerIdentity nodeId. */
+            nodeId: string;
+
+            /** CallerIdentity role. */
+            role: string;
+
+            /** CallerIdentity clusterId. */
+            clusterId: string;
+
+            /**
+             * Creates a new CallerIdentity instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CallerIdentity instance
+             */
+            static create(properties: skep.v1.CallerIdentity.$Shape): skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape;
+            static create(properties?: skep.v1.CallerIdentity.$Properties): skep.v1.CallerIdentity;
+
+            /**
+             * Encodes the specified CallerIdentity message. Does not implicitly {@link skep.v1.CallerIdentity.verify|verify} messages.
+             * @param message CallerIdentity message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CallerIdentity.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallerIdentity message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape} CallerIdentity
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallerIdentity & skep.v1.CallerIdentity.$Shape;
+        }
+
+        namespace CallerIdentity {
+
+            /** Properties of a CallerIdentity. */
+            interface $Properties {
+
+                /** CallerIdentity nodeId */
+                nodeId?: (string|null);
+
+                /** CallerIdentity role */
+                role?: (string|null);
+
+                /** CallerIdentity clusterId */
+                clusterId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallerIdentity. */
+            type $Shape = skep.v1.CallerIdentity.$Properties;
+        }
+
+        /**
+         * Properties of an AnswerBatch.
+         * @deprecated Use skep.v1.AnswerBatch.$Properties instead.
+         */
+        interface IAnswerBatch extends skep.v1.AnswerBatch.$Properties {
+        }
+
+        /** Represents an AnswerBatch. */
+        class AnswerBatch {
+
+            /**
+             * Constructs a new AnswerBatch.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AnswerBatch.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AnswerBatch answers. */
+            answers: skep.v1.BatchedAnswer.$Properties[];
+
+            /**
+             * Creates a new AnswerBatch instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AnswerBatch instance
+             */
+            static create(properties: skep.v1.AnswerBatch.$Shape): skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape;
+            static create(properties?: skep.v1.AnswerBatch.$Properties): skep.v1.AnswerBatch;
+
+            /**
+             * Encodes the specified AnswerBatch message. Does not implicitly {@link skep.v1.AnswerBatch.verify|verify} messages.
+             * @param message AnswerBatch message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AnswerBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AnswerBatch message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape} AnswerBatch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AnswerBatch & skep.v1.AnswerBatch.$Shape;
+        }
+
+        namespace AnswerBatch {
+
+            /** Properties of an AnswerBatch. */
+            interface $Properties {
+
+                /** AnswerBatch answers */
+                answers?: (skep.v1.BatchedAnswer.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AnswerBatch. */
+            type $Shape = skep.v1.AnswerBatch.$Properties;
+        }
+
+        /**
+         * Properties of a BatchedAnswer.
+         * @deprecated Use skep.v1.BatchedAnswer.$Properties instead.
+         */
+        interface IBatchedAnswer extends skep.v1.BatchedAnswer.$Properties {
+        }
+
+        /** Represents a BatchedAnswer. */
+        class BatchedAnswer {
+
+            /**
+             * Constructs a new BatchedAnswer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BatchedAnswer.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BatchedAnswer id. */
+            id: number;
+
+            /** BatchedAnswer response. */
+            response: Uint8Array;
+
+            /** BatchedAnswer failure. */
+            failure?: (skep.v1.CallFailure.$Properties|null);
+
+            /**
+             * Creates a new BatchedAnswer instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BatchedAnswer instance
+             */
+            static create(properties: skep.v1.BatchedAnswer.$Shape): skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape;
+            static create(properties?: skep.v1.BatchedAnswer.$Properties): skep.v1.BatchedAnswer;
+
+            /**
+             * Encodes the specified BatchedAnswer message. Does not implicitly {@link skep.v1.BatchedAnswer.verify|verify} messages.
+             * @param message BatchedAnswer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BatchedAnswer.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BatchedAnswer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape} BatchedAnswer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BatchedAnswer & skep.v1.BatchedAnswer.$Shape;
+        }
+
+        namespace BatchedAnswer {
+
+            /** Properties of a BatchedAnswer. */
+            interface $Properties {
+
+                /** BatchedAnswer id */
+                id?: (number|null);
+
+                /** BatchedAnswer response */
+                response?: (Uint8Array|null);
+
+                /** BatchedAnswer failure */
+                failure?: (skep.v1.CallFailure.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BatchedAnswer. */
+            type $Shape = skep.v1.BatchedAnswer.$Properties;
+        }
+
+        /**
+         * Properties of a CallFailure.
+         * @deprecated Use skep.v1.CallFailure.$Properties instead.
+         */
+        interface ICallFailure extends skep.v1.CallFailure.$Properties {
+        }
+
+        /** Represents a CallFailure. */
+        class CallFailure {
+
+            /**
+             * Constructs a new CallFailure.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CallFailure.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CallFailure kind. */
+            kind: string;
+
+            /** CallFailure message. */
+            message: string;
+
+            /** CallFailure notApplied. */
+            notApplied: boolean;
+
+            /**
+             * Creates a new CallFailure instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CallFailure instance
+             */
+            static create(properties: skep.v1.CallFailure.$Shape): skep.v1.CallFailure & skep.v1.CallFailure.$Shape;
+            static create(properties?: skep.v1.CallFailure.$Properties): skep.v1.CallFailure;
+
+            /**
+             * Encodes the specified CallFailure message. Does not implicitly {@link skep.v1.CallFailure.verify|verify} messages.
+             * @param message CallFailure message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CallFailure.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CallFailure message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CallFailure & skep.v1.CallFailure.$Shape} CallFailure
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CallFailure & skep.v1.CallFailure.$Shape;
+        }
+
+        namespace CallFailure {
+
+            /** Properties of a CallFailure. */
+            interface $Properties {
+
+                /** CallFailure kind */
+                kind?: (string|null);
+
+                /** CallFailure message */
+                message?: (string|null);
+
+                /** CallFailure notApplied */
+                notApplied?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CallFailure. */
+            type $Shape = skep.v1.CallFailure.$Properties;
+        }
+
+        /**
          * Properties of a RootCaCertificateResponse.
          * @deprecated Use skep.v1.RootCaCertificateResponse.$Properties instead.
          */
@@ -12244,6 +12759,9 @@ export namespace skep {
             /** HeartbeatResponse periodMs. */
             periodMs: number;
 
+            /** HeartbeatResponse reconnectSpreadMs. */
+            reconnectSpreadMs: number;
+
             /**
              * Creates a new HeartbeatResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -12278,6 +12796,9 @@ export namespace skep {
 
                 /** HeartbeatResponse periodMs */
                 periodMs?: (number|null);
+
+                /** HeartbeatResponse reconnectSpreadMs */
+                reconnectSpreadMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12891,6 +13412,9 @@ export namespace skep {
             /** NetworksRequest sessionId. */
             sessionId: string;
 
+            /** NetworksRequest neededPeersOnly. */
+            neededPeersOnly: boolean;
+
             /**
              * Creates a new NetworksRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -12925,6 +13449,9 @@ export namespace skep {
 
                 /** NetworksRequest sessionId */
                 sessionId?: (string|null);
+
+                /** NetworksRequest neededPeersOnly */
+                neededPeersOnly?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13402,6 +13929,9 @@ export namespace skep {
             /** NetworksMessage dataPathPort. */
             dataPathPort: number;
 
+            /** NetworksMessage nodeCount. */
+            nodeCount: number;
+
             /**
              * Creates a new NetworksMessage instance using the specified properties.
              * @param [properties] Properties to set
@@ -13452,6 +13982,9 @@ export namespace skep {
                 /** NetworksMessage dataPathPort */
                 dataPathPort?: (number|null);
 
+                /** NetworksMessage nodeCount */
+                nodeCount?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -13464,6 +13997,7 @@ export namespace skep {
               changes?: skep.v1.NetworkChange.$Shape[]|null;
               more?: boolean|null;
               dataPathPort?: number|null;
+              nodeCount?: number|null;
               $unknowns?: Uint8Array[];
             };
         }

@@ -16,6 +16,721 @@ export const skep = $root.skep = (() => {
 
         const v1 = {};
 
+        v1.CallBatch = (function() {
+
+            const CallBatch = function (properties) {
+                this.calls = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CallBatch.prototype.calls = $util.emptyArray;
+
+            CallBatch.create = function(properties) {
+                return new CallBatch(properties);
+            };
+
+            CallBatch.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.calls != null && message.calls.length)
+                    for (let i = 0; i < message.calls.length; ++i)
+                        $root.skep.v1.BatchedCall.encode(message.calls[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CallBatch.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CallBatch();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.calls && message.calls.length))
+                                message.calls = [];
+                            message.calls.push($root.skep.v1.BatchedCall.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CallBatch;
+        })();
+
+        v1.BatchedCall = (function() {
+
+            const BatchedCall = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BatchedCall.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            BatchedCall.prototype.path = "";
+            BatchedCall.prototype.request = $util.newBuffer([]);
+            BatchedCall.prototype.onBehalfOf = null;
+
+            BatchedCall.create = function(properties) {
+                return new BatchedCall(properties);
+            };
+
+            BatchedCall.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    writer.uint32(8).uint64(message.id);
+                if (message.path != null && message.path !== "")
+                    writer.uint32(18).string(message.path);
+                if (message.request != null && message.request.length)
+                    writer.uint32(26).bytes(message.request);
+                if (message.onBehalfOf != null)
+                    $root.skep.v1.ForwardedCaller.encode(message.onBehalfOf, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            BatchedCall.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.BatchedCall();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.path = value;
+                            else
+                                delete message.path;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.request = value;
+                            else
+                                delete message.request;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.onBehalfOf = $root.skep.v1.ForwardedCaller.decode(reader, reader.size(), $undefined, _depth + 1, message.onBehalfOf);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BatchedCall;
+        })();
+
+        v1.ForwardedCaller = (function() {
+
+            const ForwardedCaller = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ForwardedCaller.prototype.caller = null;
+            ForwardedCaller.prototype.remoteAddress = "";
+
+            ForwardedCaller.create = function(properties) {
+                return new ForwardedCaller(properties);
+            };
+
+            ForwardedCaller.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.caller != null)
+                    $root.skep.v1.CallerIdentity.encode(message.caller, writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.remoteAddress != null && message.remoteAddress !== "")
+                    writer.uint32(18).string(message.remoteAddress);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ForwardedCaller.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ForwardedCaller();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.caller = $root.skep.v1.CallerIdentity.decode(reader, reader.size(), $undefined, _depth + 1, message.caller);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.remoteAddress = value;
+                            else
+                                delete message.remoteAddress;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ForwardedCaller;
+        })();
+
+        v1.CallerIdentity = (function() {
+
+            const CallerIdentity = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CallerIdentity.prototype.nodeId = "";
+            CallerIdentity.prototype.role = "";
+            CallerIdentity.prototype.clusterId = "";
+
+            CallerIdentity.create = function(properties) {
+                return new CallerIdentity(properties);
+            };
+
+            CallerIdentity.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(10).string(message.nodeId);
+                if (message.role != null && message.role !== "")
+                    writer.uint32(18).string(message.role);
+                if (message.clusterId != null && message.clusterId !== "")
+                    writer.uint32(26).string(message.clusterId);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CallerIdentity.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CallerIdentity();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.role = value;
+                            else
+                                delete message.role;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CallerIdentity;
+        })();
+
+        v1.AnswerBatch = (function() {
+
+            const AnswerBatch = function (properties) {
+                this.answers = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            AnswerBatch.prototype.answers = $util.emptyArray;
+
+            AnswerBatch.create = function(properties) {
+                return new AnswerBatch(properties);
+            };
+
+            AnswerBatch.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.answers != null && message.answers.length)
+                    for (let i = 0; i < message.answers.length; ++i)
+                        $root.skep.v1.BatchedAnswer.encode(message.answers[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            AnswerBatch.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.AnswerBatch();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.answers && message.answers.length))
+                                message.answers = [];
+                            message.answers.push($root.skep.v1.BatchedAnswer.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return AnswerBatch;
+        })();
+
+        v1.BatchedAnswer = (function() {
+
+            const BatchedAnswer = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            BatchedAnswer.prototype.id = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            BatchedAnswer.prototype.response = $util.newBuffer([]);
+            BatchedAnswer.prototype.failure = null;
+
+            BatchedAnswer.create = function(properties) {
+                return new BatchedAnswer(properties);
+            };
+
+            BatchedAnswer.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && (typeof message.id === "object" ? message.id.low || message.id.high : message.id !== 0))
+                    writer.uint32(8).uint64(message.id);
+                if (message.response != null && message.response.length)
+                    writer.uint32(18).bytes(message.response);
+                if (message.failure != null)
+                    $root.skep.v1.CallFailure.encode(message.failure, writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            BatchedAnswer.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.BatchedAnswer();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.response = value;
+                            else
+                                delete message.response;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = $root.skep.v1.CallFailure.decode(reader, reader.size(), $undefined, _depth + 1, message.failure);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return BatchedAnswer;
+        })();
+
+        v1.CallFailure = (function() {
+
+            const CallFailure = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CallFailure.prototype.kind = "";
+            CallFailure.prototype.message = "";
+            CallFailure.prototype.notApplied = false;
+
+            CallFailure.create = function(properties) {
+                return new CallFailure(properties);
+            };
+
+            CallFailure.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(10).string(message.kind);
+                if (message.message != null && message.message !== "")
+                    writer.uint32(18).string(message.message);
+                if (message.notApplied != null && message.notApplied !== false)
+                    writer.uint32(24).bool(message.notApplied);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CallFailure.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CallFailure();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.notApplied = value;
+                            else
+                                delete message.notApplied;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CallFailure;
+        })();
+
         v1.RootCaCertificateResponse = (function() {
 
             const RootCaCertificateResponse = function (properties) {
@@ -38,9 +753,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.certificatePem != null && $Object.hasOwnProperty.call(message, "certificatePem") && message.certificatePem !== "")
+                if (message.certificatePem != null && message.certificatePem !== "")
                     writer.uint32(10).string(message.certificatePem);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -126,13 +841,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.csrPem != null && $Object.hasOwnProperty.call(message, "csrPem") && message.csrPem !== "")
+                if (message.csrPem != null && message.csrPem !== "")
                     writer.uint32(10).string(message.csrPem);
-                if (message.token != null && $Object.hasOwnProperty.call(message, "token") && message.token !== "")
+                if (message.token != null && message.token !== "")
                     writer.uint32(18).string(message.token);
-                if (message.availability != null && $Object.hasOwnProperty.call(message, "availability") && message.availability !== "")
+                if (message.availability != null && message.availability !== "")
                     writer.uint32(26).string(message.availability);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -234,9 +949,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -320,9 +1035,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -410,17 +1125,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(10).string(message.state);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(18).string(message.message);
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && message.role !== "")
                     writer.uint32(26).string(message.role);
-                if (message.certificatePem != null && $Object.hasOwnProperty.call(message, "certificatePem") && message.certificatePem !== "")
+                if (message.certificatePem != null && message.certificatePem !== "")
                     writer.uint32(34).string(message.certificatePem);
-                if (message.rootCaPem != null && $Object.hasOwnProperty.call(message, "rootCaPem") && message.rootCaPem !== "")
+                if (message.rootCaPem != null && message.rootCaPem !== "")
                     writer.uint32(42).string(message.rootCaPem);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -541,11 +1256,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                if (message.key != null && message.key.length)
                     writer.uint32(10).bytes(message.key);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(16).uint64(message.version);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -636,7 +1351,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -710,13 +1425,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(8).uint64(message.version);
-                if (message.createdAtMs != null && $Object.hasOwnProperty.call(message, "createdAtMs") && !$Object.is(message.createdAtMs, 0))
+                if (message.createdAtMs != null && !$Object.is(message.createdAtMs, 0))
                     writer.uint32(17).double(message.createdAtMs);
-                if (message.updatedAtMs != null && $Object.hasOwnProperty.call(message, "updatedAtMs") && !$Object.is(message.updatedAtMs, 0))
+                if (message.updatedAtMs != null && !$Object.is(message.updatedAtMs, 0))
                     writer.uint32(25).double(message.updatedAtMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -820,12 +1535,12 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -946,11 +1661,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== "")
+                if (message.type != null && message.type !== "")
                     writer.uint32(10).string(message.type);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(18).string(message.name);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1045,13 +1760,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.trustRootPem != null && $Object.hasOwnProperty.call(message, "trustRootPem") && message.trustRootPem !== "")
+                if (message.trustRootPem != null && message.trustRootPem !== "")
                     writer.uint32(10).string(message.trustRootPem);
-                if (message.issuerSubject != null && $Object.hasOwnProperty.call(message, "issuerSubject") && message.issuerSubject.length)
+                if (message.issuerSubject != null && message.issuerSubject.length)
                     writer.uint32(18).bytes(message.issuerSubject);
-                if (message.issuerPublicKey != null && $Object.hasOwnProperty.call(message, "issuerPublicKey") && message.issuerPublicKey.length)
+                if (message.issuerPublicKey != null && message.issuerPublicKey.length)
                     writer.uint32(26).bytes(message.issuerPublicKey);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1194,37 +1909,37 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                if (message.hostname != null && message.hostname !== "")
                     writer.uint32(10).string(message.hostname);
-                if (message.platform != null && $Object.hasOwnProperty.call(message, "platform"))
+                if (message.platform != null)
                     $root.skep.v1.Platform.encode(message.platform, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.resources != null && $Object.hasOwnProperty.call(message, "resources"))
+                if (message.resources != null)
                     $root.skep.v1.Resources.encode(message.resources, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.engineVersion != null && $Object.hasOwnProperty.call(message, "engineVersion") && message.engineVersion !== "")
+                if (message.engineVersion != null && message.engineVersion !== "")
                     writer.uint32(34).string(message.engineVersion);
-                if (message.engineLabels != null && $Object.hasOwnProperty.call(message, "engineLabels"))
+                if (message.engineLabels != null)
                     for (let keys = $Object.keys(message.engineLabels), i = 0; i < keys.length; ++i)
                         writer.uint32(42).fork().uint32(10).string(keys[i]).uint32(18).string(message.engineLabels[keys[i]]).ldelim();
                 if (message.plugins != null && message.plugins.length)
                     for (let i = 0; i < message.plugins.length; ++i)
                         $root.skep.v1.NodePlugin.encode(message.plugins[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.tls != null && $Object.hasOwnProperty.call(message, "tls"))
+                if (message.tls != null)
                     $root.skep.v1.NodeTls.encode(message.tls, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.dataPathAddress != null && $Object.hasOwnProperty.call(message, "dataPathAddress"))
+                if (message.dataPathAddress != null)
                     writer.uint32(66).string(message.dataPathAddress);
-                if (message.dataPathProbePort != null && $Object.hasOwnProperty.call(message, "dataPathProbePort"))
+                if (message.dataPathProbePort != null)
                     writer.uint32(160).uint32(message.dataPathProbePort);
-                if (message.hostNetworks != null && $Object.hasOwnProperty.call(message, "hostNetworks"))
+                if (message.hostNetworks != null)
                     $root.skep.v1.HostNetworks.encode(message.hostNetworks, writer.uint32(170).fork(), _depth + 1).ldelim();
-                if (message.encryptionProblem != null && $Object.hasOwnProperty.call(message, "encryptionProblem"))
+                if (message.encryptionProblem != null)
                     writer.uint32(178).string(message.encryptionProblem);
-                if (message.encryption != null && $Object.hasOwnProperty.call(message, "encryption"))
+                if (message.encryption != null)
                     $root.skep.v1.NodeEncryption.encode(message.encryption, writer.uint32(242).fork(), _depth + 1).ldelim();
-                if (message.containerFieldMax != null && $Object.hasOwnProperty.call(message, "containerFieldMax"))
+                if (message.containerFieldMax != null)
                     writer.uint32(248).uint32(message.containerFieldMax);
-                if (message.csi != null && $Object.hasOwnProperty.call(message, "csi"))
+                if (message.csi != null)
                     $root.skep.v1.CsiDrivers.encode(message.csi, writer.uint32(258).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1429,7 +2144,7 @@ export const skep = $root.skep = (() => {
                 if (message.drivers != null && message.drivers.length)
                     for (let i = 0; i < message.drivers.length; ++i)
                         $root.skep.v1.CsiDriver.encode(message.drivers[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1517,18 +2232,18 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.controller != null && $Object.hasOwnProperty.call(message, "controller") && message.controller !== false)
+                if (message.controller != null && message.controller !== false)
                     writer.uint32(16).bool(message.controller);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(26).string(message.nodeId);
-                if (message.volumesMax != null && $Object.hasOwnProperty.call(message, "volumesMax") && (typeof message.volumesMax === "object" ? message.volumesMax.low || message.volumesMax.high : message.volumesMax !== 0))
+                if (message.volumesMax != null && (typeof message.volumesMax === "object" ? message.volumesMax.low || message.volumesMax.high : message.volumesMax !== 0))
                     writer.uint32(32).int64(message.volumesMax);
-                if (message.segments != null && $Object.hasOwnProperty.call(message, "segments"))
+                if (message.segments != null)
                     for (let keys = $Object.keys(message.segments), i = 0; i < keys.length; ++i)
                         writer.uint32(42).fork().uint32(10).string(keys[i]).uint32(18).string(message.segments[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1679,7 +2394,7 @@ export const skep = $root.skep = (() => {
                 if (message.subnets != null && message.subnets.length)
                     for (let i = 0; i < message.subnets.length; ++i)
                         writer.uint32(10).string(message.subnets[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1766,7 +2481,7 @@ export const skep = $root.skep = (() => {
                 if (message.keys != null && message.keys.length)
                     for (let i = 0; i < message.keys.length; ++i)
                         $root.skep.v1.EncryptionKey.encode(message.keys[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1850,11 +2565,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.publicKey != null && $Object.hasOwnProperty.call(message, "publicKey") && message.publicKey !== "")
+                if (message.publicKey != null && message.publicKey !== "")
                     writer.uint32(10).string(message.publicKey);
-                if (message.port != null && $Object.hasOwnProperty.call(message, "port") && message.port !== 0)
+                if (message.port != null && message.port !== 0)
                     writer.uint32(16).uint32(message.port);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -1949,13 +2664,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(10).string(message.state);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(18).string(message.message);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(26).string(message.address);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2060,15 +2775,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId") && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
+                if (message.raftId != null && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
                     writer.uint32(8).uint64(message.raftId);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.leader != null && $Object.hasOwnProperty.call(message, "leader") && message.leader !== false)
+                if (message.leader != null && message.leader !== false)
                     writer.uint32(24).bool(message.leader);
-                if (message.reachability != null && $Object.hasOwnProperty.call(message, "reachability") && message.reachability !== "")
+                if (message.reachability != null && message.reachability !== "")
                     writer.uint32(34).string(message.reachability);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2198,19 +2913,19 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(10).string(message.state);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(18).string(message.message);
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && message.role !== "")
                     writer.uint32(26).string(message.role);
-                if (message.csrPem != null && $Object.hasOwnProperty.call(message, "csrPem"))
+                if (message.csrPem != null)
                     writer.uint32(34).string(message.csrPem);
-                if (message.certificatePem != null && $Object.hasOwnProperty.call(message, "certificatePem"))
+                if (message.certificatePem != null)
                     writer.uint32(42).string(message.certificatePem);
-                if (message.commonName != null && $Object.hasOwnProperty.call(message, "commonName") && message.commonName !== "")
+                if (message.commonName != null && message.commonName !== "")
                     writer.uint32(50).string(message.commonName);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2339,16 +3054,16 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.subnet != null && $Object.hasOwnProperty.call(message, "subnet") && message.subnet !== "")
+                if (message.subnet != null && message.subnet !== "")
                     writer.uint32(10).string(message.subnet);
-                if (message.range != null && $Object.hasOwnProperty.call(message, "range") && message.range !== "")
+                if (message.range != null && message.range !== "")
                     writer.uint32(18).string(message.range);
-                if (message.gateway != null && $Object.hasOwnProperty.call(message, "gateway") && message.gateway !== "")
+                if (message.gateway != null && message.gateway !== "")
                     writer.uint32(26).string(message.gateway);
-                if (message.auxAddresses != null && $Object.hasOwnProperty.call(message, "auxAddresses"))
+                if (message.auxAddresses != null)
                     for (let keys = $Object.keys(message.auxAddresses), i = 0; i < keys.length; ++i)
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.auxAddresses[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2488,12 +3203,12 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.driver != null && $Object.hasOwnProperty.call(message, "driver"))
+                if (message.driver != null)
                     $root.skep.v1.Driver.encode(message.driver, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.configs != null && message.configs.length)
                     for (let i = 0; i < message.configs.length; ++i)
                         $root.skep.v1.IpamConfig.encode(message.configs[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2583,11 +3298,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId") && message.networkId !== "")
+                if (message.networkId != null && message.networkId !== "")
                     writer.uint32(10).string(message.networkId);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2684,7 +3399,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.EndpointSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.ports != null && message.ports.length)
                     for (let i = 0; i < message.ports.length; ++i)
@@ -2692,7 +3407,7 @@ export const skep = $root.skep = (() => {
                 if (message.virtualIps != null && message.virtualIps.length)
                     for (let i = 0; i < message.virtualIps.length; ++i)
                         $root.skep.v1.VirtualIp.encode(message.virtualIps[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2806,15 +3521,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(10).string(message.state);
-                if (message.startedAtMs != null && $Object.hasOwnProperty.call(message, "startedAtMs"))
+                if (message.startedAtMs != null)
                     writer.uint32(17).double(message.startedAtMs);
-                if (message.completedAtMs != null && $Object.hasOwnProperty.call(message, "completedAtMs"))
+                if (message.completedAtMs != null)
                     writer.uint32(25).double(message.completedAtMs);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(34).string(message.message);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -2922,11 +3637,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.jobIteration != null && $Object.hasOwnProperty.call(message, "jobIteration") && (typeof message.jobIteration === "object" ? message.jobIteration.low || message.jobIteration.high : message.jobIteration !== 0))
+                if (message.jobIteration != null && (typeof message.jobIteration === "object" ? message.jobIteration.low || message.jobIteration.high : message.jobIteration !== 0))
                     writer.uint32(8).uint64(message.jobIteration);
-                if (message.lastExecutionMs != null && $Object.hasOwnProperty.call(message, "lastExecutionMs") && !$Object.is(message.lastExecutionMs, 0))
+                if (message.lastExecutionMs != null && !$Object.is(message.lastExecutionMs, 0))
                     writer.uint32(17).double(message.lastExecutionMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3021,13 +3736,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.containerId != null && $Object.hasOwnProperty.call(message, "containerId") && message.containerId !== "")
+                if (message.containerId != null && message.containerId !== "")
                     writer.uint32(10).string(message.containerId);
-                if (message.pid != null && $Object.hasOwnProperty.call(message, "pid") && (typeof message.pid === "object" ? message.pid.low || message.pid.high : message.pid !== 0))
+                if (message.pid != null && (typeof message.pid === "object" ? message.pid.low || message.pid.high : message.pid !== 0))
                     writer.uint32(16).int64(message.pid);
-                if (message.exitCode != null && $Object.hasOwnProperty.call(message, "exitCode") && message.exitCode !== 0)
+                if (message.exitCode != null && message.exitCode !== 0)
                     writer.uint32(24).int32(message.exitCode);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3145,24 +3860,24 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== 0)
+                if (message.state != null && message.state !== 0)
                     writer.uint32(8).uint32(message.state);
-                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs") && !$Object.is(message.timestampMs, 0))
+                if (message.timestampMs != null && !$Object.is(message.timestampMs, 0))
                     writer.uint32(17).double(message.timestampMs);
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(26).string(message.message);
-                if (message.err != null && $Object.hasOwnProperty.call(message, "err") && message.err !== "")
+                if (message.err != null && message.err !== "")
                     writer.uint32(34).string(message.err);
-                if (message.container != null && $Object.hasOwnProperty.call(message, "container"))
+                if (message.container != null)
                     $root.skep.v1.ContainerStatus.encode(message.container, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.ports != null && message.ports.length)
                     for (let i = 0; i < message.ports.length; ++i)
                         $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.appliedBy != null && $Object.hasOwnProperty.call(message, "appliedBy") && message.appliedBy !== "")
+                if (message.appliedBy != null && message.appliedBy !== "")
                     writer.uint32(58).string(message.appliedBy);
-                if (message.appliedAtMs != null && $Object.hasOwnProperty.call(message, "appliedAtMs"))
+                if (message.appliedAtMs != null)
                     writer.uint32(65).double(message.appliedAtMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3307,16 +4022,16 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && message.role !== "")
                     writer.uint32(26).string(message.role);
-                if (message.availability != null && $Object.hasOwnProperty.call(message, "availability") && message.availability !== "")
+                if (message.availability != null && message.availability !== "")
                     writer.uint32(34).string(message.availability);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3456,13 +4171,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.config != null && $Object.hasOwnProperty.call(message, "config") && message.config !== "")
+                if (message.config != null && message.config !== "")
                     writer.uint32(10).string(message.config);
-                if (message.file != null && $Object.hasOwnProperty.call(message, "file") && message.file !== "")
+                if (message.file != null && message.file !== "")
                     writer.uint32(18).string(message.file);
-                if (message.registry != null && $Object.hasOwnProperty.call(message, "registry") && message.registry !== "")
+                if (message.registry != null && message.registry !== "")
                     writer.uint32(26).string(message.registry);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3568,17 +4283,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.disable != null && $Object.hasOwnProperty.call(message, "disable") && message.disable !== false)
+                if (message.disable != null && message.disable !== false)
                     writer.uint32(8).bool(message.disable);
-                if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
+                if (message.user != null && message.user !== "")
                     writer.uint32(18).string(message.user);
-                if (message.role != null && $Object.hasOwnProperty.call(message, "role") && message.role !== "")
+                if (message.role != null && message.role !== "")
                     writer.uint32(26).string(message.role);
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== "")
+                if (message.type != null && message.type !== "")
                     writer.uint32(34).string(message.type);
-                if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== "")
+                if (message.level != null && message.level !== "")
                     writer.uint32(42).string(message.level);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3699,11 +4414,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode") && message.mode !== "")
+                if (message.mode != null && message.mode !== "")
                     writer.uint32(10).string(message.mode);
-                if (message.profile != null && $Object.hasOwnProperty.call(message, "profile") && message.profile.length)
+                if (message.profile != null && message.profile.length)
                     writer.uint32(18).bytes(message.profile);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3796,9 +4511,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode") && message.mode !== "")
+                if (message.mode != null && message.mode !== "")
                     writer.uint32(10).string(message.mode);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -3886,17 +4601,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.credentialSpec != null && $Object.hasOwnProperty.call(message, "credentialSpec"))
+                if (message.credentialSpec != null)
                     $root.skep.v1.CredentialSpec.encode(message.credentialSpec, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.seLinux != null && $Object.hasOwnProperty.call(message, "seLinux"))
+                if (message.seLinux != null)
                     $root.skep.v1.SeLinuxOptions.encode(message.seLinux, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.seccomp != null && $Object.hasOwnProperty.call(message, "seccomp"))
+                if (message.seccomp != null)
                     $root.skep.v1.SeccompOptions.encode(message.seccomp, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.appArmor != null && $Object.hasOwnProperty.call(message, "appArmor"))
+                if (message.appArmor != null)
                     $root.skep.v1.AppArmorOptions.encode(message.appArmor, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.noNewPrivileges != null && $Object.hasOwnProperty.call(message, "noNewPrivileges") && message.noNewPrivileges !== false)
+                if (message.noNewPrivileges != null && message.noNewPrivileges !== false)
                     writer.uint32(40).bool(message.noNewPrivileges);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4008,17 +4723,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.propagation != null && $Object.hasOwnProperty.call(message, "propagation") && message.propagation !== "")
+                if (message.propagation != null && message.propagation !== "")
                     writer.uint32(10).string(message.propagation);
-                if (message.nonRecursive != null && $Object.hasOwnProperty.call(message, "nonRecursive") && message.nonRecursive !== false)
+                if (message.nonRecursive != null && message.nonRecursive !== false)
                     writer.uint32(16).bool(message.nonRecursive);
-                if (message.createMountpoint != null && $Object.hasOwnProperty.call(message, "createMountpoint") && message.createMountpoint !== false)
+                if (message.createMountpoint != null && message.createMountpoint !== false)
                     writer.uint32(24).bool(message.createMountpoint);
-                if (message.readOnlyNonRecursive != null && $Object.hasOwnProperty.call(message, "readOnlyNonRecursive") && message.readOnlyNonRecursive !== false)
+                if (message.readOnlyNonRecursive != null && message.readOnlyNonRecursive !== false)
                     writer.uint32(32).bool(message.readOnlyNonRecursive);
-                if (message.readOnlyForceRecursive != null && $Object.hasOwnProperty.call(message, "readOnlyForceRecursive") && message.readOnlyForceRecursive !== false)
+                if (message.readOnlyForceRecursive != null && message.readOnlyForceRecursive !== false)
                     writer.uint32(40).bool(message.readOnlyForceRecursive);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4140,12 +4855,12 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
+                if (message.options != null)
                     for (let keys = $Object.keys(message.options), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.options[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4269,16 +4984,16 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.noCopy != null && $Object.hasOwnProperty.call(message, "noCopy") && message.noCopy !== false)
+                if (message.noCopy != null && message.noCopy !== false)
                     writer.uint32(8).bool(message.noCopy);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.driver != null && $Object.hasOwnProperty.call(message, "driver"))
+                if (message.driver != null)
                     $root.skep.v1.Driver.encode(message.driver, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.subpath != null && $Object.hasOwnProperty.call(message, "subpath") && message.subpath !== "")
+                if (message.subpath != null && message.subpath !== "")
                     writer.uint32(34).string(message.subpath);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4416,14 +5131,14 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sizeBytes != null && $Object.hasOwnProperty.call(message, "sizeBytes") && (typeof message.sizeBytes === "object" ? message.sizeBytes.low || message.sizeBytes.high : message.sizeBytes !== 0))
+                if (message.sizeBytes != null && (typeof message.sizeBytes === "object" ? message.sizeBytes.low || message.sizeBytes.high : message.sizeBytes !== 0))
                     writer.uint32(8).int64(message.sizeBytes);
-                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode") && message.mode !== 0)
+                if (message.mode != null && message.mode !== 0)
                     writer.uint32(16).uint32(message.mode);
                 if (message.options != null && message.options.length)
                     for (let i = 0; i < message.options.length; ++i)
                         writer.uint32(26).string(message.options[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4524,9 +5239,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.subpath != null && $Object.hasOwnProperty.call(message, "subpath") && message.subpath !== "")
+                if (message.subpath != null && message.subpath !== "")
                     writer.uint32(10).string(message.subpath);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4618,25 +5333,25 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== "")
+                if (message.type != null && message.type !== "")
                     writer.uint32(10).string(message.type);
-                if (message.source != null && $Object.hasOwnProperty.call(message, "source") && message.source !== "")
+                if (message.source != null && message.source !== "")
                     writer.uint32(18).string(message.source);
-                if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                if (message.target != null && message.target !== "")
                     writer.uint32(26).string(message.target);
-                if (message.readOnly != null && $Object.hasOwnProperty.call(message, "readOnly") && message.readOnly !== false)
+                if (message.readOnly != null && message.readOnly !== false)
                     writer.uint32(32).bool(message.readOnly);
-                if (message.consistency != null && $Object.hasOwnProperty.call(message, "consistency") && message.consistency !== "")
+                if (message.consistency != null && message.consistency !== "")
                     writer.uint32(42).string(message.consistency);
-                if (message.bind != null && $Object.hasOwnProperty.call(message, "bind"))
+                if (message.bind != null)
                     $root.skep.v1.BindOptions.encode(message.bind, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
+                if (message.volume != null)
                     $root.skep.v1.VolumeOptions.encode(message.volume, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.tmpfs != null && $Object.hasOwnProperty.call(message, "tmpfs"))
+                if (message.tmpfs != null)
                     $root.skep.v1.TmpfsOptions.encode(message.tmpfs, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.image != null && $Object.hasOwnProperty.call(message, "image"))
+                if (message.image != null)
                     $root.skep.v1.ImageOptions.encode(message.image, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4789,17 +5504,17 @@ export const skep = $root.skep = (() => {
                 if (message.test != null && message.test.length)
                     for (let i = 0; i < message.test.length; ++i)
                         writer.uint32(10).string(message.test[i]);
-                if (message.intervalNs != null && $Object.hasOwnProperty.call(message, "intervalNs") && (typeof message.intervalNs === "object" ? message.intervalNs.low || message.intervalNs.high : message.intervalNs !== 0))
+                if (message.intervalNs != null && (typeof message.intervalNs === "object" ? message.intervalNs.low || message.intervalNs.high : message.intervalNs !== 0))
                     writer.uint32(16).int64(message.intervalNs);
-                if (message.timeoutNs != null && $Object.hasOwnProperty.call(message, "timeoutNs") && (typeof message.timeoutNs === "object" ? message.timeoutNs.low || message.timeoutNs.high : message.timeoutNs !== 0))
+                if (message.timeoutNs != null && (typeof message.timeoutNs === "object" ? message.timeoutNs.low || message.timeoutNs.high : message.timeoutNs !== 0))
                     writer.uint32(24).int64(message.timeoutNs);
-                if (message.startPeriodNs != null && $Object.hasOwnProperty.call(message, "startPeriodNs") && (typeof message.startPeriodNs === "object" ? message.startPeriodNs.low || message.startPeriodNs.high : message.startPeriodNs !== 0))
+                if (message.startPeriodNs != null && (typeof message.startPeriodNs === "object" ? message.startPeriodNs.low || message.startPeriodNs.high : message.startPeriodNs !== 0))
                     writer.uint32(32).int64(message.startPeriodNs);
-                if (message.startIntervalNs != null && $Object.hasOwnProperty.call(message, "startIntervalNs") && (typeof message.startIntervalNs === "object" ? message.startIntervalNs.low || message.startIntervalNs.high : message.startIntervalNs !== 0))
+                if (message.startIntervalNs != null && (typeof message.startIntervalNs === "object" ? message.startIntervalNs.low || message.startIntervalNs.high : message.startIntervalNs !== 0))
                     writer.uint32(40).int64(message.startIntervalNs);
-                if (message.retries != null && $Object.hasOwnProperty.call(message, "retries") && (typeof message.retries === "object" ? message.retries.low || message.retries.high : message.retries !== 0))
+                if (message.retries != null && (typeof message.retries === "object" ? message.retries.low || message.retries.high : message.retries !== 0))
                     writer.uint32(48).int64(message.retries);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -4941,7 +5656,7 @@ export const skep = $root.skep = (() => {
                 if (message.options != null && message.options.length)
                     for (let i = 0; i < message.options.length; ++i)
                         writer.uint32(26).string(message.options[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5043,15 +5758,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.uid != null && $Object.hasOwnProperty.call(message, "uid") && message.uid !== "")
+                if (message.uid != null && message.uid !== "")
                     writer.uint32(18).string(message.uid);
-                if (message.gid != null && $Object.hasOwnProperty.call(message, "gid") && message.gid !== "")
+                if (message.gid != null && message.gid !== "")
                     writer.uint32(26).string(message.gid);
-                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode") && message.mode !== 0)
+                if (message.mode != null && message.mode !== 0)
                     writer.uint32(32).uint32(message.mode);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5164,13 +5879,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(18).string(message.name);
-                if (message.file != null && $Object.hasOwnProperty.call(message, "file"))
+                if (message.file != null)
                     $root.skep.v1.FileTarget.encode(message.file, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5271,13 +5986,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.soft != null && $Object.hasOwnProperty.call(message, "soft") && (typeof message.soft === "object" ? message.soft.low || message.soft.high : message.soft !== 0))
+                if (message.soft != null && (typeof message.soft === "object" ? message.soft.low || message.soft.high : message.soft !== 0))
                     writer.uint32(16).int64(message.soft);
-                if (message.hard != null && $Object.hasOwnProperty.call(message, "hard") && (typeof message.hard === "object" ? message.hard.low || message.hard.high : message.hard !== 0))
+                if (message.hard != null && (typeof message.hard === "object" ? message.hard.low || message.hard.high : message.hard !== 0))
                     writer.uint32(24).int64(message.hard);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5381,13 +6096,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.pathOnHost != null && $Object.hasOwnProperty.call(message, "pathOnHost") && message.pathOnHost !== "")
+                if (message.pathOnHost != null && message.pathOnHost !== "")
                     writer.uint32(10).string(message.pathOnHost);
-                if (message.pathInContainer != null && $Object.hasOwnProperty.call(message, "pathInContainer") && message.pathInContainer !== "")
+                if (message.pathInContainer != null && message.pathInContainer !== "")
                     writer.uint32(18).string(message.pathInContainer);
-                if (message.permissions != null && $Object.hasOwnProperty.call(message, "permissions") && message.permissions !== "")
+                if (message.permissions != null && message.permissions !== "")
                     writer.uint32(26).string(message.permissions);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5496,9 +6211,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.driver != null && $Object.hasOwnProperty.call(message, "driver") && message.driver !== "")
+                if (message.driver != null && message.driver !== "")
                     writer.uint32(10).string(message.driver);
-                if (message.count != null && $Object.hasOwnProperty.call(message, "count") && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
+                if (message.count != null && (typeof message.count === "object" ? message.count.low || message.count.high : message.count !== 0))
                     writer.uint32(16).int64(message.count);
                 if (message.deviceIds != null && message.deviceIds.length)
                     for (let i = 0; i < message.deviceIds.length; ++i)
@@ -5506,10 +6221,10 @@ export const skep = $root.skep = (() => {
                 if (message.capabilities != null && message.capabilities.length)
                     for (let i = 0; i < message.capabilities.length; ++i)
                         writer.uint32(34).string(message.capabilities[i]);
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
+                if (message.options != null)
                     for (let keys = $Object.keys(message.options), i = 0; i < keys.length; ++i)
                         writer.uint32(42).fork().uint32(10).string(keys[i]).uint32(18).string(message.options[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5655,11 +6370,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.path != null && $Object.hasOwnProperty.call(message, "path") && message.path !== "")
+                if (message.path != null && message.path !== "")
                     writer.uint32(10).string(message.path);
-                if (message.weight != null && $Object.hasOwnProperty.call(message, "weight") && (typeof message.weight === "object" ? message.weight.low || message.weight.high : message.weight !== 0))
+                if (message.weight != null && (typeof message.weight === "object" ? message.weight.low || message.weight.high : message.weight !== 0))
                     writer.uint32(16).int64(message.weight);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5753,11 +6468,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.path != null && $Object.hasOwnProperty.call(message, "path") && message.path !== "")
+                if (message.path != null && message.path !== "")
                     writer.uint32(10).string(message.path);
-                if (message.rate != null && $Object.hasOwnProperty.call(message, "rate") && (typeof message.rate === "object" ? message.rate.low || message.rate.high : message.rate !== 0))
+                if (message.rate != null && (typeof message.rate === "object" ? message.rate.low || message.rate.high : message.rate !== 0))
                     writer.uint32(16).int64(message.rate);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -5860,7 +6575,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.weight != null && $Object.hasOwnProperty.call(message, "weight") && (typeof message.weight === "object" ? message.weight.low || message.weight.high : message.weight !== 0))
+                if (message.weight != null && (typeof message.weight === "object" ? message.weight.low || message.weight.high : message.weight !== 0))
                     writer.uint32(8).int64(message.weight);
                 if (message.weightDevice != null && message.weightDevice.length)
                     for (let i = 0; i < message.weightDevice.length; ++i)
@@ -5877,7 +6592,7 @@ export const skep = $root.skep = (() => {
                 if (message.writeIops != null && message.writeIops.length)
                     for (let i = 0; i < message.writeIops.length; ++i)
                         $root.skep.v1.DeviceRate.encode(message.writeIops[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -6010,16 +6725,16 @@ export const skep = $root.skep = (() => {
                 if (message.command != null && message.command.length)
                     for (let i = 0; i < message.command.length; ++i)
                         writer.uint32(10).string(message.command[i]);
-                if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
+                if (message.user != null && message.user !== "")
                     writer.uint32(18).string(message.user);
-                if (message.privileged != null && $Object.hasOwnProperty.call(message, "privileged") && message.privileged !== false)
+                if (message.privileged != null && message.privileged !== false)
                     writer.uint32(24).bool(message.privileged);
-                if (message.dir != null && $Object.hasOwnProperty.call(message, "dir") && message.dir !== "")
+                if (message.dir != null && message.dir !== "")
                     writer.uint32(34).string(message.dir);
                 if (message.env != null && message.env.length)
                     for (let i = 0; i < message.env.length; ++i)
                         writer.uint32(42).string(message.env[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -6325,9 +7040,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.image != null && $Object.hasOwnProperty.call(message, "image") && message.image !== "")
+                if (message.image != null && message.image !== "")
                     writer.uint32(10).string(message.image);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
                 if (message.command != null && message.command.length)
@@ -6336,34 +7051,34 @@ export const skep = $root.skep = (() => {
                 if (message.args != null && message.args.length)
                     for (let i = 0; i < message.args.length; ++i)
                         writer.uint32(34).string(message.args[i]);
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                if (message.hostname != null && message.hostname !== "")
                     writer.uint32(42).string(message.hostname);
                 if (message.env != null && message.env.length)
                     for (let i = 0; i < message.env.length; ++i)
                         writer.uint32(50).string(message.env[i]);
-                if (message.dir != null && $Object.hasOwnProperty.call(message, "dir") && message.dir !== "")
+                if (message.dir != null && message.dir !== "")
                     writer.uint32(58).string(message.dir);
-                if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
+                if (message.user != null && message.user !== "")
                     writer.uint32(66).string(message.user);
                 if (message.groups != null && message.groups.length)
                     for (let i = 0; i < message.groups.length; ++i)
                         writer.uint32(74).string(message.groups[i]);
-                if (message.tty != null && $Object.hasOwnProperty.call(message, "tty") && message.tty !== false)
+                if (message.tty != null && message.tty !== false)
                     writer.uint32(80).bool(message.tty);
-                if (message.openStdin != null && $Object.hasOwnProperty.call(message, "openStdin") && message.openStdin !== false)
+                if (message.openStdin != null && message.openStdin !== false)
                     writer.uint32(88).bool(message.openStdin);
-                if (message.readOnly != null && $Object.hasOwnProperty.call(message, "readOnly") && message.readOnly !== false)
+                if (message.readOnly != null && message.readOnly !== false)
                     writer.uint32(96).bool(message.readOnly);
-                if (message.stopSignal != null && $Object.hasOwnProperty.call(message, "stopSignal") && message.stopSignal !== "")
+                if (message.stopSignal != null && message.stopSignal !== "")
                     writer.uint32(106).string(message.stopSignal);
-                if (message.stopGracePeriodNs != null && $Object.hasOwnProperty.call(message, "stopGracePeriodNs"))
+                if (message.stopGracePeriodNs != null)
                     writer.uint32(112).int64(message.stopGracePeriodNs);
-                if (message.healthCheck != null && $Object.hasOwnProperty.call(message, "healthCheck"))
+                if (message.healthCheck != null)
                     $root.skep.v1.HealthCheck.encode(message.healthCheck, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.hosts != null && message.hosts.length)
                     for (let i = 0; i < message.hosts.length; ++i)
                         writer.uint32(130).string(message.hosts[i]);
-                if (message.dns != null && $Object.hasOwnProperty.call(message, "dns"))
+                if (message.dns != null)
                     $root.skep.v1.DnsConfig.encode(message.dns, writer.uint32(138).fork(), _depth + 1).ldelim();
                 if (message.secrets != null && message.secrets.length)
                     for (let i = 0; i < message.secrets.length; ++i)
@@ -6371,9 +7086,9 @@ export const skep = $root.skep = (() => {
                 if (message.configs != null && message.configs.length)
                     for (let i = 0; i < message.configs.length; ++i)
                         $root.skep.v1.FileReference.encode(message.configs[i], writer.uint32(154).fork(), _depth + 1).ldelim();
-                if (message.init != null && $Object.hasOwnProperty.call(message, "init"))
+                if (message.init != null)
                     writer.uint32(160).bool(message.init);
-                if (message.sysctls != null && $Object.hasOwnProperty.call(message, "sysctls"))
+                if (message.sysctls != null)
                     for (let keys = $Object.keys(message.sysctls), i = 0; i < keys.length; ++i)
                         writer.uint32(170).fork().uint32(10).string(keys[i]).uint32(18).string(message.sysctls[keys[i]]).ldelim();
                 if (message.capabilityAdd != null && message.capabilityAdd.length)
@@ -6385,54 +7100,54 @@ export const skep = $root.skep = (() => {
                 if (message.ulimits != null && message.ulimits.length)
                     for (let i = 0; i < message.ulimits.length; ++i)
                         $root.skep.v1.Ulimit.encode(message.ulimits[i], writer.uint32(194).fork(), _depth + 1).ldelim();
-                if (message.oomScoreAdj != null && $Object.hasOwnProperty.call(message, "oomScoreAdj") && (typeof message.oomScoreAdj === "object" ? message.oomScoreAdj.low || message.oomScoreAdj.high : message.oomScoreAdj !== 0))
+                if (message.oomScoreAdj != null && (typeof message.oomScoreAdj === "object" ? message.oomScoreAdj.low || message.oomScoreAdj.high : message.oomScoreAdj !== 0))
                     writer.uint32(200).int64(message.oomScoreAdj);
-                if (message.privileges != null && $Object.hasOwnProperty.call(message, "privileges"))
+                if (message.privileges != null)
                     $root.skep.v1.Privileges.encode(message.privileges, writer.uint32(210).fork(), _depth + 1).ldelim();
                 if (message.mounts != null && message.mounts.length)
                     for (let i = 0; i < message.mounts.length; ++i)
                         $root.skep.v1.MountSpec.encode(message.mounts[i], writer.uint32(218).fork(), _depth + 1).ldelim();
-                if (message.isolation != null && $Object.hasOwnProperty.call(message, "isolation") && message.isolation !== "")
+                if (message.isolation != null && message.isolation !== "")
                     writer.uint32(226).string(message.isolation);
-                if (message.privileged != null && $Object.hasOwnProperty.call(message, "privileged"))
+                if (message.privileged != null)
                     writer.uint32(232).bool(message.privileged);
-                if (message.shmBytes != null && $Object.hasOwnProperty.call(message, "shmBytes"))
+                if (message.shmBytes != null)
                     writer.uint32(240).int64(message.shmBytes);
-                if (message.pidMode != null && $Object.hasOwnProperty.call(message, "pidMode"))
+                if (message.pidMode != null)
                     writer.uint32(250).string(message.pidMode);
-                if (message.ipcMode != null && $Object.hasOwnProperty.call(message, "ipcMode"))
+                if (message.ipcMode != null)
                     writer.uint32(258).string(message.ipcMode);
                 if (message.devices != null && message.devices.length)
                     for (let i = 0; i < message.devices.length; ++i)
                         $root.skep.v1.DeviceMapping.encode(message.devices[i], writer.uint32(266).fork(), _depth + 1).ldelim();
-                if (message.registryAuth != null && $Object.hasOwnProperty.call(message, "registryAuth"))
+                if (message.registryAuth != null)
                     writer.uint32(274).string(message.registryAuth);
-                if (message.cgroupParent != null && $Object.hasOwnProperty.call(message, "cgroupParent"))
+                if (message.cgroupParent != null)
                     writer.uint32(282).string(message.cgroupParent);
                 if (message.securityOptions != null && message.securityOptions.length)
                     for (let i = 0; i < message.securityOptions.length; ++i)
                         writer.uint32(290).string(message.securityOptions[i]);
-                if (message.usernsMode != null && $Object.hasOwnProperty.call(message, "usernsMode"))
+                if (message.usernsMode != null)
                     writer.uint32(298).string(message.usernsMode);
-                if (message.runtime != null && $Object.hasOwnProperty.call(message, "runtime"))
+                if (message.runtime != null)
                     writer.uint32(306).string(message.runtime);
-                if (message.cpusetCpus != null && $Object.hasOwnProperty.call(message, "cpusetCpus"))
+                if (message.cpusetCpus != null)
                     writer.uint32(314).string(message.cpusetCpus);
-                if (message.cpuShares != null && $Object.hasOwnProperty.call(message, "cpuShares"))
+                if (message.cpuShares != null)
                     writer.uint32(320).int64(message.cpuShares);
-                if (message.cpuPeriod != null && $Object.hasOwnProperty.call(message, "cpuPeriod"))
+                if (message.cpuPeriod != null)
                     writer.uint32(328).int64(message.cpuPeriod);
-                if (message.cpuQuota != null && $Object.hasOwnProperty.call(message, "cpuQuota"))
+                if (message.cpuQuota != null)
                     writer.uint32(336).int64(message.cpuQuota);
-                if (message.utsMode != null && $Object.hasOwnProperty.call(message, "utsMode"))
+                if (message.utsMode != null)
                     writer.uint32(346).string(message.utsMode);
-                if (message.cgroupnsMode != null && $Object.hasOwnProperty.call(message, "cgroupnsMode"))
+                if (message.cgroupnsMode != null)
                     writer.uint32(354).string(message.cgroupnsMode);
-                if (message.domainname != null && $Object.hasOwnProperty.call(message, "domainname"))
+                if (message.domainname != null)
                     writer.uint32(362).string(message.domainname);
-                if (message.oomKillDisable != null && $Object.hasOwnProperty.call(message, "oomKillDisable"))
+                if (message.oomKillDisable != null)
                     writer.uint32(368).bool(message.oomKillDisable);
-                if (message.annotations != null && $Object.hasOwnProperty.call(message, "annotations"))
+                if (message.annotations != null)
                     for (let keys = $Object.keys(message.annotations), i = 0; i < keys.length; ++i)
                         writer.uint32(378).fork().uint32(10).string(keys[i]).uint32(18).string(message.annotations[keys[i]]).ldelim();
                 if (message.deviceCgroupRules != null && message.deviceCgroupRules.length)
@@ -6441,9 +7156,9 @@ export const skep = $root.skep = (() => {
                 if (message.deviceRequests != null && message.deviceRequests.length)
                     for (let i = 0; i < message.deviceRequests.length; ++i)
                         $root.skep.v1.DeviceRequest.encode(message.deviceRequests[i], writer.uint32(394).fork(), _depth + 1).ldelim();
-                if (message.blockLimits != null && $Object.hasOwnProperty.call(message, "blockLimits"))
+                if (message.blockLimits != null)
                     $root.skep.v1.BlockLimits.encode(message.blockLimits, writer.uint32(402).fork(), _depth + 1).ldelim();
-                if (message.pullPolicy != null && $Object.hasOwnProperty.call(message, "pullPolicy"))
+                if (message.pullPolicy != null)
                     writer.uint32(410).string(message.pullPolicy);
                 if (message.postStart != null && message.postStart.length)
                     for (let i = 0; i < message.postStart.length; ++i)
@@ -6451,7 +7166,7 @@ export const skep = $root.skep = (() => {
                 if (message.preStop != null && message.preStop.length)
                     for (let i = 0; i < message.preStop.length; ++i)
                         $root.skep.v1.ContainerHook.encode(message.preStop[i], writer.uint32(426).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7017,9 +7732,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.containerId != null && $Object.hasOwnProperty.call(message, "containerId") && message.containerId !== "")
+                if (message.containerId != null && message.containerId !== "")
                     writer.uint32(10).string(message.containerId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7105,13 +7820,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nanoCpus != null && $Object.hasOwnProperty.call(message, "nanoCpus") && (typeof message.nanoCpus === "object" ? message.nanoCpus.low || message.nanoCpus.high : message.nanoCpus !== 0))
+                if (message.nanoCpus != null && (typeof message.nanoCpus === "object" ? message.nanoCpus.low || message.nanoCpus.high : message.nanoCpus !== 0))
                     writer.uint32(8).int64(message.nanoCpus);
-                if (message.memoryBytes != null && $Object.hasOwnProperty.call(message, "memoryBytes") && (typeof message.memoryBytes === "object" ? message.memoryBytes.low || message.memoryBytes.high : message.memoryBytes !== 0))
+                if (message.memoryBytes != null && (typeof message.memoryBytes === "object" ? message.memoryBytes.low || message.memoryBytes.high : message.memoryBytes !== 0))
                     writer.uint32(16).int64(message.memoryBytes);
-                if (message.pids != null && $Object.hasOwnProperty.call(message, "pids") && (typeof message.pids === "object" ? message.pids.low || message.pids.high : message.pids !== 0))
+                if (message.pids != null && (typeof message.pids === "object" ? message.pids.low || message.pids.high : message.pids !== 0))
                     writer.uint32(24).int64(message.pids);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7229,13 +7944,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(10).string(message.kind);
-                if (message.value != null && $Object.hasOwnProperty.call(message, "value"))
+                if (message.value != null)
                     writer.uint32(18).string(message.value);
-                if (message.count != null && $Object.hasOwnProperty.call(message, "count"))
+                if (message.count != null)
                     writer.uint32(24).int64(message.count);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7336,14 +8051,14 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nanoCpus != null && $Object.hasOwnProperty.call(message, "nanoCpus") && (typeof message.nanoCpus === "object" ? message.nanoCpus.low || message.nanoCpus.high : message.nanoCpus !== 0))
+                if (message.nanoCpus != null && (typeof message.nanoCpus === "object" ? message.nanoCpus.low || message.nanoCpus.high : message.nanoCpus !== 0))
                     writer.uint32(8).int64(message.nanoCpus);
-                if (message.memoryBytes != null && $Object.hasOwnProperty.call(message, "memoryBytes") && (typeof message.memoryBytes === "object" ? message.memoryBytes.low || message.memoryBytes.high : message.memoryBytes !== 0))
+                if (message.memoryBytes != null && (typeof message.memoryBytes === "object" ? message.memoryBytes.low || message.memoryBytes.high : message.memoryBytes !== 0))
                     writer.uint32(16).int64(message.memoryBytes);
                 if (message.generic != null && message.generic.length)
                     for (let i = 0; i < message.generic.length; ++i)
                         $root.skep.v1.GenericResource.encode(message.generic[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7461,15 +8176,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.limits != null && $Object.hasOwnProperty.call(message, "limits"))
+                if (message.limits != null)
                     $root.skep.v1.ResourceLimits.encode(message.limits, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.reservations != null && $Object.hasOwnProperty.call(message, "reservations"))
+                if (message.reservations != null)
                     $root.skep.v1.Resources.encode(message.reservations, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.swapBytes != null && $Object.hasOwnProperty.call(message, "swapBytes"))
+                if (message.swapBytes != null)
                     writer.uint32(24).int64(message.swapBytes);
-                if (message.memorySwappiness != null && $Object.hasOwnProperty.call(message, "memorySwappiness"))
+                if (message.memorySwappiness != null)
                     writer.uint32(32).int64(message.memorySwappiness);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7581,15 +8296,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.condition != null && $Object.hasOwnProperty.call(message, "condition") && message.condition !== "")
+                if (message.condition != null && message.condition !== "")
                     writer.uint32(10).string(message.condition);
-                if (message.delayNs != null && $Object.hasOwnProperty.call(message, "delayNs"))
+                if (message.delayNs != null)
                     writer.uint32(16).int64(message.delayNs);
-                if (message.maxAttempts != null && $Object.hasOwnProperty.call(message, "maxAttempts") && (typeof message.maxAttempts === "object" ? message.maxAttempts.low || message.maxAttempts.high : message.maxAttempts !== 0))
+                if (message.maxAttempts != null && (typeof message.maxAttempts === "object" ? message.maxAttempts.low || message.maxAttempts.high : message.maxAttempts !== 0))
                     writer.uint32(24).uint64(message.maxAttempts);
-                if (message.windowNs != null && $Object.hasOwnProperty.call(message, "windowNs") && (typeof message.windowNs === "object" ? message.windowNs.low || message.windowNs.high : message.windowNs !== 0))
+                if (message.windowNs != null && (typeof message.windowNs === "object" ? message.windowNs.low || message.windowNs.high : message.windowNs !== 0))
                     writer.uint32(32).int64(message.windowNs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7698,9 +8413,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.spread != null && $Object.hasOwnProperty.call(message, "spread") && message.spread !== "")
+                if (message.spread != null && message.spread !== "")
                     writer.uint32(10).string(message.spread);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7785,11 +8500,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.architecture != null && $Object.hasOwnProperty.call(message, "architecture") && message.architecture !== "")
+                if (message.architecture != null && message.architecture !== "")
                     writer.uint32(10).string(message.architecture);
-                if (message.os != null && $Object.hasOwnProperty.call(message, "os") && message.os !== "")
+                if (message.os != null && message.os !== "")
                     writer.uint32(18).string(message.os);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -7894,12 +8609,12 @@ export const skep = $root.skep = (() => {
                 if (message.preferences != null && message.preferences.length)
                     for (let i = 0; i < message.preferences.length; ++i)
                         $root.skep.v1.PlacementPreference.encode(message.preferences[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.maxReplicas != null && $Object.hasOwnProperty.call(message, "maxReplicas") && (typeof message.maxReplicas === "object" ? message.maxReplicas.low || message.maxReplicas.high : message.maxReplicas !== 0))
+                if (message.maxReplicas != null && (typeof message.maxReplicas === "object" ? message.maxReplicas.low || message.maxReplicas.high : message.maxReplicas !== 0))
                     writer.uint32(24).uint64(message.maxReplicas);
                 if (message.platforms != null && message.platforms.length)
                     for (let i = 0; i < message.platforms.length; ++i)
                         $root.skep.v1.Platform.encode(message.platforms[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -8029,7 +8744,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                if (message.target != null && message.target !== "")
                     writer.uint32(10).string(message.target);
                 if (message.aliases != null && message.aliases.length)
                     for (let i = 0; i < message.aliases.length; ++i)
@@ -8037,14 +8752,14 @@ export const skep = $root.skep = (() => {
                 if (message.addresses != null && message.addresses.length)
                     for (let i = 0; i < message.addresses.length; ++i)
                         writer.uint32(26).string(message.addresses[i]);
-                if (message.driverOptions != null && $Object.hasOwnProperty.call(message, "driverOptions"))
+                if (message.driverOptions != null)
                     for (let keys = $Object.keys(message.driverOptions), i = 0; i < keys.length; ++i)
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.driverOptions[keys[i]]).ldelim();
-                if (message.macAddress != null && $Object.hasOwnProperty.call(message, "macAddress"))
+                if (message.macAddress != null)
                     writer.uint32(42).string(message.macAddress);
-                if (message.gatewayPriority != null && $Object.hasOwnProperty.call(message, "gatewayPriority"))
+                if (message.gatewayPriority != null)
                     writer.uint32(48).int64(message.gatewayPriority);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -8203,26 +8918,26 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.container != null && $Object.hasOwnProperty.call(message, "container"))
+                if (message.container != null)
                     $root.skep.v1.ContainerSpec.encode(message.container, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.attachment != null && $Object.hasOwnProperty.call(message, "attachment"))
+                if (message.attachment != null)
                     $root.skep.v1.AttachmentSpec.encode(message.attachment, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.resources != null && $Object.hasOwnProperty.call(message, "resources"))
+                if (message.resources != null)
                     $root.skep.v1.ResourceRequirements.encode(message.resources, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.restart != null && $Object.hasOwnProperty.call(message, "restart"))
+                if (message.restart != null)
                     $root.skep.v1.RestartPolicy.encode(message.restart, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.placement != null && $Object.hasOwnProperty.call(message, "placement"))
+                if (message.placement != null)
                     $root.skep.v1.Placement.encode(message.placement, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.networks != null && message.networks.length)
                     for (let i = 0; i < message.networks.length; ++i)
                         $root.skep.v1.NetworkAttachmentConfig.encode(message.networks[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.logDriver != null && $Object.hasOwnProperty.call(message, "logDriver"))
+                if (message.logDriver != null)
                     $root.skep.v1.Driver.encode(message.logDriver, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.forceUpdate != null && $Object.hasOwnProperty.call(message, "forceUpdate") && (typeof message.forceUpdate === "object" ? message.forceUpdate.low || message.forceUpdate.high : message.forceUpdate !== 0))
+                if (message.forceUpdate != null && (typeof message.forceUpdate === "object" ? message.forceUpdate.low || message.forceUpdate.high : message.forceUpdate !== 0))
                     writer.uint32(64).uint64(message.forceUpdate);
-                if (message.runtime != null && $Object.hasOwnProperty.call(message, "runtime") && message.runtime !== "")
+                if (message.runtime != null && message.runtime !== "")
                     writer.uint32(74).string(message.runtime);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -8382,15 +9097,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(10).string(message.kind);
-                if (message.replicas != null && $Object.hasOwnProperty.call(message, "replicas"))
+                if (message.replicas != null)
                     writer.uint32(16).uint64(message.replicas);
-                if (message.maxConcurrent != null && $Object.hasOwnProperty.call(message, "maxConcurrent"))
+                if (message.maxConcurrent != null)
                     writer.uint32(24).uint64(message.maxConcurrent);
-                if (message.totalCompletions != null && $Object.hasOwnProperty.call(message, "totalCompletions"))
+                if (message.totalCompletions != null)
                     writer.uint32(32).uint64(message.totalCompletions);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -8508,19 +9223,19 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.parallelism != null && $Object.hasOwnProperty.call(message, "parallelism") && (typeof message.parallelism === "object" ? message.parallelism.low || message.parallelism.high : message.parallelism !== 0))
+                if (message.parallelism != null && (typeof message.parallelism === "object" ? message.parallelism.low || message.parallelism.high : message.parallelism !== 0))
                     writer.uint32(8).uint64(message.parallelism);
-                if (message.delayNs != null && $Object.hasOwnProperty.call(message, "delayNs") && (typeof message.delayNs === "object" ? message.delayNs.low || message.delayNs.high : message.delayNs !== 0))
+                if (message.delayNs != null && (typeof message.delayNs === "object" ? message.delayNs.low || message.delayNs.high : message.delayNs !== 0))
                     writer.uint32(16).int64(message.delayNs);
-                if (message.failureAction != null && $Object.hasOwnProperty.call(message, "failureAction") && message.failureAction !== "")
+                if (message.failureAction != null && message.failureAction !== "")
                     writer.uint32(26).string(message.failureAction);
-                if (message.monitorNs != null && $Object.hasOwnProperty.call(message, "monitorNs"))
+                if (message.monitorNs != null)
                     writer.uint32(32).int64(message.monitorNs);
-                if (message.maxFailureRatio != null && $Object.hasOwnProperty.call(message, "maxFailureRatio") && !$Object.is(message.maxFailureRatio, 0))
+                if (message.maxFailureRatio != null && !$Object.is(message.maxFailureRatio, 0))
                     writer.uint32(41).double(message.maxFailureRatio);
-                if (message.order != null && $Object.hasOwnProperty.call(message, "order") && message.order !== "")
+                if (message.order != null && message.order !== "")
                     writer.uint32(50).string(message.order);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -8651,17 +9366,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.protocol != null && $Object.hasOwnProperty.call(message, "protocol") && message.protocol !== "")
+                if (message.protocol != null && message.protocol !== "")
                     writer.uint32(18).string(message.protocol);
-                if (message.targetPort != null && $Object.hasOwnProperty.call(message, "targetPort") && message.targetPort !== 0)
+                if (message.targetPort != null && message.targetPort !== 0)
                     writer.uint32(24).uint32(message.targetPort);
-                if (message.publishedPort != null && $Object.hasOwnProperty.call(message, "publishedPort") && message.publishedPort !== 0)
+                if (message.publishedPort != null && message.publishedPort !== 0)
                     writer.uint32(32).uint32(message.publishedPort);
-                if (message.publishMode != null && $Object.hasOwnProperty.call(message, "publishMode") && message.publishMode !== "")
+                if (message.publishMode != null && message.publishMode !== "")
                     writer.uint32(42).string(message.publishMode);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -8783,12 +9498,12 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode") && message.mode !== "")
+                if (message.mode != null && message.mode !== "")
                     writer.uint32(10).string(message.mode);
                 if (message.ports != null && message.ports.length)
                     for (let i = 0; i < message.ports.length; ++i)
                         $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -8883,15 +9598,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.service != null && $Object.hasOwnProperty.call(message, "service") && message.service !== "")
+                if (message.service != null && message.service !== "")
                     writer.uint32(10).string(message.service);
-                if (message.condition != null && $Object.hasOwnProperty.call(message, "condition") && message.condition !== "")
+                if (message.condition != null && message.condition !== "")
                     writer.uint32(18).string(message.condition);
-                if (message.restart != null && $Object.hasOwnProperty.call(message, "restart") && message.restart !== false)
+                if (message.restart != null && message.restart !== false)
                     writer.uint32(24).bool(message.restart);
-                if (message.optional != null && $Object.hasOwnProperty.call(message, "optional") && message.optional !== false)
+                if (message.optional != null && message.optional !== false)
                     writer.uint32(32).bool(message.optional);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9013,20 +9728,20 @@ export const skep = $root.skep = (() => {
                 if (message.command != null && message.command.length)
                     for (let i = 0; i < message.command.length; ++i)
                         writer.uint32(10).string(message.command[i]);
-                if (message.user != null && $Object.hasOwnProperty.call(message, "user") && message.user !== "")
+                if (message.user != null && message.user !== "")
                     writer.uint32(18).string(message.user);
-                if (message.privileged != null && $Object.hasOwnProperty.call(message, "privileged") && message.privileged !== false)
+                if (message.privileged != null && message.privileged !== false)
                     writer.uint32(24).bool(message.privileged);
-                if (message.dir != null && $Object.hasOwnProperty.call(message, "dir") && message.dir !== "")
+                if (message.dir != null && message.dir !== "")
                     writer.uint32(34).string(message.dir);
                 if (message.env != null && message.env.length)
                     for (let i = 0; i < message.env.length; ++i)
                         writer.uint32(42).string(message.env[i]);
-                if (message.image != null && $Object.hasOwnProperty.call(message, "image") && message.image !== "")
+                if (message.image != null && message.image !== "")
                     writer.uint32(50).string(message.image);
-                if (message.perReplica != null && $Object.hasOwnProperty.call(message, "perReplica") && message.perReplica !== false)
+                if (message.perReplica != null && message.perReplica !== false)
                     writer.uint32(56).bool(message.perReplica);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9171,7 +9886,7 @@ export const skep = $root.skep = (() => {
                 if (message.preStart != null && message.preStart.length)
                     for (let i = 0; i < message.preStart.length; ++i)
                         $root.skep.v1.PreStartHook.encode(message.preStart[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9272,27 +9987,27 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.task != null && $Object.hasOwnProperty.call(message, "task"))
+                if (message.task != null)
                     $root.skep.v1.TaskSpec.encode(message.task, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode"))
+                if (message.mode != null)
                     $root.skep.v1.ServiceMode.encode(message.mode, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.update != null && $Object.hasOwnProperty.call(message, "update"))
+                if (message.update != null)
                     $root.skep.v1.UpdateConfig.encode(message.update, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.rollback != null && $Object.hasOwnProperty.call(message, "rollback"))
+                if (message.rollback != null)
                     $root.skep.v1.UpdateConfig.encode(message.rollback, writer.uint32(50).fork(), _depth + 1).ldelim();
                 if (message.networks != null && message.networks.length)
                     for (let i = 0; i < message.networks.length; ++i)
                         $root.skep.v1.NetworkAttachmentConfig.encode(message.networks[i], writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.endpoint != null && $Object.hasOwnProperty.call(message, "endpoint"))
+                if (message.endpoint != null)
                     $root.skep.v1.EndpointSpec.encode(message.endpoint, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.before != null && $Object.hasOwnProperty.call(message, "before"))
+                if (message.before != null)
                     $root.skep.v1.StartSettings.encode(message.before, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9461,18 +10176,18 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && message.data.length)
                     writer.uint32(26).bytes(message.data);
-                if (message.templating != null && $Object.hasOwnProperty.call(message, "templating"))
+                if (message.templating != null)
                     $root.skep.v1.Driver.encode(message.templating, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.driver != null && $Object.hasOwnProperty.call(message, "driver"))
+                if (message.driver != null)
                     $root.skep.v1.Driver.encode(message.driver, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9617,16 +10332,16 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && message.data.length)
                     writer.uint32(26).bytes(message.data);
-                if (message.templating != null && $Object.hasOwnProperty.call(message, "templating"))
+                if (message.templating != null)
                     $root.skep.v1.Driver.encode(message.templating, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9761,9 +10476,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.taskHistoryRetentionLimit != null && $Object.hasOwnProperty.call(message, "taskHistoryRetentionLimit") && (typeof message.taskHistoryRetentionLimit === "object" ? message.taskHistoryRetentionLimit.low || message.taskHistoryRetentionLimit.high : message.taskHistoryRetentionLimit !== 0))
+                if (message.taskHistoryRetentionLimit != null && (typeof message.taskHistoryRetentionLimit === "object" ? message.taskHistoryRetentionLimit.low || message.taskHistoryRetentionLimit.high : message.taskHistoryRetentionLimit !== 0))
                     writer.uint32(8).int64(message.taskHistoryRetentionLimit);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9851,17 +10566,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.snapshotInterval != null && $Object.hasOwnProperty.call(message, "snapshotInterval") && (typeof message.snapshotInterval === "object" ? message.snapshotInterval.low || message.snapshotInterval.high : message.snapshotInterval !== 0))
+                if (message.snapshotInterval != null && (typeof message.snapshotInterval === "object" ? message.snapshotInterval.low || message.snapshotInterval.high : message.snapshotInterval !== 0))
                     writer.uint32(8).uint64(message.snapshotInterval);
-                if (message.keepOldSnapshots != null && $Object.hasOwnProperty.call(message, "keepOldSnapshots") && (typeof message.keepOldSnapshots === "object" ? message.keepOldSnapshots.low || message.keepOldSnapshots.high : message.keepOldSnapshots !== 0))
+                if (message.keepOldSnapshots != null && (typeof message.keepOldSnapshots === "object" ? message.keepOldSnapshots.low || message.keepOldSnapshots.high : message.keepOldSnapshots !== 0))
                     writer.uint32(16).uint64(message.keepOldSnapshots);
-                if (message.logEntriesForSlowFollowers != null && $Object.hasOwnProperty.call(message, "logEntriesForSlowFollowers") && (typeof message.logEntriesForSlowFollowers === "object" ? message.logEntriesForSlowFollowers.low || message.logEntriesForSlowFollowers.high : message.logEntriesForSlowFollowers !== 0))
+                if (message.logEntriesForSlowFollowers != null && (typeof message.logEntriesForSlowFollowers === "object" ? message.logEntriesForSlowFollowers.low || message.logEntriesForSlowFollowers.high : message.logEntriesForSlowFollowers !== 0))
                     writer.uint32(24).uint64(message.logEntriesForSlowFollowers);
-                if (message.heartbeatTick != null && $Object.hasOwnProperty.call(message, "heartbeatTick") && message.heartbeatTick !== 0)
+                if (message.heartbeatTick != null && message.heartbeatTick !== 0)
                     writer.uint32(32).uint32(message.heartbeatTick);
-                if (message.electionTick != null && $Object.hasOwnProperty.call(message, "electionTick") && message.electionTick !== 0)
+                if (message.electionTick != null && message.electionTick !== 0)
                     writer.uint32(40).uint32(message.electionTick);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -9981,9 +10696,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.heartbeatPeriodNs != null && $Object.hasOwnProperty.call(message, "heartbeatPeriodNs") && (typeof message.heartbeatPeriodNs === "object" ? message.heartbeatPeriodNs.low || message.heartbeatPeriodNs.high : message.heartbeatPeriodNs !== 0))
+                if (message.heartbeatPeriodNs != null && (typeof message.heartbeatPeriodNs === "object" ? message.heartbeatPeriodNs.low || message.heartbeatPeriodNs.high : message.heartbeatPeriodNs !== 0))
                     writer.uint32(8).int64(message.heartbeatPeriodNs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10071,16 +10786,16 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.protocol != null && $Object.hasOwnProperty.call(message, "protocol") && message.protocol !== "")
+                if (message.protocol != null && message.protocol !== "")
                     writer.uint32(10).string(message.protocol);
-                if (message.url != null && $Object.hasOwnProperty.call(message, "url") && message.url !== "")
+                if (message.url != null && message.url !== "")
                     writer.uint32(18).string(message.url);
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
+                if (message.options != null)
                     for (let keys = $Object.keys(message.options), i = 0; i < keys.length; ++i)
                         writer.uint32(26).fork().uint32(10).string(keys[i]).uint32(18).string(message.options[keys[i]]).ldelim();
-                if (message.caCertPem != null && $Object.hasOwnProperty.call(message, "caCertPem") && message.caCertPem !== "")
+                if (message.caCertPem != null && message.caCertPem !== "")
                     writer.uint32(34).string(message.caCertPem);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10223,18 +10938,18 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeCertExpiryNs != null && $Object.hasOwnProperty.call(message, "nodeCertExpiryNs") && (typeof message.nodeCertExpiryNs === "object" ? message.nodeCertExpiryNs.low || message.nodeCertExpiryNs.high : message.nodeCertExpiryNs !== 0))
+                if (message.nodeCertExpiryNs != null && (typeof message.nodeCertExpiryNs === "object" ? message.nodeCertExpiryNs.low || message.nodeCertExpiryNs.high : message.nodeCertExpiryNs !== 0))
                     writer.uint32(8).int64(message.nodeCertExpiryNs);
                 if (message.externalCas != null && message.externalCas.length)
                     for (let i = 0; i < message.externalCas.length; ++i)
                         $root.skep.v1.ExternalCa.encode(message.externalCas[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.signingCaCertPem != null && $Object.hasOwnProperty.call(message, "signingCaCertPem") && message.signingCaCertPem !== "")
+                if (message.signingCaCertPem != null && message.signingCaCertPem !== "")
                     writer.uint32(26).string(message.signingCaCertPem);
-                if (message.signingCaKeyPem != null && $Object.hasOwnProperty.call(message, "signingCaKeyPem") && message.signingCaKeyPem !== "")
+                if (message.signingCaKeyPem != null && message.signingCaKeyPem !== "")
                     writer.uint32(34).string(message.signingCaKeyPem);
-                if (message.forceRotate != null && $Object.hasOwnProperty.call(message, "forceRotate") && (typeof message.forceRotate === "object" ? message.forceRotate.low || message.forceRotate.high : message.forceRotate !== 0))
+                if (message.forceRotate != null && (typeof message.forceRotate === "object" ? message.forceRotate.low || message.forceRotate.high : message.forceRotate !== 0))
                     writer.uint32(40).uint64(message.forceRotate);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10353,9 +11068,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.logDriver != null && $Object.hasOwnProperty.call(message, "logDriver"))
+                if (message.logDriver != null)
                     $root.skep.v1.Driver.encode(message.logDriver, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10436,9 +11151,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.autoLockManagers != null && $Object.hasOwnProperty.call(message, "autoLockManagers") && message.autoLockManagers !== false)
+                if (message.autoLockManagers != null && message.autoLockManagers !== false)
                     writer.uint32(8).bool(message.autoLockManagers);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10530,24 +11245,24 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.orchestration != null && $Object.hasOwnProperty.call(message, "orchestration"))
+                if (message.orchestration != null)
                     $root.skep.v1.OrchestrationConfig.encode(message.orchestration, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.raft != null && $Object.hasOwnProperty.call(message, "raft"))
+                if (message.raft != null)
                     $root.skep.v1.RaftConfig.encode(message.raft, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.dispatcher != null && $Object.hasOwnProperty.call(message, "dispatcher"))
+                if (message.dispatcher != null)
                     $root.skep.v1.DispatcherConfig.encode(message.dispatcher, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.ca != null && $Object.hasOwnProperty.call(message, "ca"))
+                if (message.ca != null)
                     $root.skep.v1.CaConfig.encode(message.ca, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.taskDefaults != null && $Object.hasOwnProperty.call(message, "taskDefaults"))
+                if (message.taskDefaults != null)
                     $root.skep.v1.TaskDefaults.encode(message.taskDefaults, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.encryption != null && $Object.hasOwnProperty.call(message, "encryption"))
+                if (message.encryption != null)
                     $root.skep.v1.EncryptionConfig.encode(message.encryption, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10703,9 +11418,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.ref != null && $Object.hasOwnProperty.call(message, "ref") && message.ref !== "")
+                if (message.ref != null && message.ref !== "")
                     writer.uint32(10).string(message.ref);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10790,11 +11505,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.ref != null && $Object.hasOwnProperty.call(message, "ref") && message.ref !== "")
+                if (message.ref != null && message.ref !== "")
                     writer.uint32(10).string(message.ref);
-                if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
+                if (message.force != null && message.force !== false)
                     writer.uint32(16).bool(message.force);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10889,13 +11604,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.workerToken != null && $Object.hasOwnProperty.call(message, "workerToken") && message.workerToken !== false)
+                if (message.workerToken != null && message.workerToken !== false)
                     writer.uint32(8).bool(message.workerToken);
-                if (message.managerToken != null && $Object.hasOwnProperty.call(message, "managerToken") && message.managerToken !== false)
+                if (message.managerToken != null && message.managerToken !== false)
                     writer.uint32(16).bool(message.managerToken);
-                if (message.managerUnlockKey != null && $Object.hasOwnProperty.call(message, "managerUnlockKey") && message.managerUnlockKey !== false)
+                if (message.managerUnlockKey != null && message.managerUnlockKey !== false)
                     writer.uint32(24).bool(message.managerUnlockKey);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -10999,13 +11714,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(8).uint64(message.version);
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ClusterSpec.encode(message.spec, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.rotate != null && $Object.hasOwnProperty.call(message, "rotate"))
+                if (message.rotate != null)
                     $root.skep.v1.TokenRotation.encode(message.rotate, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11103,13 +11818,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(16).uint64(message.version);
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.NodeSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11208,9 +11923,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ServiceSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11294,15 +12009,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(16).uint64(message.version);
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ServiceSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.rollback != null && $Object.hasOwnProperty.call(message, "rollback") && message.rollback !== false)
+                if (message.rollback != null && message.rollback !== false)
                     writer.uint32(32).bool(message.rollback);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11414,7 +12129,7 @@ export const skep = $root.skep = (() => {
                 if (message.ids != null && message.ids.length)
                     for (let i = 0; i < message.ids.length; ++i)
                         writer.uint32(10).string(message.ids[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11499,13 +12214,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.running != null && $Object.hasOwnProperty.call(message, "running") && (typeof message.running === "object" ? message.running.low || message.running.high : message.running !== 0))
+                if (message.running != null && (typeof message.running === "object" ? message.running.low || message.running.high : message.running !== 0))
                     writer.uint32(8).uint64(message.running);
-                if (message.desired != null && $Object.hasOwnProperty.call(message, "desired") && (typeof message.desired === "object" ? message.desired.low || message.desired.high : message.desired !== 0))
+                if (message.desired != null && (typeof message.desired === "object" ? message.desired.low || message.desired.high : message.desired !== 0))
                     writer.uint32(16).uint64(message.desired);
-                if (message.completed != null && $Object.hasOwnProperty.call(message, "completed") && (typeof message.completed === "object" ? message.completed.low || message.completed.high : message.completed !== 0))
+                if (message.completed != null && (typeof message.completed === "object" ? message.completed.low || message.completed.high : message.completed !== 0))
                     writer.uint32(24).uint64(message.completed);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11608,12 +12323,12 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.counts != null && $Object.hasOwnProperty.call(message, "counts"))
+                if (message.counts != null)
                     for (let keys = $Object.keys(message.counts), i = 0; i < keys.length; ++i) {
                         writer.uint32(10).fork().uint32(10).string(keys[i]);
                         $root.skep.v1.ServiceTaskCounts.encode(message.counts[keys[i]], writer.uint32(18).fork(), _depth + 1).ldelim().ldelim();
                     }
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11746,13 +12461,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId"))
+                if (message.serviceId != null)
                     writer.uint32(10).string(message.serviceId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId"))
+                if (message.nodeId != null)
                     writer.uint32(18).string(message.nodeId);
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId"))
+                if (message.networkId != null)
                     writer.uint32(82).string(message.networkId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11848,9 +12563,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.NetworkSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -11931,9 +12646,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.SecretSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12018,7 +12733,7 @@ export const skep = $root.skep = (() => {
                 if (message.exceptServices != null && message.exceptServices.length)
                     for (let i = 0; i < message.exceptServices.length; ++i)
                         writer.uint32(10).string(message.exceptServices[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12104,15 +12819,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(16).uint64(message.version);
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.SecretSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.content != null && $Object.hasOwnProperty.call(message, "content"))
+                if (message.content != null)
                     $root.skep.v1.NewContent.encode(message.content, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12217,9 +12932,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ConfigSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12303,15 +13018,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(16).uint64(message.version);
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ConfigSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.content != null && $Object.hasOwnProperty.call(message, "content"))
+                if (message.content != null)
                     $root.skep.v1.NewContent.encode(message.content, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12416,9 +13131,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.VolumeSpec.encode(message.spec, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12501,13 +13216,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.version != null && $Object.hasOwnProperty.call(message, "version") && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
+                if (message.version != null && (typeof message.version === "object" ? message.version.low || message.version.high : message.version !== 0))
                     writer.uint32(16).uint64(message.version);
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.VolumeSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12607,11 +13322,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.ref != null && $Object.hasOwnProperty.call(message, "ref") && message.ref !== "")
+                if (message.ref != null && message.ref !== "")
                     writer.uint32(10).string(message.ref);
-                if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
+                if (message.force != null && message.force !== false)
                     writer.uint32(16).bool(message.force);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12708,7 +13423,7 @@ export const skep = $root.skep = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.skep.v1.Volume.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12795,7 +13510,7 @@ export const skep = $root.skep = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.skep.v1.Node.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12882,7 +13597,7 @@ export const skep = $root.skep = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.skep.v1.Service.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -12969,7 +13684,7 @@ export const skep = $root.skep = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.skep.v1.Task.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13056,7 +13771,7 @@ export const skep = $root.skep = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.skep.v1.Network.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13143,7 +13858,7 @@ export const skep = $root.skep = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.skep.v1.Secret.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13230,7 +13945,7 @@ export const skep = $root.skep = (() => {
                 if (message.items != null && message.items.length)
                     for (let i = 0; i < message.items.length; ++i)
                         $root.skep.v1.Config.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13315,13 +14030,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(18).string(message.kind);
-                if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
+                if (message.body != null && message.body.length)
                     writer.uint32(26).bytes(message.body);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13423,9 +14138,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
+                if (message.body != null && message.body.length)
                     writer.uint32(10).bytes(message.body);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13533,7 +14248,7 @@ export const skep = $root.skep = (() => {
                 if (message.removedServices != null && message.removedServices.length)
                     for (let i = 0; i < message.removedServices.length; ++i)
                         writer.uint32(42).string(message.removedServices[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13660,32 +14375,32 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(10).string(message.kind);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(18).string(message.name);
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== "")
+                if (message.action != null && message.action !== "")
                     writer.uint32(26).string(message.action);
                 if (message.differences != null && message.differences.length)
                     for (let i = 0; i < message.differences.length; ++i)
                         writer.uint32(34).string(message.differences[i]);
-                if (message.replaced != null && $Object.hasOwnProperty.call(message, "replaced") && (typeof message.replaced === "object" ? message.replaced.low || message.replaced.high : message.replaced !== 0))
+                if (message.replaced != null && (typeof message.replaced === "object" ? message.replaced.low || message.replaced.high : message.replaced !== 0))
                     writer.uint32(40).uint64(message.replaced);
-                if (message.started != null && $Object.hasOwnProperty.call(message, "started") && (typeof message.started === "object" ? message.started.low || message.started.high : message.started !== 0))
+                if (message.started != null && (typeof message.started === "object" ? message.started.low || message.started.high : message.started !== 0))
                     writer.uint32(48).uint64(message.started);
-                if (message.stopped != null && $Object.hasOwnProperty.call(message, "stopped") && (typeof message.stopped === "object" ? message.stopped.low || message.stopped.high : message.stopped !== 0))
+                if (message.stopped != null && (typeof message.stopped === "object" ? message.stopped.low || message.stopped.high : message.stopped !== 0))
                     writer.uint32(56).uint64(message.stopped);
-                if (message.parallelism != null && $Object.hasOwnProperty.call(message, "parallelism") && (typeof message.parallelism === "object" ? message.parallelism.low || message.parallelism.high : message.parallelism !== 0))
+                if (message.parallelism != null && (typeof message.parallelism === "object" ? message.parallelism.low || message.parallelism.high : message.parallelism !== 0))
                     writer.uint32(64).uint64(message.parallelism);
-                if (message.startFirst != null && $Object.hasOwnProperty.call(message, "startFirst") && message.startFirst !== false)
+                if (message.startFirst != null && message.startFirst !== false)
                     writer.uint32(72).bool(message.startFirst);
-                if (message.hasVolumes != null && $Object.hasOwnProperty.call(message, "hasVolumes") && message.hasVolumes !== false)
+                if (message.hasVolumes != null && message.hasVolumes !== false)
                     writer.uint32(80).bool(message.hasVolumes);
-                if (message.problem != null && $Object.hasOwnProperty.call(message, "problem") && message.problem !== "")
+                if (message.problem != null && message.problem !== "")
                     writer.uint32(90).string(message.problem);
-                if (message.waitsFor != null && $Object.hasOwnProperty.call(message, "waitsFor") && message.waitsFor !== "")
+                if (message.waitsFor != null && message.waitsFor !== "")
                     writer.uint32(98).string(message.waitsFor);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13871,7 +14586,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
@@ -13879,7 +14594,7 @@ export const skep = $root.skep = (() => {
                 if (message.errors != null && message.errors.length)
                     for (let i = 0; i < message.errors.length; ++i)
                         writer.uint32(26).string(message.errors[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -13995,25 +14710,25 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.NodeSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
+                if (message.description != null)
                     $root.skep.v1.NodeDescription.encode(message.description, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                if (message.status != null)
                     $root.skep.v1.NodeStatus.encode(message.status, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.managerStatus != null && $Object.hasOwnProperty.call(message, "managerStatus"))
+                if (message.managerStatus != null)
                     $root.skep.v1.ManagerStatus.encode(message.managerStatus, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.observedRole != null && $Object.hasOwnProperty.call(message, "observedRole") && message.observedRole !== "")
+                if (message.observedRole != null && message.observedRole !== "")
                     writer.uint32(58).string(message.observedRole);
-                if (message.certificate != null && $Object.hasOwnProperty.call(message, "certificate"))
+                if (message.certificate != null)
                     $root.skep.v1.NodeCertificate.encode(message.certificate, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.specChangedAfter != null && $Object.hasOwnProperty.call(message, "specChangedAfter"))
+                if (message.specChangedAfter != null)
                     writer.uint32(72).uint64(message.specChangedAfter);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -14167,29 +14882,29 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ServiceSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.previousSpec != null && $Object.hasOwnProperty.call(message, "previousSpec"))
+                if (message.previousSpec != null)
                     $root.skep.v1.ServiceSpec.encode(message.previousSpec, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.specVersion != null && $Object.hasOwnProperty.call(message, "specVersion") && (typeof message.specVersion === "object" ? message.specVersion.low || message.specVersion.high : message.specVersion !== 0))
+                if (message.specVersion != null && (typeof message.specVersion === "object" ? message.specVersion.low || message.specVersion.high : message.specVersion !== 0))
                     writer.uint32(40).uint64(message.specVersion);
-                if (message.previousSpecVersion != null && $Object.hasOwnProperty.call(message, "previousSpecVersion"))
+                if (message.previousSpecVersion != null)
                     writer.uint32(48).uint64(message.previousSpecVersion);
-                if (message.endpoint != null && $Object.hasOwnProperty.call(message, "endpoint"))
+                if (message.endpoint != null)
                     $root.skep.v1.Endpoint.encode(message.endpoint, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.updateStatus != null && $Object.hasOwnProperty.call(message, "updateStatus"))
+                if (message.updateStatus != null)
                     $root.skep.v1.UpdateStatus.encode(message.updateStatus, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.jobStatus != null && $Object.hasOwnProperty.call(message, "jobStatus"))
+                if (message.jobStatus != null)
                     $root.skep.v1.JobStatus.encode(message.jobStatus, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.pendingDelete != null && $Object.hasOwnProperty.call(message, "pendingDelete") && message.pendingDelete !== false)
+                if (message.pendingDelete != null && message.pendingDelete !== false)
                     writer.uint32(80).bool(message.pendingDelete);
-                if (message.startOrder != null && $Object.hasOwnProperty.call(message, "startOrder"))
+                if (message.startOrder != null)
                     $root.skep.v1.StartOrder.encode(message.startOrder, writer.uint32(90).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -14351,14 +15066,14 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.readyVersion != null && $Object.hasOwnProperty.call(message, "readyVersion"))
+                if (message.readyVersion != null)
                     writer.uint32(8).uint64(message.readyVersion);
-                if (message.waitsFor != null && $Object.hasOwnProperty.call(message, "waitsFor") && message.waitsFor !== "")
+                if (message.waitsFor != null && message.waitsFor !== "")
                     writer.uint32(18).string(message.waitsFor);
-                if (message.followed != null && $Object.hasOwnProperty.call(message, "followed"))
+                if (message.followed != null)
                     for (let keys = $Object.keys(message.followed), i = 0; i < keys.length; ++i)
                         writer.uint32(26).fork().uint32(10).string(keys[i]).uint32(16).uint64(message.followed[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -14507,7 +15222,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.network != null && $Object.hasOwnProperty.call(message, "network"))
+                if (message.network != null)
                     $root.skep.v1.Network.encode(message.network, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.addresses != null && message.addresses.length)
                     for (let i = 0; i < message.addresses.length; ++i)
@@ -14515,14 +15230,14 @@ export const skep = $root.skep = (() => {
                 if (message.aliases != null && message.aliases.length)
                     for (let i = 0; i < message.aliases.length; ++i)
                         writer.uint32(26).string(message.aliases[i]);
-                if (message.driverOptions != null && $Object.hasOwnProperty.call(message, "driverOptions"))
+                if (message.driverOptions != null)
                     for (let keys = $Object.keys(message.driverOptions), i = 0; i < keys.length; ++i)
                         writer.uint32(34).fork().uint32(10).string(keys[i]).uint32(18).string(message.driverOptions[keys[i]]).ldelim();
-                if (message.macAddress != null && $Object.hasOwnProperty.call(message, "macAddress"))
+                if (message.macAddress != null)
                     writer.uint32(42).string(message.macAddress);
-                if (message.gatewayPriority != null && $Object.hasOwnProperty.call(message, "gatewayPriority"))
+                if (message.gatewayPriority != null)
                     writer.uint32(48).int64(message.gatewayPriority);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -14695,43 +15410,43 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.TaskSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.specVersion != null && $Object.hasOwnProperty.call(message, "specVersion") && (typeof message.specVersion === "object" ? message.specVersion.low || message.specVersion.high : message.specVersion !== 0))
+                if (message.specVersion != null && (typeof message.specVersion === "object" ? message.specVersion.low || message.specVersion.high : message.specVersion !== 0))
                     writer.uint32(32).uint64(message.specVersion);
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId") && message.serviceId !== "")
+                if (message.serviceId != null && message.serviceId !== "")
                     writer.uint32(42).string(message.serviceId);
-                if (message.slot != null && $Object.hasOwnProperty.call(message, "slot") && (typeof message.slot === "object" ? message.slot.low || message.slot.high : message.slot !== 0))
+                if (message.slot != null && (typeof message.slot === "object" ? message.slot.low || message.slot.high : message.slot !== 0))
                     writer.uint32(48).uint64(message.slot);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(58).string(message.nodeId);
-                if (message.serviceAnnotations != null && $Object.hasOwnProperty.call(message, "serviceAnnotations"))
+                if (message.serviceAnnotations != null)
                     $root.skep.v1.Annotations.encode(message.serviceAnnotations, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.annotations != null && $Object.hasOwnProperty.call(message, "annotations"))
+                if (message.annotations != null)
                     $root.skep.v1.Annotations.encode(message.annotations, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                if (message.status != null)
                     $root.skep.v1.TaskStatus.encode(message.status, writer.uint32(82).fork(), _depth + 1).ldelim();
-                if (message.desiredState != null && $Object.hasOwnProperty.call(message, "desiredState") && message.desiredState !== 0)
+                if (message.desiredState != null && message.desiredState !== 0)
                     writer.uint32(88).uint32(message.desiredState);
                 if (message.networks != null && message.networks.length)
                     for (let i = 0; i < message.networks.length; ++i)
                         $root.skep.v1.NetworkAttachment.encode(message.networks[i], writer.uint32(98).fork(), _depth + 1).ldelim();
-                if (message.endpoint != null && $Object.hasOwnProperty.call(message, "endpoint"))
+                if (message.endpoint != null)
                     $root.skep.v1.Endpoint.encode(message.endpoint, writer.uint32(106).fork(), _depth + 1).ldelim();
-                if (message.logDriver != null && $Object.hasOwnProperty.call(message, "logDriver"))
+                if (message.logDriver != null)
                     $root.skep.v1.Driver.encode(message.logDriver, writer.uint32(114).fork(), _depth + 1).ldelim();
                 if (message.assignedGenericResources != null && message.assignedGenericResources.length)
                     for (let i = 0; i < message.assignedGenericResources.length; ++i)
                         $root.skep.v1.GenericResource.encode(message.assignedGenericResources[i], writer.uint32(122).fork(), _depth + 1).ldelim();
-                if (message.jobIteration != null && $Object.hasOwnProperty.call(message, "jobIteration"))
+                if (message.jobIteration != null)
                     writer.uint32(128).uint64(message.jobIteration);
-                if (message.volumes != null && $Object.hasOwnProperty.call(message, "volumes"))
+                if (message.volumes != null)
                     $root.skep.v1.TaskVolumes.encode(message.volumes, writer.uint32(138).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -14935,7 +15650,7 @@ export const skep = $root.skep = (() => {
                 if (message.attachments != null && message.attachments.length)
                     for (let i = 0; i < message.attachments.length; ++i)
                         $root.skep.v1.VolumeAttachment.encode(message.attachments[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15020,13 +15735,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.source != null && $Object.hasOwnProperty.call(message, "source") && message.source !== "")
+                if (message.source != null && message.source !== "")
                     writer.uint32(18).string(message.source);
-                if (message.target != null && $Object.hasOwnProperty.call(message, "target") && message.target !== "")
+                if (message.target != null && message.target !== "")
                     writer.uint32(26).string(message.target);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15134,21 +15849,21 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.NetworkSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.driverState != null && $Object.hasOwnProperty.call(message, "driverState"))
+                if (message.driverState != null)
                     $root.skep.v1.Driver.encode(message.driverState, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.ipam != null && $Object.hasOwnProperty.call(message, "ipam"))
+                if (message.ipam != null)
                     $root.skep.v1.Ipam.encode(message.ipam, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.pendingDelete != null && $Object.hasOwnProperty.call(message, "pendingDelete") && message.pendingDelete !== false)
+                if (message.pendingDelete != null && message.pendingDelete !== false)
                     writer.uint32(48).bool(message.pendingDelete);
-                if (message.leases != null && $Object.hasOwnProperty.call(message, "leases"))
+                if (message.leases != null)
                     $root.skep.v1.Leases.encode(message.leases, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15280,7 +15995,7 @@ export const skep = $root.skep = (() => {
                 if (message.addresses != null && message.addresses.length)
                     for (let i = 0; i < message.addresses.length; ++i)
                         writer.uint32(18).string(message.addresses[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15375,17 +16090,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.addressSpace != null && $Object.hasOwnProperty.call(message, "addressSpace") && message.addressSpace !== "")
+                if (message.addressSpace != null && message.addressSpace !== "")
                     writer.uint32(18).string(message.addressSpace);
-                if (message.subnet != null && $Object.hasOwnProperty.call(message, "subnet") && message.subnet !== "")
+                if (message.subnet != null && message.subnet !== "")
                     writer.uint32(26).string(message.subnet);
-                if (message.gateway != null && $Object.hasOwnProperty.call(message, "gateway") && message.gateway !== "")
+                if (message.gateway != null && message.gateway !== "")
                     writer.uint32(34).string(message.gateway);
-                if (message.refused != null && $Object.hasOwnProperty.call(message, "refused") && message.refused !== false)
+                if (message.refused != null && message.refused !== false)
                     writer.uint32(40).bool(message.refused);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15508,15 +16223,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.SecretSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.internal != null && $Object.hasOwnProperty.call(message, "internal") && message.internal !== false)
+                if (message.internal != null && message.internal !== false)
                     writer.uint32(32).bool(message.internal);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15623,13 +16338,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ConfigSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15732,22 +16447,22 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.VolumeSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.pendingDelete != null && $Object.hasOwnProperty.call(message, "pendingDelete") && message.pendingDelete !== false)
+                if (message.pendingDelete != null && message.pendingDelete !== false)
                     writer.uint32(32).bool(message.pendingDelete);
-                if (message.info != null && $Object.hasOwnProperty.call(message, "info"))
+                if (message.info != null)
                     $root.skep.v1.VolumeInfo.encode(message.info, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.published != null && message.published.length)
                     for (let i = 0; i < message.published.length; ++i)
                         $root.skep.v1.VolumePublish.encode(message.published[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.problem != null && $Object.hasOwnProperty.call(message, "problem") && message.problem !== "")
+                if (message.problem != null && message.problem !== "")
                     writer.uint32(58).string(message.problem);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -15880,17 +16595,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.capacityBytes != null && $Object.hasOwnProperty.call(message, "capacityBytes") && (typeof message.capacityBytes === "object" ? message.capacityBytes.low || message.capacityBytes.high : message.capacityBytes !== 0))
+                if (message.capacityBytes != null && (typeof message.capacityBytes === "object" ? message.capacityBytes.low || message.capacityBytes.high : message.capacityBytes !== 0))
                     writer.uint32(8).int64(message.capacityBytes);
-                if (message.volumeContext != null && $Object.hasOwnProperty.call(message, "volumeContext"))
+                if (message.volumeContext != null)
                     for (let keys = $Object.keys(message.volumeContext), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.volumeContext[keys[i]]).ldelim();
-                if (message.volumeId != null && $Object.hasOwnProperty.call(message, "volumeId") && message.volumeId !== "")
+                if (message.volumeId != null && message.volumeId !== "")
                     writer.uint32(26).string(message.volumeId);
                 if (message.accessibleTopology != null && message.accessibleTopology.length)
                     for (let i = 0; i < message.accessibleTopology.length; ++i)
                         $root.skep.v1.Topology.encode(message.accessibleTopology[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16032,18 +16747,18 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.state != null && $Object.hasOwnProperty.call(message, "state") && message.state !== "")
+                if (message.state != null && message.state !== "")
                     writer.uint32(18).string(message.state);
-                if (message.publishContext != null && $Object.hasOwnProperty.call(message, "publishContext"))
+                if (message.publishContext != null)
                     for (let keys = $Object.keys(message.publishContext), i = 0; i < keys.length; ++i)
                         writer.uint32(26).fork().uint32(10).string(keys[i]).uint32(18).string(message.publishContext[keys[i]]).ldelim();
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
+                if (message.message != null && message.message !== "")
                     writer.uint32(34).string(message.message);
-                if (message.csiNodeId != null && $Object.hasOwnProperty.call(message, "csiNodeId") && message.csiNodeId !== "")
+                if (message.csiNodeId != null && message.csiNodeId !== "")
                     writer.uint32(42).string(message.csiNodeId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16191,11 +16906,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.subsystem != null && $Object.hasOwnProperty.call(message, "subsystem") && message.subsystem !== "")
+                if (message.subsystem != null && message.subsystem !== "")
                     writer.uint32(10).string(message.subsystem);
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                if (message.key != null && message.key.length)
                     writer.uint32(18).bytes(message.key);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16289,11 +17004,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.worker != null && $Object.hasOwnProperty.call(message, "worker") && message.worker !== "")
+                if (message.worker != null && message.worker !== "")
                     writer.uint32(10).string(message.worker);
-                if (message.manager != null && $Object.hasOwnProperty.call(message, "manager") && message.manager !== "")
+                if (message.manager != null && message.manager !== "")
                     writer.uint32(18).string(message.manager);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16388,13 +17103,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem") && message.certPem !== "")
+                if (message.certPem != null && message.certPem !== "")
                     writer.uint32(10).string(message.certPem);
-                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem") && message.keyPem !== "")
+                if (message.keyPem != null && message.keyPem !== "")
                     writer.uint32(18).string(message.keyPem);
-                if (message.crossSignedPem != null && $Object.hasOwnProperty.call(message, "crossSignedPem") && message.crossSignedPem !== "")
+                if (message.crossSignedPem != null && message.crossSignedPem !== "")
                     writer.uint32(26).string(message.crossSignedPem);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16501,19 +17216,19 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.certPem != null && $Object.hasOwnProperty.call(message, "certPem") && message.certPem !== "")
+                if (message.certPem != null && message.certPem !== "")
                     writer.uint32(10).string(message.certPem);
-                if (message.keyPem != null && $Object.hasOwnProperty.call(message, "keyPem") && message.keyPem !== "")
+                if (message.keyPem != null && message.keyPem !== "")
                     writer.uint32(18).string(message.keyPem);
-                if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest !== "")
+                if (message.digest != null && message.digest !== "")
                     writer.uint32(26).string(message.digest);
-                if (message.joinTokens != null && $Object.hasOwnProperty.call(message, "joinTokens"))
+                if (message.joinTokens != null)
                     $root.skep.v1.JoinTokens.encode(message.joinTokens, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.rotation != null && $Object.hasOwnProperty.call(message, "rotation"))
+                if (message.rotation != null)
                     $root.skep.v1.RootRotation.encode(message.rotation, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.lastForcedRotation != null && $Object.hasOwnProperty.call(message, "lastForcedRotation") && (typeof message.lastForcedRotation === "object" ? message.lastForcedRotation.low || message.lastForcedRotation.high : message.lastForcedRotation !== 0))
+                if (message.lastForcedRotation != null && (typeof message.lastForcedRotation === "object" ? message.lastForcedRotation.low || message.lastForcedRotation.high : message.lastForcedRotation !== 0))
                     writer.uint32(48).uint64(message.lastForcedRotation);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16636,9 +17351,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.expiryMs != null && $Object.hasOwnProperty.call(message, "expiryMs") && !$Object.is(message.expiryMs, 0))
+                if (message.expiryMs != null && !$Object.is(message.expiryMs, 0))
                     writer.uint32(9).double(message.expiryMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16734,18 +17449,18 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                if (message.meta != null)
                     $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.spec != null && $Object.hasOwnProperty.call(message, "spec"))
+                if (message.spec != null)
                     $root.skep.v1.ClusterSpec.encode(message.spec, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.rootCa != null && $Object.hasOwnProperty.call(message, "rootCa"))
+                if (message.rootCa != null)
                     $root.skep.v1.RootCa.encode(message.rootCa, writer.uint32(34).fork(), _depth + 1).ldelim();
                 if (message.unlockKeys != null && message.unlockKeys.length)
                     for (let i = 0; i < message.unlockKeys.length; ++i)
                         $root.skep.v1.UnlockKey.encode(message.unlockKeys[i], writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.blacklistedCertificates != null && $Object.hasOwnProperty.call(message, "blacklistedCertificates"))
+                if (message.blacklistedCertificates != null)
                     for (let keys = $Object.keys(message.blacklistedCertificates), i = 0; i < keys.length; ++i) {
                         writer.uint32(50).fork().uint32(10).string(keys[i]);
                         $root.skep.v1.BlacklistedCertificate.encode(message.blacklistedCertificates[keys[i]], writer.uint32(18).fork(), _depth + 1).ldelim().ldelim();
@@ -16753,13 +17468,13 @@ export const skep = $root.skep = (() => {
                 if (message.defaultAddressPool != null && message.defaultAddressPool.length)
                     for (let i = 0; i < message.defaultAddressPool.length; ++i)
                         writer.uint32(58).string(message.defaultAddressPool[i]);
-                if (message.subnetSize != null && $Object.hasOwnProperty.call(message, "subnetSize") && message.subnetSize !== 0)
+                if (message.subnetSize != null && message.subnetSize !== 0)
                     writer.uint32(64).uint32(message.subnetSize);
-                if (message.dataPathPort != null && $Object.hasOwnProperty.call(message, "dataPathPort") && message.dataPathPort !== 0)
+                if (message.dataPathPort != null && message.dataPathPort !== 0)
                     writer.uint32(72).uint32(message.dataPathPort);
-                if (message.fipsEnabled != null && $Object.hasOwnProperty.call(message, "fipsEnabled") && message.fipsEnabled !== false)
+                if (message.fipsEnabled != null && message.fipsEnabled !== false)
                     writer.uint32(80).bool(message.fipsEnabled);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -16957,29 +17672,29 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== "")
+                if (message.action != null && message.action !== "")
                     writer.uint32(10).string(message.action);
-                if (message.table != null && $Object.hasOwnProperty.call(message, "table") && message.table !== "")
+                if (message.table != null && message.table !== "")
                     writer.uint32(18).string(message.table);
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(26).string(message.id);
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.skep.v1.Node.encode(message.node, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.service != null && $Object.hasOwnProperty.call(message, "service"))
+                if (message.service != null)
                     $root.skep.v1.Service.encode(message.service, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.task != null && $Object.hasOwnProperty.call(message, "task"))
+                if (message.task != null)
                     $root.skep.v1.Task.encode(message.task, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.network != null && $Object.hasOwnProperty.call(message, "network"))
+                if (message.network != null)
                     $root.skep.v1.Network.encode(message.network, writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret"))
+                if (message.secret != null)
                     $root.skep.v1.Secret.encode(message.secret, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.config != null && $Object.hasOwnProperty.call(message, "config"))
+                if (message.config != null)
                     $root.skep.v1.Config.encode(message.config, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
+                if (message.volume != null)
                     $root.skep.v1.Volume.encode(message.volume, writer.uint32(82).fork(), _depth + 1).ldelim();
-                if (message.cluster != null && $Object.hasOwnProperty.call(message, "cluster"))
+                if (message.cluster != null)
                     $root.skep.v1.Cluster.encode(message.cluster, writer.uint32(90).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -17144,12 +17859,12 @@ export const skep = $root.skep = (() => {
                 if (message.actions != null && message.actions.length)
                     for (let i = 0; i < message.actions.length; ++i)
                         $root.skep.v1.StoreAction.encode(message.actions[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs") && !$Object.is(message.timeMs, 0))
+                if (message.timeMs != null && !$Object.is(message.timeMs, 0))
                     writer.uint32(17).double(message.timeMs);
                 if (message.released != null && message.released.length)
                     for (let i = 0; i < message.released.length; ++i)
                         $root.skep.v1.ReleasedAddress.encode(message.released[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -17250,11 +17965,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId") && message.networkId !== "")
+                if (message.networkId != null && message.networkId !== "")
                     writer.uint32(10).string(message.networkId);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -17357,28 +18072,28 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.driver != null && $Object.hasOwnProperty.call(message, "driver"))
+                if (message.driver != null)
                     $root.skep.v1.Driver.encode(message.driver, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.ipv6Enabled != null && $Object.hasOwnProperty.call(message, "ipv6Enabled") && message.ipv6Enabled !== false)
+                if (message.ipv6Enabled != null && message.ipv6Enabled !== false)
                     writer.uint32(32).bool(message.ipv6Enabled);
-                if (message.internal != null && $Object.hasOwnProperty.call(message, "internal") && message.internal !== false)
+                if (message.internal != null && message.internal !== false)
                     writer.uint32(40).bool(message.internal);
-                if (message.attachable != null && $Object.hasOwnProperty.call(message, "attachable") && message.attachable !== false)
+                if (message.attachable != null && message.attachable !== false)
                     writer.uint32(48).bool(message.attachable);
-                if (message.ingress != null && $Object.hasOwnProperty.call(message, "ingress") && message.ingress !== false)
+                if (message.ingress != null && message.ingress !== false)
                     writer.uint32(56).bool(message.ingress);
-                if (message.ipam != null && $Object.hasOwnProperty.call(message, "ipam"))
+                if (message.ipam != null)
                     $root.skep.v1.Ipam.encode(message.ipam, writer.uint32(66).fork(), _depth + 1).ldelim();
-                if (message.scope != null && $Object.hasOwnProperty.call(message, "scope") && message.scope !== "")
+                if (message.scope != null && message.scope !== "")
                     writer.uint32(74).string(message.scope);
-                if (message.configFrom != null && $Object.hasOwnProperty.call(message, "configFrom") && message.configFrom !== "")
+                if (message.configFrom != null && message.configFrom !== "")
                     writer.uint32(82).string(message.configFrom);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -17569,18 +18284,18 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.scope != null && $Object.hasOwnProperty.call(message, "scope") && message.scope !== "")
+                if (message.scope != null && message.scope !== "")
                     writer.uint32(10).string(message.scope);
-                if (message.sharing != null && $Object.hasOwnProperty.call(message, "sharing") && message.sharing !== "")
+                if (message.sharing != null && message.sharing !== "")
                     writer.uint32(18).string(message.sharing);
-                if (message.mount != null && $Object.hasOwnProperty.call(message, "mount") && message.mount !== false)
+                if (message.mount != null && message.mount !== false)
                     writer.uint32(24).bool(message.mount);
-                if (message.fsType != null && $Object.hasOwnProperty.call(message, "fsType") && message.fsType !== "")
+                if (message.fsType != null && message.fsType !== "")
                     writer.uint32(34).string(message.fsType);
                 if (message.mountFlags != null && message.mountFlags.length)
                     for (let i = 0; i < message.mountFlags.length; ++i)
                         writer.uint32(42).string(message.mountFlags[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -17700,10 +18415,10 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.segments != null && $Object.hasOwnProperty.call(message, "segments"))
+                if (message.segments != null)
                     for (let keys = $Object.keys(message.segments), i = 0; i < keys.length; ++i)
                         writer.uint32(10).fork().uint32(10).string(keys[i]).uint32(18).string(message.segments[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -17815,11 +18530,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key !== "")
+                if (message.key != null && message.key !== "")
                     writer.uint32(10).string(message.key);
-                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret") && message.secret !== "")
+                if (message.secret != null && message.secret !== "")
                     writer.uint32(18).string(message.secret);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -17926,25 +18641,25 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(10).string(message.name);
-                if (message.labels != null && $Object.hasOwnProperty.call(message, "labels"))
+                if (message.labels != null)
                     for (let keys = $Object.keys(message.labels), i = 0; i < keys.length; ++i)
                         writer.uint32(18).fork().uint32(10).string(keys[i]).uint32(18).string(message.labels[keys[i]]).ldelim();
-                if (message.group != null && $Object.hasOwnProperty.call(message, "group") && message.group !== "")
+                if (message.group != null && message.group !== "")
                     writer.uint32(26).string(message.group);
-                if (message.driver != null && $Object.hasOwnProperty.call(message, "driver"))
+                if (message.driver != null)
                     $root.skep.v1.Driver.encode(message.driver, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.accessMode != null && $Object.hasOwnProperty.call(message, "accessMode"))
+                if (message.accessMode != null)
                     $root.skep.v1.VolumeAccessMode.encode(message.accessMode, writer.uint32(42).fork(), _depth + 1).ldelim();
                 if (message.secrets != null && message.secrets.length)
                     for (let i = 0; i < message.secrets.length; ++i)
                         $root.skep.v1.VolumeSecret.encode(message.secrets[i], writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.requiredBytes != null && $Object.hasOwnProperty.call(message, "requiredBytes") && (typeof message.requiredBytes === "object" ? message.requiredBytes.low || message.requiredBytes.high : message.requiredBytes !== 0))
+                if (message.requiredBytes != null && (typeof message.requiredBytes === "object" ? message.requiredBytes.low || message.requiredBytes.high : message.requiredBytes !== 0))
                     writer.uint32(56).int64(message.requiredBytes);
-                if (message.limitBytes != null && $Object.hasOwnProperty.call(message, "limitBytes") && (typeof message.limitBytes === "object" ? message.limitBytes.low || message.limitBytes.high : message.limitBytes !== 0))
+                if (message.limitBytes != null && (typeof message.limitBytes === "object" ? message.limitBytes.low || message.limitBytes.high : message.limitBytes !== 0))
                     writer.uint32(64).int64(message.limitBytes);
-                if (message.availability != null && $Object.hasOwnProperty.call(message, "availability") && message.availability !== "")
+                if (message.availability != null && message.availability !== "")
                     writer.uint32(74).string(message.availability);
                 if (message.requisite != null && message.requisite.length)
                     for (let i = 0; i < message.requisite.length; ++i)
@@ -17952,7 +18667,7 @@ export const skep = $root.skep = (() => {
                 if (message.preferred != null && message.preferred.length)
                     for (let i = 0; i < message.preferred.length; ++i)
                         $root.skep.v1.Topology.encode(message.preferred[i], writer.uint32(90).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18146,13 +18861,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.description != null && $Object.hasOwnProperty.call(message, "description"))
+                if (message.description != null)
                     $root.skep.v1.NodeDescription.encode(message.description, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(18).string(message.sessionId);
-                if (message.advertiseAddress != null && $Object.hasOwnProperty.call(message, "advertiseAddress") && message.advertiseAddress !== "")
+                if (message.advertiseAddress != null && message.advertiseAddress !== "")
                     writer.uint32(26).string(message.advertiseAddress);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18253,13 +18968,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.weight != null && $Object.hasOwnProperty.call(message, "weight") && message.weight !== 0)
+                if (message.weight != null && message.weight !== 0)
                     writer.uint32(24).uint32(message.weight);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18375,19 +19090,19 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.node != null && $Object.hasOwnProperty.call(message, "node"))
+                if (message.node != null)
                     $root.skep.v1.Node.encode(message.node, writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.managers != null && message.managers.length)
                     for (let i = 0; i < message.managers.length; ++i)
                         $root.skep.v1.WeightedPeer.encode(message.managers[i], writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.rootCaPem != null && $Object.hasOwnProperty.call(message, "rootCaPem"))
+                if (message.rootCaPem != null)
                     writer.uint32(34).string(message.rootCaPem);
                 if (message.questions != null && message.questions.length)
                     for (let i = 0; i < message.questions.length; ++i)
                         $root.skep.v1.NodeQuestion.encode(message.questions[i], writer.uint32(82).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18502,13 +19217,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(18).string(message.kind);
-                if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
+                if (message.body != null && message.body.length)
                     writer.uint32(26).bytes(message.body);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18610,9 +19325,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18684,6 +19399,7 @@ export const skep = $root.skep = (() => {
             };
 
             HeartbeatResponse.prototype.periodMs = 0;
+            HeartbeatResponse.prototype.reconnectSpreadMs = 0;
 
             HeartbeatResponse.create = function(properties) {
                 return new HeartbeatResponse(properties);
@@ -18696,9 +19412,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.periodMs != null && $Object.hasOwnProperty.call(message, "periodMs") && !$Object.is(message.periodMs, 0))
+                if (message.periodMs != null && !$Object.is(message.periodMs, 0))
                     writer.uint32(9).double(message.periodMs);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.reconnectSpreadMs != null && message.reconnectSpreadMs !== 0)
+                    writer.uint32(16).uint32(message.reconnectSpreadMs);
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18738,6 +19456,15 @@ export const skep = $root.skep = (() => {
                                 message.periodMs = value;
                             else
                                 delete message.periodMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.reconnectSpreadMs = value;
+                            else
+                                delete message.reconnectSpreadMs;
                             continue;
                         }
                     }
@@ -18782,9 +19509,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18878,15 +19605,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.task != null && $Object.hasOwnProperty.call(message, "task"))
+                if (message.task != null)
                     $root.skep.v1.Task.encode(message.task, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.secret != null && $Object.hasOwnProperty.call(message, "secret"))
+                if (message.secret != null)
                     $root.skep.v1.Secret.encode(message.secret, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.config != null && $Object.hasOwnProperty.call(message, "config"))
+                if (message.config != null)
                     $root.skep.v1.Config.encode(message.config, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
+                if (message.volume != null)
                     $root.skep.v1.VolumeAssignment.encode(message.volume, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -18999,26 +19726,26 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(18).string(message.name);
-                if (message.driver != null && $Object.hasOwnProperty.call(message, "driver") && message.driver !== "")
+                if (message.driver != null && message.driver !== "")
                     writer.uint32(26).string(message.driver);
-                if (message.volumeId != null && $Object.hasOwnProperty.call(message, "volumeId") && message.volumeId !== "")
+                if (message.volumeId != null && message.volumeId !== "")
                     writer.uint32(34).string(message.volumeId);
-                if (message.accessMode != null && $Object.hasOwnProperty.call(message, "accessMode"))
+                if (message.accessMode != null)
                     $root.skep.v1.VolumeAccessMode.encode(message.accessMode, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.volumeContext != null && $Object.hasOwnProperty.call(message, "volumeContext"))
+                if (message.volumeContext != null)
                     for (let keys = $Object.keys(message.volumeContext), i = 0; i < keys.length; ++i)
                         writer.uint32(50).fork().uint32(10).string(keys[i]).uint32(18).string(message.volumeContext[keys[i]]).ldelim();
-                if (message.publishContext != null && $Object.hasOwnProperty.call(message, "publishContext"))
+                if (message.publishContext != null)
                     for (let keys = $Object.keys(message.publishContext), i = 0; i < keys.length; ++i)
                         writer.uint32(58).fork().uint32(10).string(keys[i]).uint32(18).string(message.publishContext[keys[i]]).ldelim();
-                if (message.secrets != null && $Object.hasOwnProperty.call(message, "secrets"))
+                if (message.secrets != null)
                     for (let keys = $Object.keys(message.secrets), i = 0; i < keys.length; ++i)
                         writer.uint32(66).fork().uint32(10).string(keys[i]).uint32(18).string(message.secrets[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -19244,11 +19971,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== "")
+                if (message.action != null && message.action !== "")
                     writer.uint32(10).string(message.action);
-                if (message.assignment != null && $Object.hasOwnProperty.call(message, "assignment"))
+                if (message.assignment != null)
                     $root.skep.v1.Assignment.encode(message.assignment, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -19343,18 +20070,18 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== "")
+                if (message.type != null && message.type !== "")
                     writer.uint32(10).string(message.type);
-                if (message.appliesTo != null && $Object.hasOwnProperty.call(message, "appliesTo") && message.appliesTo !== "")
+                if (message.appliesTo != null && message.appliesTo !== "")
                     writer.uint32(18).string(message.appliesTo);
-                if (message.resultsIn != null && $Object.hasOwnProperty.call(message, "resultsIn") && message.resultsIn !== "")
+                if (message.resultsIn != null && message.resultsIn !== "")
                     writer.uint32(26).string(message.resultsIn);
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
                         $root.skep.v1.AssignmentChange.encode(message.changes[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && message.more !== false)
                     writer.uint32(40).bool(message.more);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -19474,11 +20201,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId") && message.taskId !== "")
+                if (message.taskId != null && message.taskId !== "")
                     writer.uint32(10).string(message.taskId);
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status"))
+                if (message.status != null)
                     $root.skep.v1.TaskStatus.encode(message.status, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -19570,12 +20297,12 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
                 if (message.updates != null && message.updates.length)
                     for (let i = 0; i < message.updates.length; ++i)
                         $root.skep.v1.TaskStatusUpdate.encode(message.updates[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -19655,6 +20382,7 @@ export const skep = $root.skep = (() => {
             };
 
             NetworksRequest.prototype.sessionId = "";
+            NetworksRequest.prototype.neededPeersOnly = false;
 
             NetworksRequest.create = function(properties) {
                 return new NetworksRequest(properties);
@@ -19667,9 +20395,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.neededPeersOnly != null && message.neededPeersOnly !== false)
+                    writer.uint32(16).bool(message.neededPeersOnly);
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -19709,6 +20439,15 @@ export const skep = $root.skep = (() => {
                                 message.sessionId = value;
                             else
                                 delete message.sessionId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.neededPeersOnly = value;
+                            else
+                                delete message.neededPeersOnly;
                             continue;
                         }
                     }
@@ -19772,17 +20511,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId") && message.networkId !== "")
+                if (message.networkId != null && message.networkId !== "")
                     writer.uint32(10).string(message.networkId);
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId") && message.taskId !== "")
+                if (message.taskId != null && message.taskId !== "")
                     writer.uint32(18).string(message.taskId);
-                if (message.taskName != null && $Object.hasOwnProperty.call(message, "taskName") && message.taskName !== "")
+                if (message.taskName != null && message.taskName !== "")
                     writer.uint32(26).string(message.taskName);
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId") && message.serviceId !== "")
+                if (message.serviceId != null && message.serviceId !== "")
                     writer.uint32(34).string(message.serviceId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(42).string(message.nodeId);
-                if (message.nodeAddress != null && $Object.hasOwnProperty.call(message, "nodeAddress") && message.nodeAddress !== "")
+                if (message.nodeAddress != null && message.nodeAddress !== "")
                     writer.uint32(50).string(message.nodeAddress);
                 if (message.addresses != null && message.addresses.length)
                     for (let i = 0; i < message.addresses.length; ++i)
@@ -19790,11 +20529,11 @@ export const skep = $root.skep = (() => {
                 if (message.aliases != null && message.aliases.length)
                     for (let i = 0; i < message.aliases.length; ++i)
                         writer.uint32(66).string(message.aliases[i]);
-                if (message.serving != null && $Object.hasOwnProperty.call(message, "serving") && message.serving !== false)
+                if (message.serving != null && message.serving !== false)
                     writer.uint32(72).bool(message.serving);
-                if (message.macAddress != null && $Object.hasOwnProperty.call(message, "macAddress"))
+                if (message.macAddress != null)
                     writer.uint32(82).string(message.macAddress);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -19967,15 +20706,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId") && message.networkId !== "")
+                if (message.networkId != null && message.networkId !== "")
                     writer.uint32(10).string(message.networkId);
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId") && message.serviceId !== "")
+                if (message.serviceId != null && message.serviceId !== "")
                     writer.uint32(18).string(message.serviceId);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(26).string(message.name);
-                if (message.mode != null && $Object.hasOwnProperty.call(message, "mode") && message.mode !== "")
+                if (message.mode != null && message.mode !== "")
                     writer.uint32(34).string(message.mode);
-                if (message.virtualIp != null && $Object.hasOwnProperty.call(message, "virtualIp") && message.virtualIp !== "")
+                if (message.virtualIp != null && message.virtualIp !== "")
                     writer.uint32(42).string(message.virtualIp);
                 if (message.aliases != null && message.aliases.length)
                     for (let i = 0; i < message.aliases.length; ++i)
@@ -19983,13 +20722,13 @@ export const skep = $root.skep = (() => {
                 if (message.ports != null && message.ports.length)
                     for (let i = 0; i < message.ports.length; ++i)
                         $root.skep.v1.PortConfig.encode(message.ports[i], writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.preferLocal != null && $Object.hasOwnProperty.call(message, "preferLocal") && message.preferLocal !== false)
+                if (message.preferLocal != null && message.preferLocal !== false)
                     writer.uint32(64).bool(message.preferLocal);
-                if (message.virtualIpv6 != null && $Object.hasOwnProperty.call(message, "virtualIpv6") && message.virtualIpv6 !== "")
+                if (message.virtualIpv6 != null && message.virtualIpv6 !== "")
                     writer.uint32(74).string(message.virtualIpv6);
                 if (message.proxyProtocolPorts != null && message.proxyProtocolPorts.length)
                     writer.uint32(82).uint32s(message.proxyProtocolPorts);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -20169,17 +20908,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                if (message.hostname != null && message.hostname !== "")
                     writer.uint32(18).string(message.hostname);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(26).string(message.address);
-                if (message.probePort != null && $Object.hasOwnProperty.call(message, "probePort"))
+                if (message.probePort != null)
                     writer.uint32(80).uint32(message.probePort);
-                if (message.encryption != null && $Object.hasOwnProperty.call(message, "encryption"))
+                if (message.encryption != null)
                     $root.skep.v1.NodeEncryption.encode(message.encryption, writer.uint32(162).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -20305,17 +21044,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== "")
+                if (message.action != null && message.action !== "")
                     writer.uint32(10).string(message.action);
-                if (message.network != null && $Object.hasOwnProperty.call(message, "network"))
+                if (message.network != null)
                     $root.skep.v1.Network.encode(message.network, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.endpoint != null && $Object.hasOwnProperty.call(message, "endpoint"))
+                if (message.endpoint != null)
                     $root.skep.v1.NetworkEndpoint.encode(message.endpoint, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.service != null && $Object.hasOwnProperty.call(message, "service"))
+                if (message.service != null)
                     $root.skep.v1.NetworkService.encode(message.service, writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.peer != null && $Object.hasOwnProperty.call(message, "peer"))
+                if (message.peer != null)
                     $root.skep.v1.NetworkPeer.encode(message.peer, writer.uint32(42).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -20421,6 +21160,7 @@ export const skep = $root.skep = (() => {
             NetworksMessage.prototype.changes = $util.emptyArray;
             NetworksMessage.prototype.more = false;
             NetworksMessage.prototype.dataPathPort = 0;
+            NetworksMessage.prototype.nodeCount = 0;
 
             NetworksMessage.create = function(properties) {
                 return new NetworksMessage(properties);
@@ -20433,20 +21173,22 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.type != null && $Object.hasOwnProperty.call(message, "type") && message.type !== "")
+                if (message.type != null && message.type !== "")
                     writer.uint32(10).string(message.type);
-                if (message.appliesTo != null && $Object.hasOwnProperty.call(message, "appliesTo") && message.appliesTo !== "")
+                if (message.appliesTo != null && message.appliesTo !== "")
                     writer.uint32(18).string(message.appliesTo);
-                if (message.resultsIn != null && $Object.hasOwnProperty.call(message, "resultsIn") && message.resultsIn !== "")
+                if (message.resultsIn != null && message.resultsIn !== "")
                     writer.uint32(26).string(message.resultsIn);
                 if (message.changes != null && message.changes.length)
                     for (let i = 0; i < message.changes.length; ++i)
                         $root.skep.v1.NetworkChange.encode(message.changes[i], writer.uint32(34).fork(), _depth + 1).ldelim();
-                if (message.more != null && $Object.hasOwnProperty.call(message, "more") && message.more !== false)
+                if (message.more != null && message.more !== false)
                     writer.uint32(40).bool(message.more);
-                if (message.dataPathPort != null && $Object.hasOwnProperty.call(message, "dataPathPort") && message.dataPathPort !== 0)
+                if (message.dataPathPort != null && message.dataPathPort !== 0)
                     writer.uint32(48).uint32(message.dataPathPort);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.nodeCount != null && message.nodeCount !== 0)
+                    writer.uint32(56).uint32(message.nodeCount);
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -20532,6 +21274,15 @@ export const skep = $root.skep = (() => {
                                 delete message.dataPathPort;
                             continue;
                         }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.nodeCount = value;
+                            else
+                                delete message.nodeCount;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -20575,11 +21326,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.sequence != null && $Object.hasOwnProperty.call(message, "sequence") && message.sequence !== "")
+                if (message.sequence != null && message.sequence !== "")
                     writer.uint32(18).string(message.sequence);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -20673,11 +21424,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId") && message.taskId !== "")
+                if (message.taskId != null && message.taskId !== "")
                     writer.uint32(18).string(message.taskId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -20776,11 +21527,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.network != null && $Object.hasOwnProperty.call(message, "network") && message.network !== "")
+                if (message.network != null && message.network !== "")
                     writer.uint32(10).string(message.network);
-                if (message.containerId != null && $Object.hasOwnProperty.call(message, "containerId") && message.containerId !== "")
+                if (message.containerId != null && message.containerId !== "")
                     writer.uint32(18).string(message.containerId);
-                if (message.containerName != null && $Object.hasOwnProperty.call(message, "containerName") && message.containerName !== "")
+                if (message.containerName != null && message.containerName !== "")
                     writer.uint32(26).string(message.containerName);
                 if (message.aliases != null && message.aliases.length)
                     for (let i = 0; i < message.aliases.length; ++i)
@@ -20788,7 +21539,7 @@ export const skep = $root.skep = (() => {
                 if (message.addresses != null && message.addresses.length)
                     for (let i = 0; i < message.addresses.length; ++i)
                         writer.uint32(42).string(message.addresses[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -20907,11 +21658,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.attachmentId != null && $Object.hasOwnProperty.call(message, "attachmentId") && message.attachmentId !== "")
+                if (message.attachmentId != null && message.attachmentId !== "")
                     writer.uint32(10).string(message.attachmentId);
-                if (message.networkId != null && $Object.hasOwnProperty.call(message, "networkId") && message.networkId !== "")
+                if (message.networkId != null && message.networkId !== "")
                     writer.uint32(18).string(message.networkId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21004,9 +21755,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.attachmentId != null && $Object.hasOwnProperty.call(message, "attachmentId") && message.attachmentId !== "")
+                if (message.attachmentId != null && message.attachmentId !== "")
                     writer.uint32(10).string(message.attachmentId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21091,11 +21842,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.attachmentId != null && $Object.hasOwnProperty.call(message, "attachmentId") && message.attachmentId !== "")
+                if (message.attachmentId != null && message.attachmentId !== "")
                     writer.uint32(10).string(message.attachmentId);
-                if (message.containerName != null && $Object.hasOwnProperty.call(message, "containerName") && message.containerName !== "")
+                if (message.containerName != null && message.containerName !== "")
                     writer.uint32(18).string(message.containerName);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21188,9 +21939,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.network != null && $Object.hasOwnProperty.call(message, "network") && message.network !== "")
+                if (message.network != null && message.network !== "")
                     writer.uint32(10).string(message.network);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21278,16 +22029,16 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.problem != null && $Object.hasOwnProperty.call(message, "problem") && message.problem !== "")
+                if (message.problem != null && message.problem !== "")
                     writer.uint32(18).string(message.problem);
                 if (message.silent != null && message.silent.length)
                     for (let i = 0; i < message.silent.length; ++i)
                         writer.uint32(26).string(message.silent[i]);
-                if (message.answering != null && $Object.hasOwnProperty.call(message, "answering") && message.answering !== 0)
+                if (message.answering != null && message.answering !== 0)
                     writer.uint32(32).uint32(message.answering);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21401,17 +22152,17 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.sessionId != null && $Object.hasOwnProperty.call(message, "sessionId") && message.sessionId !== "")
+                if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(18).string(message.id);
-                if (message.body != null && $Object.hasOwnProperty.call(message, "body") && message.body.length)
+                if (message.body != null && message.body.length)
                     writer.uint32(26).bytes(message.body);
-                if (message.errorKind != null && $Object.hasOwnProperty.call(message, "errorKind") && message.errorKind !== "")
+                if (message.errorKind != null && message.errorKind !== "")
                     writer.uint32(34).string(message.errorKind);
-                if (message.error != null && $Object.hasOwnProperty.call(message, "error") && message.error !== "")
+                if (message.error != null && message.error !== "")
                     writer.uint32(42).string(message.error);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21531,9 +22282,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.service != null && $Object.hasOwnProperty.call(message, "service") && message.service !== "")
+                if (message.service != null && message.service !== "")
                     writer.uint32(10).string(message.service);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21617,9 +22368,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.status != null && $Object.hasOwnProperty.call(message, "status") && message.status !== "")
+                if (message.status != null && message.status !== "")
                     writer.uint32(10).string(message.status);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21717,7 +22468,7 @@ export const skep = $root.skep = (() => {
                 if (message.nodeIds != null && message.nodeIds.length)
                     for (let i = 0; i < message.nodeIds.length; ++i)
                         writer.uint32(26).string(message.nodeIds[i]);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21831,22 +22582,22 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.stdout != null && $Object.hasOwnProperty.call(message, "stdout") && message.stdout !== false)
+                if (message.stdout != null && message.stdout !== false)
                     writer.uint32(8).bool(message.stdout);
-                if (message.stderr != null && $Object.hasOwnProperty.call(message, "stderr") && message.stderr !== false)
+                if (message.stderr != null && message.stderr !== false)
                     writer.uint32(16).bool(message.stderr);
-                if (message.follow != null && $Object.hasOwnProperty.call(message, "follow") && message.follow !== false)
+                if (message.follow != null && message.follow !== false)
                     writer.uint32(24).bool(message.follow);
-                if (message.tail != null && $Object.hasOwnProperty.call(message, "tail") && (typeof message.tail === "object" ? message.tail.low || message.tail.high : message.tail !== 0))
+                if (message.tail != null && (typeof message.tail === "object" ? message.tail.low || message.tail.high : message.tail !== 0))
                     writer.uint32(32).int64(message.tail);
-                if (message.sinceMs != null && $Object.hasOwnProperty.call(message, "sinceMs"))
+                if (message.sinceMs != null)
                     writer.uint32(41).double(message.sinceMs);
-                if (message.details != null && $Object.hasOwnProperty.call(message, "details") && message.details !== false)
+                if (message.details != null && message.details !== false)
                     writer.uint32(48).bool(message.details);
                 if (message.positions != null && message.positions.length)
                     for (let i = 0; i < message.positions.length; ++i)
                         $root.skep.v1.LogPosition.encode(message.positions[i], writer.uint32(58).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -21983,13 +22734,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId") && message.taskId !== "")
+                if (message.taskId != null && message.taskId !== "")
                     writer.uint32(10).string(message.taskId);
-                if (message.timestamp != null && $Object.hasOwnProperty.call(message, "timestamp") && message.timestamp !== "")
+                if (message.timestamp != null && message.timestamp !== "")
                     writer.uint32(18).string(message.timestamp);
-                if (message.lines != null && $Object.hasOwnProperty.call(message, "lines") && message.lines !== 0)
+                if (message.lines != null && message.lines !== 0)
                     writer.uint32(24).uint32(message.lines);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22106,23 +22857,23 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.serviceId != null && $Object.hasOwnProperty.call(message, "serviceId") && message.serviceId !== "")
+                if (message.serviceId != null && message.serviceId !== "")
                     writer.uint32(10).string(message.serviceId);
-                if (message.taskId != null && $Object.hasOwnProperty.call(message, "taskId") && message.taskId !== "")
+                if (message.taskId != null && message.taskId !== "")
                     writer.uint32(18).string(message.taskId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(26).string(message.nodeId);
-                if (message.timestampMs != null && $Object.hasOwnProperty.call(message, "timestampMs") && !$Object.is(message.timestampMs, 0))
+                if (message.timestampMs != null && !$Object.is(message.timestampMs, 0))
                     writer.uint32(33).double(message.timestampMs);
-                if (message.timestamp != null && $Object.hasOwnProperty.call(message, "timestamp") && message.timestamp !== "")
+                if (message.timestamp != null && message.timestamp !== "")
                     writer.uint32(42).string(message.timestamp);
-                if (message.stream != null && $Object.hasOwnProperty.call(message, "stream") && message.stream !== "")
+                if (message.stream != null && message.stream !== "")
                     writer.uint32(50).string(message.stream);
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && message.data.length)
                     writer.uint32(58).bytes(message.data);
-                if (message.details != null && $Object.hasOwnProperty.call(message, "details"))
+                if (message.details != null)
                     writer.uint32(66).string(message.details);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22268,11 +23019,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.selector != null && $Object.hasOwnProperty.call(message, "selector"))
+                if (message.selector != null)
                     $root.skep.v1.LogSelector.encode(message.selector, writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
+                if (message.options != null)
                     $root.skep.v1.LogOptions.encode(message.options, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22363,7 +23114,7 @@ export const skep = $root.skep = (() => {
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
                         $root.skep.v1.LogMessage.encode(message.messages[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22449,15 +23200,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(10).string(message.id);
-                if (message.selector != null && $Object.hasOwnProperty.call(message, "selector"))
+                if (message.selector != null)
                     $root.skep.v1.LogSelector.encode(message.selector, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
+                if (message.options != null)
                     $root.skep.v1.LogOptions.encode(message.options, writer.uint32(26).fork(), _depth + 1).ldelim();
-                if (message.close != null && $Object.hasOwnProperty.call(message, "close") && message.close !== false)
+                if (message.close != null && message.close !== false)
                     writer.uint32(32).bool(message.close);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22565,14 +23316,14 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.subscriptionId != null && $Object.hasOwnProperty.call(message, "subscriptionId") && message.subscriptionId !== "")
+                if (message.subscriptionId != null && message.subscriptionId !== "")
                     writer.uint32(10).string(message.subscriptionId);
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
                         $root.skep.v1.LogMessage.encode(message.messages[i], writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.close != null && $Object.hasOwnProperty.call(message, "close") && message.close !== false)
+                if (message.close != null && message.close !== false)
                     writer.uint32(24).bool(message.close);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22676,15 +23427,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(8).uint64(message.term);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(16).uint64(message.index);
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                if (message.kind != null && message.kind !== 0)
                     writer.uint32(24).uint32(message.kind);
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && message.data.length)
                     writer.uint32(34).bytes(message.data);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22800,15 +23551,15 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(8).uint64(message.index);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(16).uint64(message.term);
                 if (message.voters != null && message.voters.length)
                     writer.uint32(26).uint64s(message.voters);
                 if (message.learners != null && message.learners.length)
                     writer.uint32(34).uint64s(message.learners);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -22943,36 +23694,36 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== "")
+                if (message.kind != null && message.kind !== "")
                     writer.uint32(10).string(message.kind);
-                if (message.from != null && $Object.hasOwnProperty.call(message, "from") && (typeof message.from === "object" ? message.from.low || message.from.high : message.from !== 0))
+                if (message.from != null && (typeof message.from === "object" ? message.from.low || message.from.high : message.from !== 0))
                     writer.uint32(16).uint64(message.from);
-                if (message.to != null && $Object.hasOwnProperty.call(message, "to") && (typeof message.to === "object" ? message.to.low || message.to.high : message.to !== 0))
+                if (message.to != null && (typeof message.to === "object" ? message.to.low || message.to.high : message.to !== 0))
                     writer.uint32(24).uint64(message.to);
-                if (message.term != null && $Object.hasOwnProperty.call(message, "term") && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
+                if (message.term != null && (typeof message.term === "object" ? message.term.low || message.term.high : message.term !== 0))
                     writer.uint32(32).uint64(message.term);
-                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                if (message.index != null && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
                     writer.uint32(40).uint64(message.index);
-                if (message.logTerm != null && $Object.hasOwnProperty.call(message, "logTerm") && (typeof message.logTerm === "object" ? message.logTerm.low || message.logTerm.high : message.logTerm !== 0))
+                if (message.logTerm != null && (typeof message.logTerm === "object" ? message.logTerm.low || message.logTerm.high : message.logTerm !== 0))
                     writer.uint32(48).uint64(message.logTerm);
-                if (message.commit != null && $Object.hasOwnProperty.call(message, "commit") && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
+                if (message.commit != null && (typeof message.commit === "object" ? message.commit.low || message.commit.high : message.commit !== 0))
                     writer.uint32(56).uint64(message.commit);
-                if (message.reject != null && $Object.hasOwnProperty.call(message, "reject") && message.reject !== false)
+                if (message.reject != null && message.reject !== false)
                     writer.uint32(64).bool(message.reject);
-                if (message.force != null && $Object.hasOwnProperty.call(message, "force") && message.force !== false)
+                if (message.force != null && message.force !== false)
                     writer.uint32(72).bool(message.force);
-                if (message.hintIndex != null && $Object.hasOwnProperty.call(message, "hintIndex") && (typeof message.hintIndex === "object" ? message.hintIndex.low || message.hintIndex.high : message.hintIndex !== 0))
+                if (message.hintIndex != null && (typeof message.hintIndex === "object" ? message.hintIndex.low || message.hintIndex.high : message.hintIndex !== 0))
                     writer.uint32(80).uint64(message.hintIndex);
-                if (message.hintTerm != null && $Object.hasOwnProperty.call(message, "hintTerm") && (typeof message.hintTerm === "object" ? message.hintTerm.low || message.hintTerm.high : message.hintTerm !== 0))
+                if (message.hintTerm != null && (typeof message.hintTerm === "object" ? message.hintTerm.low || message.hintTerm.high : message.hintTerm !== 0))
                     writer.uint32(88).uint64(message.hintTerm);
-                if (message.context != null && $Object.hasOwnProperty.call(message, "context") && (typeof message.context === "object" ? message.context.low || message.context.high : message.context !== 0))
+                if (message.context != null && (typeof message.context === "object" ? message.context.low || message.context.high : message.context !== 0))
                     writer.uint32(96).uint64(message.context);
                 if (message.entries != null && message.entries.length)
                     for (let i = 0; i < message.entries.length; ++i)
                         $root.skep.v1.RaftEntry.encode(message.entries[i], writer.uint32(106).fork(), _depth + 1).ldelim();
-                if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot"))
+                if (message.snapshot != null)
                     $root.skep.v1.RaftSnapshotMeta.encode(message.snapshot, writer.uint32(114).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23171,13 +23922,13 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId") && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
+                if (message.raftId != null && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
                     writer.uint32(8).uint64(message.raftId);
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(18).string(message.nodeId);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(26).string(message.address);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23284,9 +24035,9 @@ export const skep = $root.skep = (() => {
                 if (message.messages != null && message.messages.length)
                     for (let i = 0; i < message.messages.length; ++i)
                         $root.skep.v1.RaftMessage.encode(message.messages[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.sender != null && $Object.hasOwnProperty.call(message, "sender"))
+                if (message.sender != null)
                     $root.skep.v1.RaftMember.encode(message.sender, writer.uint32(18).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23375,9 +24126,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.removed != null && $Object.hasOwnProperty.call(message, "removed") && message.removed !== false)
+                if (message.removed != null && message.removed !== false)
                     writer.uint32(8).bool(message.removed);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23468,20 +24219,20 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.message != null && $Object.hasOwnProperty.call(message, "message"))
+                if (message.message != null)
                     $root.skep.v1.RaftMessage.encode(message.message, writer.uint32(10).fork(), _depth + 1).ldelim();
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.skep.v1.RaftMember.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.removed != null && message.removed.length)
                     writer.uint32(26).uint64s(message.removed);
-                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                if (message.data != null && message.data.length)
                     writer.uint32(34).bytes(message.data);
-                if (message.end != null && $Object.hasOwnProperty.call(message, "end") && message.end !== false)
+                if (message.end != null && message.end !== false)
                     writer.uint32(40).bool(message.end);
-                if (message.sender != null && $Object.hasOwnProperty.call(message, "sender"))
+                if (message.sender != null)
                     $root.skep.v1.RaftMember.encode(message.sender, writer.uint32(50).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23609,11 +24360,11 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(18).string(message.address);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23710,14 +24461,14 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId") && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
+                if (message.raftId != null && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
                     writer.uint32(8).uint64(message.raftId);
                 if (message.members != null && message.members.length)
                     for (let i = 0; i < message.members.length; ++i)
                         $root.skep.v1.RaftMember.encode(message.members[i], writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.removed != null && message.removed.length)
                     writer.uint32(26).uint64s(message.removed);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23823,9 +24574,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && message.nodeId !== "")
+                if (message.nodeId != null && message.nodeId !== "")
                     writer.uint32(10).string(message.nodeId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23909,9 +24660,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.raftId != null && $Object.hasOwnProperty.call(message, "raftId") && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
+                if (message.raftId != null && (typeof message.raftId === "object" ? message.raftId.low || message.raftId.high : message.raftId !== 0))
                     writer.uint32(8).uint64(message.raftId);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -23995,9 +24746,9 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.address != null && $Object.hasOwnProperty.call(message, "address") && message.address !== "")
+                if (message.address != null && message.address !== "")
                     writer.uint32(10).string(message.address);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -24087,20 +24838,20 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $util.recursionLimit)
                     throw $Error("max depth exceeded");
-                if (message.table != null && $Object.hasOwnProperty.call(message, "table") && message.table !== "")
+                if (message.table != null && message.table !== "")
                     writer.uint32(10).string(message.table);
-                if (message.action != null && $Object.hasOwnProperty.call(message, "action") && message.action !== "")
+                if (message.action != null && message.action !== "")
                     writer.uint32(18).string(message.action);
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                if (message.id != null && message.id !== "")
                     writer.uint32(26).string(message.id);
-                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                if (message.name != null && message.name !== "")
                     writer.uint32(34).string(message.name);
-                if (message.timeMs != null && $Object.hasOwnProperty.call(message, "timeMs") && !$Object.is(message.timeMs, 0))
+                if (message.timeMs != null && !$Object.is(message.timeMs, 0))
                     writer.uint32(41).double(message.timeMs);
-                if (message.attributes != null && $Object.hasOwnProperty.call(message, "attributes"))
+                if (message.attributes != null)
                     for (let keys = $Object.keys(message.attributes), i = 0; i < keys.length; ++i)
                         writer.uint32(50).fork().uint32(10).string(keys[i]).uint32(18).string(message.attributes[keys[i]]).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;
@@ -24260,7 +25011,7 @@ export const skep = $root.skep = (() => {
                 if (message.events != null && message.events.length)
                     for (let i = 0; i < message.events.length; ++i)
                         $root.skep.v1.ClusterEvent.encode(message.events[i], writer.uint32(10).fork(), _depth + 1).ldelim();
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
                 return writer;

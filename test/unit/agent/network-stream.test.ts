@@ -22,6 +22,7 @@ describe('the network tables of a node', () => {
     changes: [],
     more: false,
     dataPathPort: 4789,
+    nodeCount: 1,
   })
 
   beforeEach(() => {

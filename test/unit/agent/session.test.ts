@@ -61,6 +61,7 @@ const incremental = (appliesTo: string, resultsIn: string, changes: AssignmentCh
 class FakeDispatcher {
   sessions: SessionRequest[] = []
   heartbeats = 0
+  reconnectSpreadMs = 0
   heartbeatFailure: Error | undefined
   hang = false
   updates: TaskStatusUpdate[][] = []
@@ -92,7 +93,7 @@ class FakeDispatcher {
         if (this.hang)
           await new Promise((_, reject) => call.signal.addEventListener('abort', () => reject(new Error('aborted'))))
         if (this.heartbeatFailure) throw this.heartbeatFailure
-        return { periodMs: 1_000 }
+        return { periodMs: 1_000, reconnectSpreadMs: this.reconnectSpreadMs }
       },
       assignments: (_request, call) => {
         this.assignmentCalls++
@@ -379,6 +380,20 @@ describe('the session of a node', () => {
     dispatcher.heartbeatFailure = undefined
     await clock.advance(5_000)
     assert.equal(dispatcher.sessions[1]?.sessionId, '')
+  })
+
+  it('waits before its next session as long as the managers of a large swarm ask for', async () => {
+    const dispatcher = await start()
+    dispatcher.reconnectSpreadMs = 1_000_000
+    await clock.advance(1_100)
+    dispatcher.heartbeatFailure = unavailable('gone')
+    await clock.advance(1_100)
+    dispatcher.heartbeatFailure = undefined
+    dispatcher.reconnectSpreadMs = 0
+    await clock.advance(5_000)
+    assert.equal(dispatcher.sessions.length, 1)
+    for (let step = 0; step < 100 && dispatcher.sessions.length === 1; step++) await clock.advance(10_000)
+    assert.equal(dispatcher.sessions.length, 2)
   })
 
   it('sends the latest status of each task, and again after a failure', async () => {

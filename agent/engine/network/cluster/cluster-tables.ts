@@ -44,7 +44,10 @@ export interface Touched {
 /** The tables that the managers sent to this node, in memory. */
 export class ClusterTables {
   readonly networks = new Map<string, ClusterNetwork>()
+  /** In a large swarm, only the nodes that this one needs to know. */
   readonly peers = new Map<string, NetworkPeer>()
+  /** The number of all nodes. 0 if the managers have not said it. */
+  nodeCount = 0
   /** The parts of the tables that this node could not apply. Set by the code that updates the kernel. */
   troubles: () => readonly Trouble[] = () => []
   private readonly lostNodes = new Set<string>()

@@ -51,8 +51,10 @@ export interface DataPathProbeGiven {
   address: string
   /** Runs an action in the host's namespace. */
   onHost: <T>(act: () => T) => T
-  /** The current nodes of the cluster. */
+  /** The nodes of the cluster that this one knows. */
   peers: () => Iterable<NetworkPeer>
+  /** The number of all nodes, if there may be more. */
+  nodeCount?: () => number
   /** Whether services have tasks on other nodes, so that results are needed soon. */
   isBusy: () => boolean
   /** Called with the results when they change. */
@@ -192,7 +194,9 @@ export class DataPathProbe implements Disposable {
     this.periods++
     this.lastPeriodMs = nowMs
     const waiting = [...this.peers.values()].filter(({ asked }) => !asked).sort((a, b) => a.period - b.period)
-    for (const peer of waiting.slice(0, askedPerPeriod)) this.ask(peer)
+    // A node that thousands of others know must not get all of their probes.
+    const share = Math.min(1, (this.peers.size + 1) / (this.given.nodeCount?.() || 1))
+    for (const peer of waiting.slice(0, Math.ceil(askedPerPeriod * share))) this.ask(peer)
   }
 
   /** Updates the nodes from the managers' list. */

@@ -5,7 +5,7 @@ import type { NodeId, TaskId } from '#model/ids.js'
 import type { NodeDescription } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import type { AssignmentsMessage, SessionMessage } from '#wire/dispatcher-service.js'
+import type { AssignmentsMessage, HeartbeatResponse, SessionMessage } from '#wire/dispatcher-service.js'
 import type { CallContext } from '#wire/service-table.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { settle } from '#test/support/manual-clock.js'
@@ -74,7 +74,7 @@ export class FakeAgent {
     this.assigned = new Reader(this.dispatcher.handlers.assignments({ sessionId: this.sessionId }, this.call()))
     return this.assigned.takeAll()
   }
-  heartbeat(): Promise<{ periodMs: number }> {
+  heartbeat(): Promise<HeartbeatResponse> {
     return this.dispatcher.handlers.heartbeat({ sessionId: this.sessionId }, this.call())
   }
   report(taskId: string, status: Partial<Task['status']>): Promise<unknown> {
@@ -90,7 +90,7 @@ export async function dispatcherFixture(nodes: string[] = ['n1', 'n2']) {
     for (const id of nodes) tx.create('node', node(id, { status: { state: 'unknown', message: '', address: '' } }))
   })
   const dispatcher = new Dispatcher({ ...test, rng: seededRng(1), log: nullLogger, nodeId: 'm1' })
-  dispatcher.start()
+  await dispatcher.start()
   const assign = (id: string, nodeId: string, over: Partial<Task> = {}) =>
     test.store.update((tx) =>
       tx.create(

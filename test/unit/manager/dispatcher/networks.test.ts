@@ -51,7 +51,9 @@ describe('the network tables of a node', () => {
   const follow = async (id: string) => {
     const agent = fixture.agent(id)
     await agent.register()
-    const reader = new Reader(fixture.dispatcher.handlers.networks({ sessionId: agent.sessionId }, agent.call()))
+    const reader = new Reader(
+      fixture.dispatcher.handlers.networks({ sessionId: agent.sessionId, neededPeersOnly: true }, agent.call()),
+    )
     const acknowledge = (sequence: string) =>
       fixture.dispatcher.handlers.acknowledgeNetworks({ sessionId: agent.sessionId, sequence }, agent.call())
     return { agent, reader, acknowledge }
@@ -250,7 +252,12 @@ describe('the network tables of a node', () => {
       return drain
     }
     const reopenStream = (one: Awaited<ReturnType<typeof follow>>) =>
-      new Reader(fixture.dispatcher.handlers.networks({ sessionId: one.agent.sessionId }, one.agent.call()))
+      new Reader(
+        fixture.dispatcher.handlers.networks(
+          { sessionId: one.agent.sessionId, neededPeersOnly: true },
+          one.agent.call(),
+        ),
+      )
 
     it('until a node that lost its stream has applied all tables again', async () => {
       const both = await startTasks()

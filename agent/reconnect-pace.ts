@@ -1,0 +1,44 @@
+import { Backoff } from '#base/backoff.js'
+import type { Rng } from '#base/rng.js'
+
+/** A manager that is gone refuses sooner than this. One that fails later may be overloaded. */
+const slowRefusalMs = 2_000
+/** After each such failure the spread doubles, up to this many times that of the managers, who wait that long. */
+const spreadFactorMax = 4
+
+/**
+ * How long a node waits before its next session. In a large swarm, all other nodes may have lost their sessions too.
+ * If they came back faster than the managers can take them, their handshakes would time out and be repeated without end.
+ */
+export class ReconnectPace {
+  /** Over how much time the nodes spread their new sessions, as the last manager said. 0 in a small swarm. */
+  spreadMs = 0
+  private factor = 1
+  private readonly backoff: Backoff
+
+  constructor(private readonly rng: Rng) {
+    this.backoff = new Backoff(rng, 100, 4_000)
+  }
+
+  /** A session has begun. */
+  reset(): void {
+    this.backoff.reset()
+    this.factor = 1
+  }
+
+  /** The pause after a session that had begun. */
+  afterSession(): number {
+    return this.backoff.nextMs() + this.spread()
+  }
+
+  /** The pause after an attempt that failed after `tookMs`. */
+  afterAttempt(tookMs: number): number {
+    if (tookMs < slowRefusalMs) return this.backoff.nextMs()
+    this.factor = Math.min(spreadFactorMax, this.factor * 2)
+    return this.backoff.nextMs() + this.spread()
+  }
+
+  private spread(): number {
+    return this.spreadMs > 0 ? this.rng.below(Math.min(2 ** 32, this.spreadMs * this.factor)) : 0
+  }
+}

@@ -1,0 +1,43 @@
+import type { Clock } from './clock.js'
+
+/** Streams that are woken in one turn of the event loop. Each then encodes and sends a message. */
+const perTurnMax = 50
+/** After a full turn, the queue rests this many times as long as that took, up to a limit. */
+const restFactor = 3
+const restMsMax = 250
+
+/**
+ * Wakes the streams of nodes in order, a limited number at a time. News for all nodes then does not block the event
+ * loop. The busier the process is, the longer a stream waits, and the more of its news go in one message.
+ */
+export class WakeQueue {
+  private readonly waiting = new Set<() => void>()
+  private left = perTurnMax
+
+  constructor(private readonly clock: Clock) {}
+
+  /** Calls `wake` at once, or when it is its turn. */
+  add(wake: () => void): void {
+    if (this.left === 0) return void this.waiting.add(wake)
+    if (this.left-- === perTurnMax) {
+      const startMs = this.clock.monotonicMs()
+      setImmediate(() => this.rest(this.clock.monotonicMs() - startMs))
+    }
+    wake()
+  }
+
+  private rest(tookMs: number): void {
+    const restMs = this.left === 0 ? Math.min(restMsMax, tookMs * restFactor) : 0
+    if (restMs >= 1) this.clock.setTimer(restMs, () => this.nextTurn())
+    else this.nextTurn()
+  }
+
+  private nextTurn(): void {
+    this.left = perTurnMax
+    for (const wake of this.waiting) {
+      if (this.left === 0) return
+      this.waiting.delete(wake)
+      this.add(wake)
+    }
+  }
+}

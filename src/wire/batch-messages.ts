@@ -1,0 +1,31 @@
+import { codec } from './codec.js'
+import { skep } from './gen/skep.js'
+import { methodPath } from './service-table.js'
+import type { OnBehalfOf } from './transport.js'
+
+/** See proto/batches.proto. */
+export interface BatchedCall {
+  id: number
+  path: string
+  request: Uint8Array
+  onBehalfOf?: OnBehalfOf | undefined
+}
+
+export interface CallFailure {
+  kind: string
+  message: string
+  notApplied: boolean
+}
+
+export interface BatchedAnswer {
+  id: number
+  response?: Uint8Array
+  failure?: CallFailure
+}
+
+export const exchangePath = methodPath('skep.v1.Batches', 'exchange')
+export const callBatchCodec = codec<{ calls: BatchedCall[] }>(skep.v1.CallBatch)
+export const answerBatchCodec = codec<{ answers: BatchedAnswer[] }>(skep.v1.AnswerBatch)
+
+/** The message of a call or answer that has no fields. */
+export const noBytes = new Uint8Array(0)

@@ -1,0 +1,22 @@
+import { strict as assert } from 'node:assert'
+import { ReconnectPace } from '#agent/reconnect-pace.js'
+
+describe('the pause before a new session', () => {
+  /** The longest pauses in whole minutes, which leaves out the usual backoff. */
+  const minutes = (pauses: number[]): number[] => pauses.map((ms) => Math.round(ms / 60_000))
+  const longest = (): ReconnectPace => new ReconnectPace({ below: (bound) => bound - 1 })
+
+  it('is short in a small swarm', () => {
+    const pace = longest()
+    assert.deepEqual(minutes([pace.afterSession(), pace.afterAttempt(15_000), pace.afterAttempt(15_000)]), [0, 0, 0])
+  })
+
+  it('is spread in a large swarm, and more widely while managers answer late, but not if one refuses at once', () => {
+    const pace = longest()
+    pace.spreadMs = 60_000
+    const pauses = [pace.afterSession(), ...[5, 4_000, 15_000, 15_000].map((ms) => pace.afterAttempt(ms))]
+    assert.deepEqual(minutes(pauses), [1, 0, 2, 4, 4])
+    pace.reset()
+    assert.deepEqual(minutes([pace.afterSession()]), [1])
+  })
+})

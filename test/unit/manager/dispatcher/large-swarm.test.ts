@@ -1,0 +1,109 @@
+import { strict as assert } from 'node:assert'
+import type { Network } from '#model/network.js'
+import type { NetworksMessage } from '#wire/dispatcher-service.js'
+import { settle } from '#test/support/manual-clock.js'
+import { clusterNetwork } from '#test/support/network-rows.js'
+import { node } from '#test/support/objects.js'
+import { dispatcherFixture, Reader } from './fixture.js'
+
+const ids = Array.from({ length: 300 }, (_, at) => `n${String(at).padStart(3, '0')}`)
+
+describe('the dispatcher of a large swarm', () => {
+  let fixture: Awaited<ReturnType<typeof dispatcherFixture>>
+  beforeEach(async () => (fixture = await dispatcherFixture(ids)))
+  afterEach(() => fixture.dispatcher.stop())
+
+  /** Returns a function with the ids of the nodes that this one has heard of since its last call. */
+  async function follow(id: string, neededPeersOnly = true): Promise<() => Promise<string[]>> {
+    const agent = fixture.agent(id)
+    await agent.register()
+    const request = { sessionId: agent.sessionId, neededPeersOnly }
+    const reader = new Reader<NetworksMessage>(fixture.dispatcher.handlers.networks(request, agent.call()))
+    return async () => {
+      const messages = await reader.takeAll()
+      assert(messages.every(({ nodeCount }) => nodeCount >= ids.length))
+      return messages.flatMap(({ changes }) => changes.flatMap(({ peer }) => peer?.nodeId ?? []))
+    }
+  }
+  const create = (network: Network): Promise<void> => fixture.store.update((tx) => tx.create('network', network))
+  const run = (taskId: string, nodeId: string, network: Network): Promise<void> =>
+    fixture.assign(taskId, nodeId, {
+      networks: [{ network, addresses: [`10.0.1.${taskId.slice(1)}/24`], aliases: [], driverOptions: {} }],
+    })
+  const move = (id: string): Promise<void> =>
+    fixture.store.update((tx) => {
+      const moved = tx.get('node', id)
+      if (moved) tx.update('node', { ...moved, status: { ...moved.status, address: '10.9.0.1' } })
+    })
+
+  it('tells a node of itself, of a few others, and of those with endpoints on its networks', async () => {
+    const back = clusterNetwork('back')
+    await create(back)
+    await run('t3', 'n200', back)
+    const [first, second] = [await follow('n100'), await follow('n101')]
+    assert.deepEqual(await first(), ['n100', ...ids.slice(0, 10)])
+    assert.deepEqual(await second(), ['n101', ...ids.slice(10, 20)])
+    await run('t4', 'n100', back)
+    assert.deepEqual(await first(), ['n200'])
+    await run('t5', 'n201', back)
+    assert.deepEqual(await first(), ['n201'])
+    for (const id of ['n200', 'n250', 'n015']) await move(id)
+    await fixture.store.update((tx) => tx.create('node', node('new')))
+    assert.deepEqual([await first(), await second()], [['n200'], ['n015']])
+  })
+
+  it('tells of all nodes those that answer published ports, are on encrypted networks, or are of an older release', async () => {
+    const ingress = clusterNetwork('mesh', { ingress: true })
+    const secret = clusterNetwork('secret', { driver: { name: 'overlay', options: { encrypted: '' } } })
+    for (const network of [ingress, secret]) await create(network)
+    const nodes = [await follow('n100'), await follow('n101'), await follow('n102', false)]
+    await run('t3', 'n100', ingress)
+    await run('t4', 'n101', secret)
+    for (const heard of nodes) assert.deepEqual([...new Set(await heard())].sort(), ids)
+    await fixture.store.update((tx) => tx.create('node', node('new')))
+    for (const heard of nodes) assert.deepEqual(await heard(), ['new'])
+  })
+
+  it('lets nodes spread their new sessions, and waits for them that much longer', async () => {
+    const agent = fixture.agent('n000')
+    await agent.register()
+    const { periodMs, reconnectSpreadMs } = await agent.heartbeat()
+    assert.equal(reconnectSpreadMs, 2_000)
+    const state = (): unknown => fixture.store.view().get('node', 'n000')?.status.state
+    await fixture.clock.advance(3 * periodMs + 2_400)
+    assert.equal(state(), 'ready')
+    await fixture.clock.advance(700)
+    await settle()
+    assert.equal(state(), 'down')
+  })
+
+  it('takes no node for down while many others are still coming back', async () => {
+    const late = (): unknown => fixture.store.view().get('node', 'n299')?.status.state
+    for (let from = 0; from < 280; from += 40) {
+      await Promise.all(ids.slice(from, from + 40).map((id) => fixture.agent(id).register()))
+      await fixture.clock.advance(from === 0 ? 15_000 : 2_000)
+    }
+    await fixture.clock.advance(7_000)
+    assert.equal(late(), 'unknown')
+    await fixture.clock.advance(2_000)
+    await settle()
+    assert.equal(late(), 'down')
+  })
+
+  it('sends news for all nodes over several turns of the event loop', async () => {
+    const agents = ids.map((id) => fixture.agent(id))
+    await Promise.all(agents.map((agent) => agent.register()))
+    for (let turn = 0; turn < 10; turn++) await Promise.all(agents.map(async ({ session }) => session?.takeAll()))
+    await fixture.store.update((tx) => tx.list('cluster').forEach((cluster) => tx.update('cluster', cluster)))
+    const counts = [0]
+    while (counts.at(-1) !== ids.length && counts.length < 100) {
+      await new Promise((resolve) => setImmediate(resolve))
+      counts.push(agents.filter(({ session }) => session?.messages.length === 1).length)
+    }
+    assert.equal(counts.at(-1), ids.length)
+    assert(
+      counts.every((count, at) => count - (counts[at - 1] ?? 0) <= 100),
+      counts.join(),
+    )
+  })
+})
