@@ -3,6 +3,7 @@ import { kindOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { CollectionPace } from '#sys/collection-pace.js'
+import { freeYoungGeneration } from '#sys/young-generation.js'
 import { raftService } from '#wire/raft-service.js'
 import type { IdentitySource } from '#wire/tls-identity.js'
 import { clientOf } from '#wire/transport.js'
@@ -11,7 +12,7 @@ import type { DiskSeal } from './keys/disk-seal.js'
 import type { Connections } from './manager-network.js'
 import { RaftNode } from './raft/node.js'
 import type { RaftNodeOptions } from './raft/node-types.js'
-import { raftSettingsDefault, raftSettingsOf } from './raft/settings.js'
+import { forSwarmOf, raftSettingsDefault, raftSettingsOf } from './raft/settings.js'
 import { grpcDialer } from './raft/transport/grpc-dialer.js'
 import type { JoinResult } from './raft/transport/service.js'
 import type { ReleasedAddress } from './store/change.js'
@@ -39,7 +40,7 @@ export interface OpenRaftOptions {
   store: MemoryStore
   /** Kept in snapshots, for a manager that starts with one and leads soon. */
   released: { resting(): readonly ReleasedAddress[] }
-  connections: Connections
+  connections: Pick<Connections, 'to' | 'forget'>
   clock: Clock
   rng: Rng
   log: Logger
@@ -48,6 +49,8 @@ export interface OpenRaftOptions {
 /** The pause between attempts to join while no manager answers. */
 const joinRetryMs = 500
 const joinTriesMax = 60
+/** With this many tasks and nodes, a manager's speed matters more than some tens of megabytes. */
+const largeSwarmObjects = 2_000
 
 /**
  * Opens the log on disk. Without one, creates the group or joins an existing one. Throws `unavailable` if no manager
@@ -74,6 +77,7 @@ async function openOrJoin(options: OpenRaftOptions, raft: RaftNodeOptions, signa
 
 function raftNodeOptions(options: OpenRaftOptions, pace: CollectionPace): RaftNodeOptions {
   const { store, connections, clock, rng } = options
+  let isLarge = false
   return {
     ...options.storage,
     dir: options.dir,
@@ -92,13 +96,18 @@ function raftNodeOptions(options: OpenRaftOptions, pace: CollectionPace): RaftNo
       apply: (index, _term, data) => {
         pace.keeps(data)
         store.apply(index, data)
+        if (isLarge || store.view().count('task') + store.view().count('node') < largeSwarmObjects) return
+        isLarge = true
+        freeYoungGeneration()
       },
       snapshot: () => store.snapshot(options.released.resting()),
       restore: (index, chunks) => store.restore(index, chunks),
     },
     settings: () => {
-      const [cluster] = store.view().list('cluster')
-      return cluster ? raftSettingsOf(cluster.spec) : raftSettingsDefault
+      const view = store.view()
+      const [cluster] = view.list('cluster')
+      const size = { nodes: view.count('node'), tasks: view.count('task') }
+      return cluster ? forSwarmOf(size, raftSettingsOf(cluster.spec)) : raftSettingsDefault
     },
     ...(options.forceNewCluster && { forceNewCluster: true }),
     ...(options.seal && { dataKeys: options.seal.keys }),

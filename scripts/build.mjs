@@ -74,7 +74,11 @@ function commit() {
 
 const entries = [
   { entry: 'src/cli/main.ts', name: 'skep', startsOften: true },
-  { entry: 'src/daemon/main.ts', name: 'skepd', nodeFlags: ['--max-semi-space-size=2', '--no-deprecation'] },
+  {
+    entry: 'src/daemon/main.ts',
+    name: 'skepd',
+    nodeFlags: ['--min-semi-space-size=2', '--max-semi-space-size=32', '--no-deprecation'],
+  },
 ].filter(({ name }) => wanted.length === 0 || wanted.includes(name))
 
 /**

@@ -25,6 +25,18 @@ export const raftSettingsOf = ({ raft }: ClusterSpec): RaftSettings => ({
   entriesBehindSnapshot: raft.logEntriesForSlowFollowers,
 })
 
+/** Five seconds. */
+const largeElectionTicksMax = 55
+
+/**
+ * The settings with a longer election timeout for a large swarm: a tick for every 50 nodes or 5,000 tasks. Its managers
+ * pause longer to collect garbage, and a needless election makes all nodes start their sessions again.
+ */
+export function forSwarmOf({ nodes, tasks }: { nodes: number; tasks: number }, settings: RaftSettings): RaftSettings {
+  const electionTicks = Math.min(largeElectionTicksMax, Math.floor(nodes / 50 + tasks / 5_000))
+  return electionTicks > settings.electionTicks ? { ...settings, electionTicks } : settings
+}
+
 export const raftSettingsDefault: RaftSettings = raftSettingsOf(defaultClusterSpec())
 
 /** With the default election timeout of ten ticks, a dead leader is replaced in less than 2 s. */

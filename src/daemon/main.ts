@@ -4,6 +4,7 @@ import { parseFlags, UsageError } from '#base/flags.js'
 import { checkHostCommand } from '#model/doctor-report.js'
 import { createLogger, type LogFormat } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
+import { holdYoungGeneration } from '#sys/young-generation.js'
 import { holdSocketsCommand } from './api-sockets/holder-record.js'
 import { loadConfig, type DaemonConfig } from './config.js'
 import { daemonFlags } from './flags.js'
@@ -138,4 +139,5 @@ async function main(words: readonly string[]): Promise<number> {
   }
 }
 
+holdYoungGeneration()
 void main(process.argv.slice(2)).then((code) => process.exit(code))

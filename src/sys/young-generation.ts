@@ -1,0 +1,16 @@
+import { setFlagsFromString } from 'node:v8'
+
+// V8 keeps new objects in two semi-spaces, and copies those that are alive whenever one is full. Small ones keep a daemon
+// small. A manager of a large swarm needs large ones, or it copies every state of every task on its way. Their limit can
+// only be set when the process starts (scripts/build.mjs), so it is high, and they are kept from growing until it is
+// needed.
+
+/** Call it first when the program starts. */
+export function holdYoungGeneration(): void {
+  setFlagsFromString('--semi-space-growth-factor=1')
+}
+
+/** From now on, V8 lets it grow with the work, and shrink at rest. */
+export function freeYoungGeneration(): void {
+  setFlagsFromString('--semi-space-growth-factor=2')
+}
