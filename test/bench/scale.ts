@@ -5,8 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { eventually } from '../support/eventually.js'
 import type { Bench } from './bench.js'
 import type { Figure } from './report.js'
-import type { Counted } from './scale/task-counts.js'
-import { ScaleSwarm } from './scale/swarm.js'
+import { ScaleSwarm, type CpuTimes } from './scale/swarm.js'
 import { rounded } from './statistics.js'
 
 export interface ScaleOptions {
@@ -15,11 +14,13 @@ export interface ScaleOptions {
   sizes: readonly { nodes: number; tasks: number }[]
   /** The replicas of each service. */
   replicas: number
-  /** Where to write CPU profiles of the leader. */
+  /** Where to write CPU profiles of the leader and of a follower. */
   profiles?: string
 }
 
+const parts = ['leader', 'followers', 'agents'] as const
 const restMs = 5_000
+const progressMs = 10_000
 const drainedMax = 100
 const timeoutMs = 1_800_000
 
@@ -29,6 +30,7 @@ const timeoutMs = 1_800_000
  */
 export async function benchScale(context: Parameters<Bench>[0], options: ScaleOptions): Promise<Figure[]> {
   const figures: Figure[] = []
+  if (options.profiles !== undefined) mkdirSync(options.profiles, { recursive: true })
   for (const { nodes, tasks } of options.sizes) {
     const subject = `${options.managers} managers, ${nodes} nodes, ${tasks} tasks`
     const say = (text: string): void => context.say(`scale: ${subject}: ${text}`)
@@ -71,63 +73,74 @@ async function measure(
   say: (text: string) => void,
 ): Promise<Measured[]> {
   const measured: Measured[] = []
+  let saidAtMs = Date.now()
+  const progress = (text: string): void => {
+    if (Date.now() - saidAtMs < progressMs) return
+    saidAtMs = Date.now()
+    say(text)
+  }
   const add = (figure: string, unit: Figure['unit'], value: number): void => {
+    saidAtMs = Date.now()
     say(`${figure}: ${rounded(value)} ${unit}`)
     measured.push({ figure, unit, value })
   }
   await using swarm = await ScaleSwarm.start(managers)
-  /** The part of a core that the managers used at the last rest. */
-  let restShare = 0
 
-  /** Runs one phase. Adds its duration, the managers' CPU time, and the longest stall. */
-  const phase = async (name: string, work: () => Promise<number>): Promise<Counted> => {
-    const { leader } = swarm
-    await leader.call('counted', { restart: true })
-    await swarm.stallMs()
-    const beforeMs = await swarm.cpuMs()
-    if (profiles !== undefined) await leader.call('startProfile')
-    const startMs = Date.now()
-    const wanted = await work()
-    const counted = await eventually(
-      `${name}: ${wanted} tasks run`,
-      async () => {
-        const now = await leader.call('counted', { restart: false })
-        return now.running >= wanted && now
-      },
-      { timeoutMs, everyMs: 100 },
-    )
-    if (profiles !== undefined) {
-      mkdirSync(profiles, { recursive: true })
-      await leader.call('endProfile', {
-        file: join(profiles, `${name.replaceAll(' ', '-')}-${nodes}-${tasks}.cpuprofile`),
-      })
-    }
-    add(`${name}: stall`, 'ms', await swarm.stallMs())
-    const workMs = (await swarm.cpuMs()) - beforeMs - restShare * (Date.now() - startMs)
-    add(`${name}: CPU per task`, 'ms', Math.max(0, workMs) / Math.max(1, wanted))
-    add(`${name}: until all run`, 'ms', counted.runningAtMs - startMs)
-    if (counted.placed > 0) {
-      const seconds = (counted.placedAtMs - startMs) / 1000
-      add(`${name}: placed`, '1/s', counted.placed / seconds)
-    }
-    return counted
+  /** Adds the processor time of each part since `beforeMs`, divided by `count`. */
+  const addCpu = async (figure: string, unit: Figure['unit'], beforeMs: CpuTimes, count: number): Promise<void> => {
+    const afterMs = await swarm.cpuMs()
+    for (const part of parts) add(`${figure}, ${part}`, unit, (afterMs[part] - beforeMs[part]) / Math.max(1, count))
   }
 
-  const connectMs = Date.now()
-  await swarm.addWorkers(nodes)
-  add('all nodes connected', 'ms', Date.now() - connectMs)
+  /** Runs the work, and adds its longest stall. */
+  const profile = async <T>(name: string, work: () => Promise<T>): Promise<T> => {
+    const profiled = profiles === undefined ? [] : swarm.leaderAndFollower
+    for (const [, manager] of profiled) await manager.call('startProfile')
+    await swarm.stallMs()
+    const result = await work()
+    add(`${name}: stall`, 'ms', await swarm.stallMs())
+    for (const [role, manager] of profiled) {
+      const file = join(profiles ?? '', `${name.replaceAll(' ', '-')}-${nodes}-${tasks}-${role}.cpuprofile`)
+      await manager.call('endProfile', { file })
+    }
+    return result
+  }
+
+  /** Runs one phase. `work` returns how many tasks have to start. Adds the duration and the processor times. */
+  const phase = (name: string, work: () => Promise<number>): Promise<void> =>
+    profile(name, async () => {
+      const { leader } = swarm
+      await leader.call('counted', { restart: true })
+      const beforeMs = await swarm.cpuMs()
+      const startMs = Date.now()
+      const wanted = await work()
+      const counted = await eventually(
+        `${name}: ${wanted} tasks run`,
+        async () => {
+          const now = await leader.call('counted', { restart: false })
+          progress(`${name}: ${now.placed} of ${wanted} placed, ${now.running} run`)
+          return now.running >= wanted && now
+        },
+        { timeoutMs, everyMs: 100 },
+      )
+      await addCpu(`${name}: CPU per task`, 'ms', beforeMs, wanted)
+      add(`${name}: until all run`, 'ms', counted.runningAtMs - startMs)
+      if (counted.placed > 0) add(`${name}: placed`, '1/s', counted.placed / ((counted.placedAtMs - startMs) / 1000))
+    })
+
+  const connect = { atMs: Date.now(), cpuMs: await swarm.cpuMs() }
+  await profile('connect', () => swarm.addWorkers(nodes))
+  add('all nodes connected', 'ms', Date.now() - connect.atMs)
+  await addCpu('connect: CPU per node', 'ms', connect.cpuMs, nodes)
   await wait(restMs)
 
   const atRest = async (name: string): Promise<void> => {
-    await swarm.stallMs()
-    const beforeMs = await swarm.cpuMs()
-    await wait(restMs)
-    restShare = ((await swarm.cpuMs()) - beforeMs) / restMs
-    add(`${name}: CPU of all managers`, '%', restShare * 100)
-    add(`${name}: stall`, 'ms', await swarm.stallMs())
-    const { residentBytes, aliveBytes } = await swarm.leader.call('memory')
-    add(`${name}: resident memory of the leader`, 'MB', residentBytes / 1e6)
-    add(`${name}: memory alive in the leader`, 'MB', aliveBytes / 1e6)
+    await profile(name, async () => {
+      const beforeMs = await swarm.cpuMs()
+      await wait(restMs)
+      await addCpu(`${name}: CPU`, '%', beforeMs, restMs / 100)
+    })
+    add(`${name}: resident memory of the leader`, 'MB', (await swarm.leader.call('residentBytes')) / 1e6)
   }
   await atRest('rest without tasks')
 
@@ -149,18 +162,26 @@ async function measure(
   if (managers > 2) {
     const diedMs = Date.now()
     await swarm.killLeader()
-    const { leader } = swarm
-    await leader.call('counted', { restart: true })
-    await leader.call('createServices', { names: ['after'], replicas: 1 })
-    const { placedAtMs } = await eventually(
-      'a task is placed',
-      async () => {
+    await profile("leader's death", async () => {
+      const { leader } = swarm
+      const until = <T>(what: string, found: () => Promise<T | false>): Promise<T> =>
+        eventually(what, found, { timeoutMs, everyMs: 100 })
+      await leader.call('counted', { restart: true })
+      await leader.call('createServices', { names: ['after'], replicas: 1 })
+      const { placedAtMs } = await until('a task is placed', async () => {
         const now = await leader.call('counted', { restart: false })
         return now.placed > 0 && now
-      },
-      { timeoutMs },
-    )
-    add("leader's death until the next placement", 'ms', placedAtMs - diedMs)
+      })
+      add("leader's death: until the next placement", 'ms', placedAtMs - diedMs)
+      await until('all nodes are back', async () => {
+        const missing = await leader.call('nodesNotReady')
+        progress(`leader's death: ${missing} nodes are not back yet`)
+        return missing === 0
+      })
+      add("leader's death: until all nodes are back", 'ms', Date.now() - diedMs)
+      const { placed } = await leader.call('counted', { restart: false })
+      if (placed > 1) throw new Error(`${placed - 1} tasks were replaced although all nodes kept running`)
+    })
   }
   return measured
 }

@@ -10,8 +10,8 @@ import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { ConnectionPool } from '#wire/grpc-client.js'
 import { fixedIdentity } from '#wire/tls-identity.js'
-import { serve } from './child.js'
-import { identityOf, type NodeInSwarm, type SwarmCa } from './identities.js'
+import { cpuMs, serve } from './child.js'
+import { identitiesOf, type NodeInSwarm, type SwarmCa } from './identities.js'
 
 /** Handshakes at once, so that a manager answers each of them in time. */
 const connectingMax = 20
@@ -22,9 +22,10 @@ const connectingMax = 20
  */
 const calls = {
   async connect({ ca, nodes, managers, startMs }: AgentsOptions): Promise<void> {
+    const identities = { worker: await identitiesOf(ca, 'worker'), manager: await identitiesOf(ca, 'manager') }
     const connect = async (node: NodeInSwarm): Promise<void> => {
       const { signal } = new AbortController()
-      const identity = await identityOf(ca, node)
+      const identity = identities[node.role](node.id)
       const reporter = new Reporter()
       const session = new Session({
         identity: {
@@ -54,6 +55,8 @@ const calls = {
     const handshakes = new Semaphore(connectingMax)
     await Promise.all(nodes.map((node) => handshakes.run(() => connect(node), new AbortController().signal)))
   },
+
+  cpuMs,
 }
 export type AgentsCalls = typeof calls
 

@@ -74,6 +74,12 @@ export class Child<C extends Calls> {
   }
 }
 
+/** The processor time that this process has used. */
+export function cpuMs(): number {
+  const { user, system } = process.cpuUsage()
+  return (user + system) / 1000
+}
+
 /** Answers the calls of the process that started this one, and ends with it. */
 export function serve(calls: Calls): void {
   process.on('disconnect', () => process.exit(0))

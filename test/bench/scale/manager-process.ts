@@ -14,9 +14,10 @@ import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
+import { holdYoungGeneration } from '#sys/young-generation.js'
 import { fixedIdentity, type TlsIdentity } from '#wire/tls-identity.js'
 import { containerSpec, serviceSpec, taskSpec } from '../../support/objects.js'
-import { serve } from './child.js'
+import { cpuMs, serve } from './child.js'
 import { identityOf, type NodeInSwarm, type SwarmCa } from './identities.js'
 import { TaskCounts, type Counted } from './task-counts.js'
 import { freePort } from '../../support/free-port.js'
@@ -73,6 +74,10 @@ const calls = {
 
   isLeader: (): boolean => manager().isLeader,
 
+  /** Resolves after the changes that are under way. */
+  nodesNotReady: (): Promise<number> =>
+    manager().store.update((tx) => tx.list('node').filter(({ status }) => status.state !== NodeState.ready).length),
+
   async createServices({ names, replicas }: { names: string[]; replicas: number }): Promise<void> {
     await each(names, async (name) => {
       await manager().control.createService(specOf(name, replicas))
@@ -110,17 +115,10 @@ const calls = {
     return counted
   },
 
-  cpuMs: (): number => {
-    const { user, system } = process.cpuUsage()
-    return (user + system) / 1000
-  },
+  cpuMs,
 
-  /** What is alive, and what the system has given to the process. */
-  memory: (): Memory => {
-    globalThis.gc?.()
-    const { rss, heapUsed, external } = process.memoryUsage()
-    return { residentBytes: rss, aliveBytes: heapUsed + external }
-  },
+  /** Garbage is not collected first, because that could stall a large manager until another one is elected. */
+  residentBytes: (): number => process.memoryUsage.rss(),
 
   /** The longest stall of the event loop since the last call, without waiting for a processor. */
   stallMs: (): number => {
@@ -142,11 +140,6 @@ const calls = {
   },
 }
 export type ManagerCalls = typeof calls
-
-export interface Memory {
-  residentBytes: number
-  aliveBytes: number
-}
 
 async function start(dir: string, identity: TlsIdentity, startAs: ManagerStart): Promise<string> {
   const port = await freePort()
@@ -182,4 +175,5 @@ async function each<T>(items: readonly T[], work: (item: T) => Promise<void>): P
   await Promise.all(items.map((item) => semaphore.run(() => work(item), new AbortController().signal)))
 }
 
+holdYoungGeneration()
 serve(calls)

@@ -13,11 +13,15 @@ import type { ManagerCalls } from './manager-process.js'
 /** The programs of the swarm's processes, beside this file. */
 const programs = ['manager-process', 'agents-process'] as const
 /** The flags of skepd. */
-const managerFlags = ['--max-semi-space-size=2']
+const managerFlags = ['--min-semi-space-size=2', '--max-semi-space-size=32']
+/** The agents share the processors with the managers, so they should take little of them. */
+const agentsFlags = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--single-threaded-gc']
 /** Agents in one process. */
 const agentsPerProcess = 1_000
 const connectTimeoutMs = 600_000
 const heapMb = 12_000
+
+export type CpuTimes = Record<'leader' | 'followers' | 'agents', number>
 
 type ManagerChild = Child<ManagerCalls>
 
@@ -48,6 +52,12 @@ export class ScaleSwarm implements AsyncDisposable {
     return must(this.leading, 'a manager leads')
   }
 
+  /** One manager of each role. */
+  get leaderAndFollower(): [role: string, manager: ManagerChild][] {
+    const others = this.managers.filter((manager) => manager !== this.leader)
+    return [this.leader, ...others.slice(0, 1)].map((manager, at) => [at === 0 ? 'leader' : 'follower', manager])
+  }
+
   private async startManagers(count: number): Promise<void> {
     const first = this.addManager()
     const { address, ca, node } = await first.call('found', { dir: join(this.dir, 'm0') })
@@ -66,7 +76,7 @@ export class ScaleSwarm implements AsyncDisposable {
     const probe = join(this.dir, `probe-${this.managers.length}.json`)
     const loopProbe = fileURLToPath(new URL('../loop-probe.cjs', import.meta.url))
     const child: ManagerChild = new Child(this.program('manager-process'), {
-      execArgv: [...managerFlags, '--expose-gc', `--max-old-space-size=${heapMb}`, '--require', loopProbe],
+      execArgv: [...managerFlags, `--max-old-space-size=${heapMb}`, '--require', loopProbe],
       env: { LOOP_PROBE: probe, LOOP_PROBE_PERIOD_MS: '20', SCALE_PROBE: probe },
     })
     this.managers.push(child)
@@ -86,7 +96,7 @@ export class ScaleSwarm implements AsyncDisposable {
     const ca = must(this.ca, 'the swarm is founded')
     const begun: Promise<void>[] = []
     for (let at = 0; at < nodes.length; at += agentsPerProcess) {
-      const child = new Child<AgentsCalls>(this.program('agents-process'))
+      const child = new Child<AgentsCalls>(this.program('agents-process'), { execArgv: agentsFlags })
       this.agents.push(child)
       const some = nodes.slice(at, at + agentsPerProcess)
       begun.push(child.call('connect', { ca, nodes: some, managers: this.addresses, startMs: 50 }))
@@ -94,10 +104,16 @@ export class ScaleSwarm implements AsyncDisposable {
     await Promise.all(begun)
   }
 
-  /** The CPU time of all managers together. */
-  async cpuMs(): Promise<number> {
-    const all = await Promise.all(this.managers.map((manager) => manager.call('cpuMs')))
-    return all.reduce((sum, ms) => sum + ms, 0)
+  /** The processor time that the parts of the swarm have used. */
+  async cpuMs(): Promise<CpuTimes> {
+    const sum = async (children: { call(name: 'cpuMs'): Promise<number> }[]): Promise<number> =>
+      (await Promise.all(children.map((child) => child.call('cpuMs')))).reduce((all, ms) => all + ms, 0)
+    const [leader, followers, agents] = await Promise.all([
+      sum([this.leader]),
+      sum(this.managers.filter((manager) => manager !== this.leader)),
+      sum(this.agents),
+    ])
+    return { leader, followers, agents }
   }
 
   /** The longest stall of the event loop of any manager since the last call. */
