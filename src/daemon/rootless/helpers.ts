@@ -55,10 +55,9 @@ export async function startHelpers(
   const known = await readHelpers(execRoot)
   if (known?.router && isAlive(known.router)) return { ...known, router: known.router }
   const keeper = known?.keeper ?? (await startKeeper(execRoot, means))
-  const isPasta = means.router.program === 'pasta'
-  const isRecent = isPasta && (await isRecentPasta(means.router.path))
-  const router = await startRouter(execRoot, keeper, means, isRecent, clock)
-  const helpers = { keeper, router, ...(isPasta && { pasta: { findsUdp: isRecent } }) }
+  const pasta = means.router.program === 'pasta' ? await releaseOf(means.router.path) : undefined
+  const router = await startRouter(execRoot, keeper, means, pasta, clock)
+  const helpers = { keeper, router, ...(pasta && { pasta: { findsUdp: pasta.isRecent } }) }
   await writeHelpers(execRoot, helpers)
   return helpers
 }
@@ -115,21 +114,16 @@ const slirpArguments = (execRoot: string, keeper: ProcessIdentity): string[] => 
   ...[String(keeper.pid), inside.device],
 ]
 
-const pastaArguments = (keeper: ProcessIdentity, isRecent: boolean): string[] => [
-  ...[
-    '--foreground',
-    '--stderr',
-    '--quiet',
-    '--config-net',
-    '--ipv4-only',
-    `--mtu=${mtu}`,
-    `--ns-ifname=${inside.device}`,
-  ],
+const pastaArguments = (keeper: ProcessIdentity, { isRecent, loopbackOptions }: PastaRelease): string[] => [
+  ...['--foreground', '--quiet', '--config-net', '--ipv4-only', `--mtu=${mtu}`, `--ns-ifname=${inside.device}`],
   ...[`--address=${inside.ownAddress}`, '--netmask=24', `--gateway=${inside.gateway}`],
   ...[`--dns-forward=${inside.nameServer}`, '--tcp-ports=auto', '--udp-ports=auto'],
   // These keep the host's loopback out of reach. Older releases find no new ports inside unless they also mirror those of
   // the host's loopback, which then the daemon and containers on its own network reach, as they do with root.
   ...['--no-map-gw', `--tcp-ns=${isRecent ? 'none' : 'auto'}`, '--udp-ns=none'],
+  ...loopbackOptions,
+  // Later releases always write there, and are about to lose the option.
+  ...(loopbackOptions.length > 0 ? [] : ['--stderr']),
   String(keeper.pid),
 ]
 
@@ -137,22 +131,21 @@ async function startRouter(
   execRoot: string,
   keeper: ProcessIdentity,
   { programs: { setsid }, router: { program, path } }: RootlessMeans,
-  isRecent: boolean,
+  pasta: PastaRelease | undefined,
   clock: Clock,
 ): Promise<ProcessIdentity> {
   const log = openSync(logPath(execRoot, program), 'w', 0o600)
   const keeperEnds = openSync(`/proc/${keeper.pid}/fd/3`, 'r')
-  const [script, args] =
-    program === 'pasta'
-      ? [pastaScript, pastaArguments(keeper, isRecent)]
-      : [slirpScript, slirpArguments(execRoot, keeper)]
+  const [script, args] = pasta
+    ? [pastaScript, pastaArguments(keeper, pasta)]
+    : [slirpScript, slirpArguments(execRoot, keeper)]
   try {
     const child = spawnWithFds(setsid, ['/bin/sh', '-c', script, String(keeper.pid), path, ...args], {
       descriptors: ['ignore', 'ignore', log, 'output', keeperEnds],
       env: { PATH: process.env['PATH'] || '/usr/bin:/bin' },
     })
     const output = hasOutput(child.reader(3))
-    if (!(await (program === 'pasta' ? getsRoute(keeper, output, clock) : output))) {
+    if (!(await (pasta ? getsRoute(keeper, output, clock) : output))) {
       // With what the shell has started.
       process.kill(-child.pid, 'SIGKILL')
       const said = readFileSync(logPath(execRoot, program), 'utf8').split('\n')
@@ -185,10 +178,21 @@ async function getsRoute(keeper: ProcessIdentity, ended: Promise<unknown>, clock
   return false
 }
 
-/** Whether it is of 2024 or later. Its version is a date, which some older builds do not know. */
-async function isRecentPasta(pasta: string): Promise<boolean> {
-  const { stdout, stderr } = await exec(pasta, ['--version'])
-  return Number(/(20\d\d)_?\d\d_?\d\d/.exec(stdout + stderr)?.[1]) >= 2024
+interface PastaRelease {
+  /** Whether it is of 2024 or later. */
+  isRecent: boolean
+  /** They take clients of the host's loopback to the loopback inside, which older releases do by themselves. */
+  loopbackOptions: string[]
+}
+
+async function releaseOf(pasta: string): Promise<PastaRelease> {
+  const [version = '', help = ''] = await Promise.all(
+    ['--version', '--help'].map((option) => exec(pasta, [option]).then(({ stdout, stderr }) => stdout + stderr)),
+  )
+  const loopbackOptions = ['--host-lo-to-ns-lo'].filter((option) => help.includes(option))
+  // Its version is a date, which some builds do not know.
+  const year = Number(/(20\d\d)_?\d\d_?\d\d/.exec(version)?.[1])
+  return { isRecent: year >= 2024 || loopbackOptions.length > 0, loopbackOptions }
 }
 
 function writeHelpers(execRoot: string, helpers: Helpers): Promise<void> {

@@ -1,4 +1,5 @@
-import { closeSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import type { Clock } from '#base/clock.js'
 import { internal } from '#base/errors.js'
 import { PortSocket } from '#engine/kernel/socket.js'
@@ -39,9 +40,16 @@ export class PastaPorts {
     const forwarded = this.forward(protocol, hostIp, port)
     try {
       const socket = PortSocket.hold(protocol, hostIp, port)
-      // Only a socket that listens is found. The rules take its clients to the container.
-      closeSync(socket.serve())
-      return { serve: () => socket.serve(), close: () => [socket, forwarded].forEach((one) => one.close()) }
+      // Only a socket that listens is found. The rules take its clients to a container; without one, they are turned away.
+      const refusing = protocol === 'tcp' ? createServer((client) => client.resetAndDestroy()) : undefined
+      refusing?.on('error', () => undefined).listen({ fd: socket.serve() })
+      return {
+        serve: () => {
+          refusing?.close()
+          return socket.serve()
+        },
+        close: () => [refusing, socket, forwarded].forEach((one) => one?.close()),
+      }
     } catch (thrown) {
       forwarded.close()
       throw thrown
@@ -61,7 +69,9 @@ export class PastaPorts {
       )
     for (const [known, untilMs] of this.own) if (untilMs <= clock.monotonicMs()) this.own.delete(known)
     const key = `${protocol} ${port}`
-    if (!this.isRestoring && !this.own.has(key) && this.isTaken(protocol, port))
+    // With a TCP port, pasta also takes the UDP port of that number.
+    const isOwn = this.isRestoring || this.own.has(key) || this.own.has(`tcp ${port}`)
+    if (!isOwn && this.isTaken(protocol, port))
       throw Object.assign(new Error(`bind ${hostIp}:${port}/${protocol}: address already in use`), {
         code: 'EADDRINUSE',
       })
