@@ -169,6 +169,10 @@ describe('a daemon without root', function () {
     assert.equal(await other.docker(...client, 'wget -qO- here'), 'served')
     assert.equal(await skep(...client, 'wget -qO- there; cat /sys/class/net/eth0/mtu'), 'served1450')
     await other.docker('service', 'rm', 'here', 'there')
+    await eventually(
+      'the tasks are gone',
+      async () => `${await skep('ps', '-aq')}${await other.docker('ps', '-aq')}` === '',
+    )
 
     await other.docker('node', 'promote', id)
     const status = ['node', 'ls', '--format', '{{.ManagerStatus}}', '-f', `id=${id}`]

@@ -22,6 +22,7 @@ import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { eventually } from '#test/support/eventually.js'
 import { ManualClock } from '#test/support/manual-clock.js'
+import { PluginServer } from '#test/support/plugin-server.js'
 
 const id = 'c'.repeat(64)
 
@@ -70,6 +71,42 @@ describe('the logs of a container', () => {
     await eventually('the growth is noticed again', () => clock.pendingTimers === 1)
     await clock.advance(25)
     assert.equal(existsSync(`${path}.2`), true)
+  })
+
+  it('are announced to a plugin, which may refuse, and are read from it while it can', async () => {
+    let refusal = 'no such option'
+    using plugin = new PluginServer(['LogDriver'], (method, _body, response) => {
+      // An entry with only a line: its length, the field's tag and length, and the text.
+      if (method === 'LogDriver.ReadLogs') return void response.end('\0\0\0\x09\x1a\x07theirs\n')
+      return { Err: refusal, Cap: { ReadLogs: true } }
+    })
+    await plugin.listen()
+    const managed = {
+      name: 'guard',
+      socketPath: '',
+      timeoutSeconds: 0,
+      onHost: () => ({ root: folder, path: 'fifos' }),
+    }
+    const plugins = { find: async () => ({ ...(await plugin.plugins.find('guard', 'LogDriver')), managed }) }
+    const paths = new EnginePaths(join(folder, 'exec'), folder)
+    logs = new ContainerLogs({ paths, clock, rng: seededRng(1), log: nullLogger, plugins })
+    const record = { ...container.record, createdMs: 0, hostConfig: { LogConfig: { Type: 'guard' } } }
+    container = new Container(record as ContainerRecord)
+    writeFileSync(path, '2026-11-22T01:02:03.123456789+00:00 stdout F ours\n')
+    const read = async (): Promise<string> => {
+      const wanted = { stdout: true, stderr: true, follow: false, timestamps: false }
+      let text = ''
+      for await (const { data } of readLogs(await logs.sourceOrPlugin(container), wanted, new AbortController().signal))
+        text += Buffer.from(data).toString()
+      return text
+    }
+    await assert.rejects(logs.announce(container), /failed to initialize logging driver: .*no such option/)
+    assert.equal(await read(), 'ours\n')
+    refusal = ''
+    await logs.announce(container)
+    assert.equal(await read(), 'theirs\n')
+    logs.withdraw(container)
+    await eventually('its stream is gone', () => readdirSync(join(folder, 'fifos')).length === 0)
   })
 
   it('are checked again before they can be full', async () => {
