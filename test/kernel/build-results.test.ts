@@ -254,7 +254,7 @@ describe('the results of builds', function () {
       'COPY <<EOF /note # buildkit',
       'WORKDIR /dir/',
       'WORKDIR /dir/sub',
-      'EXPOSE [80/udp 443/tcp]',
+      'EXPOSE [443/tcp 80/udp]',
       'VOLUME [/a /b]',
       'USER 1:2',
       'SHELL [/bin/bash -c]',

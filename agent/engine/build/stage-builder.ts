@@ -175,7 +175,7 @@ export class StageBuilder {
         const ports = splitWords(text, this.around.escape).sort().join(' ')
         this.change(keyword, ports)
         line = `EXPOSE ${this.expandWords(ports)}`
-        words = `EXPOSE [${exposedPorts([this.expandWords(text)]).join(' ')}]`
+        words = `EXPOSE [${exposedPorts([this.expandWords(ports)]).join(' ')}]`
         break
       }
       case 'HEALTHCHECK':
