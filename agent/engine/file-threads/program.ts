@@ -1,3 +1,4 @@
+import { getPriority, setPriority } from 'node:os'
 import { isMainThread, parentPort, Worker, workerData, type WorkerOptions } from 'node:worker_threads'
 import { failureOf, type Failure } from './failure.js'
 import { perform, type FileJob, type FileResult } from './jobs.js'
@@ -12,6 +13,8 @@ export type FromThread =
 const role = 'skep: files'
 /** Enough for a layer of a million folders. A thread that needs more ends, and its job fails. */
 const heapMbMax = 256
+/** How much nicer a thread is than the daemon, whose event loop then gets a processor first. The limit is Linux's. */
+const niceness = { added: 5, max: 19 }
 
 /** Starts a thread from a program's URL, either of its text or of its file. */
 export const fileThreadOptions = (program: string): WorkerOptions => ({
@@ -35,6 +38,8 @@ export function startFileThread(): Worker {
 function serve(): void {
   const port = parentPort
   if (!port) return
+  // On Linux, this concerns the calling thread only (setpriority(2)).
+  setPriority(Math.min(niceness.max, getPriority() + niceness.added))
   const tell = (message: FromThread): void => port.postMessage(message)
   let controller = new AbortController()
   port.on('message', (message: ToThread) => {

@@ -5,11 +5,14 @@ import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { invalid, notFound } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import { TimeSlice } from '../kernel/time-slice.js'
 import type { WrittenFiles } from '../snapshot/file-records.js'
 import { hexOf, isDigest, type Digest } from './descriptor.js'
 
 /** The size of writes, for fewer uses of the thread pool. */
 const writeBytes = 1024 * 1024
+/** Several downloads are hashed in the same turn of the event loop. */
+const hashSliceMs = 2
 const readBytes = 1024 * 1024
 
 /** The expected properties of a blob. Missing ones are not checked. */
@@ -208,6 +211,7 @@ async function writeHashed(
   bytesMax: number,
 ): Promise<{ digest: Digest; size: number }> {
   const hash = createHash('sha256')
+  const slice = new TimeSlice(hashSliceMs)
   let size = 0
   let pending: Uint8Array[] = []
   let pendingBytes = 0
@@ -230,6 +234,8 @@ async function writeHashed(
     pending.push(piece)
     pendingBytes += piece.length
     if (pendingBytes >= writeBytes) await flush()
+    const pause = slice.pause()
+    if (pause) await pause
   }
   await flush()
   return { digest: `sha256:${hash.digest('hex')}`, size }

@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs'
+import { closeSync, openSync, readSync } from 'node:fs'
 import { applyLayer, type AppliedLayer } from './layer-apply.js'
 import type { Digest } from './descriptor.js'
 
@@ -38,6 +38,7 @@ export const unpackHere: LayerUnpacker = {
     }),
 }
 
+/** Reads synchronously, because handing each piece to the thread pool takes longer than reading it. */
 async function* counted(path: string, see: (bytes: number) => void): AsyncGenerator<Uint8Array, void, undefined> {
   let bytes = 0
   let said = 0
@@ -45,10 +46,18 @@ async function* counted(path: string, see: (bytes: number) => void): AsyncGenera
     said = bytes
     see(bytes)
   }
-  for await (const piece of createReadStream(path, { highWaterMark: readBytes }) as AsyncIterable<Buffer>) {
-    bytes += piece.length
-    if (bytes - said >= saidBytes) say()
-    yield piece
+  const fd = openSync(path, 'r')
+  try {
+    for (;;) {
+      const piece = Buffer.allocUnsafeSlow(readBytes)
+      const read = readSync(fd, piece)
+      if (read === 0) break
+      bytes += read
+      if (bytes - said >= saidBytes) say()
+      yield await Promise.resolve(piece.subarray(0, read))
+    }
+  } finally {
+    closeSync(fd)
   }
   if (bytes > said) say()
 }

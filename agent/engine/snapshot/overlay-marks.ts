@@ -1,6 +1,6 @@
 import { lstatSync, type BigIntStats } from 'node:fs'
 import { isInUserNamespace } from '../kernel/own-users.js'
-import { getXattr } from '../kernel/xattr.js'
+import { getXattr, listXattrs } from '../kernel/xattr.js'
 import { osPath, type ByteString } from './paths.js'
 import { opaqueMark, opaqueXattr, whiteoutPrefix } from './tree-writer.js'
 
@@ -38,5 +38,6 @@ function hasMark(path: ByteString): boolean {
 
 /** Whether a folder has the attribute with which overlayfs hides the folders below it. */
 export function isOpaque(path: ByteString): boolean {
-  return getXattr(osPath(path), opaqueXattr)?.toString() === 'y'
+  // Asking for an attribute that is not there is an error, which takes much longer than the list.
+  return listXattrs(osPath(path)).includes(opaqueXattr) && getXattr(osPath(path), opaqueXattr)?.toString() === 'y'
 }
