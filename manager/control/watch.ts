@@ -1,6 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import type { ClusterEvent } from '#model/control.js'
+import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
@@ -58,6 +59,8 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
       if (isEarlierVersion(event.object.spec.name)) return undefined
       return eventOf(event, event.table, event.object.spec.name, nowMs, {})
     case 'network':
+      // Leases change with each address from an IPAM plugin.
+      if (event.old && !deepEqual(event.old.leases, event.object.leases)) return undefined
       return eventOf(event, event.table, event.object.spec.name, nowMs, {})
     case 'task':
     case 'volume':

@@ -147,10 +147,11 @@ export class NetworkTables {
     return [...nodeIds]
   }
 
-  private setNetwork(network: Network): TableChange[] {
+  private setNetwork({ leases, ...network }: Network): TableChange[] {
     if (!isOverlay(network)) return []
     const present = this.networks.get(network.id)
-    if (present && deepEqual(present.network, network)) return []
+    // Leases change with each address from an IPAM plugin, and concern no node.
+    if (present && deepEqual(present.network, leases ? { ...network, meta: present.network.meta } : network)) return []
     if (present) present.network = network
     else this.networks.set(network.id, { network, endpoints: new Map(), services: new Map() })
     return [{ networkId: network.id, change: { action: 'update', network } }]

@@ -483,6 +483,9 @@ describe('the event stream of the control API', () => {
     })
     await store.update((tx) => tx.create('task', task('t1', { serviceId: 's' as ServiceId })))
     await store.update((tx) => tx.create('network', network('back')))
+    // An address from an IPAM plugin is no event.
+    const leases = { pools: [], addresses: ['10.1.0.2'] }
+    await store.update((tx) => tx.list('network').forEach((back) => tx.update('network', { ...back, leases })))
     await control.removeService('web')
     stop.abort()
     const seen: ClusterEvent[] = []

@@ -96,6 +96,15 @@ describe('the network tables of a node', () => {
     assert.deepEqual(rows(await reader.takeAll()), ['incremental -back'])
   })
 
+  it('do not change with the addresses that a network has from an IPAM plugin', async () => {
+    await fixture.assign('t1', 'n1', on('back', '10.0.1.3'))
+    const { reader } = await follow('n1')
+    await reader.takeAll()
+    const leases = { pools: [], addresses: ['10.0.1.3'] }
+    await fixture.store.update((tx) => tx.list('network').forEach((one) => tx.update('network', { ...one, leases })))
+    assert.deepEqual(await reader.takeAll(), [])
+  })
+
   it('always contain the ingress network', async () => {
     await fixture.store.update((tx) => tx.create('network', clusterNetwork('mesh', { ingress: true })))
     const { reader } = await follow('n1')
