@@ -1,6 +1,7 @@
 import { release } from 'node:os'
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client'
-import { taskStateName } from '#model/task-state.js'
+import { TimeSlice } from '#engine/kernel/time-slice.js'
+import { taskStateName, type TaskState } from '#model/task-state.js'
 import { Role } from '#manager/raft/core/ready.js'
 import { containerMetrics } from './container-metrics.js'
 import { LayerSizes } from './layer-sizes.js'
@@ -224,10 +225,15 @@ export class DaemonMetrics {
       help: 'The number of tasks in the cluster object store',
       labelNames: ['state'],
       registers,
-      collect() {
+      async collect() {
+        const counts = new Map<TaskState, number>()
+        const slice = new TimeSlice()
+        for (const tasks of membership()?.manager?.store.view().listInParts('task') ?? []) {
+          for (const { status } of tasks) counts.set(status.state, (counts.get(status.state) ?? 0) + 1)
+          await slice.pause()
+        }
         this.reset()
-        for (const { status } of membership()?.manager?.store.view().list('task') ?? [])
-          this.inc({ state: taskStateName(status.state) })
+        for (const [state, count] of counts) this.inc({ state: taskStateName(state) }, count)
       },
     })
     new Gauge({

@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import type { Task } from '#model/task.js'
 import { storeChangeCodec, taskCodec, type StoreAction } from '#wire/object-codecs.js'
+import { clusterNetwork } from '#test/support/network-rows.js'
 import { containerSpec, task, taskSpec } from '#test/support/objects.js'
 import { anyTask } from './arbitraries.js'
 
@@ -18,6 +19,15 @@ describe('messages that many others contain', () => {
     assert.notDeepEqual(a, b)
     assert.equal(b, c)
     assert.deepEqual(decoded.actions[0]?.task, actions[0]?.task)
+  })
+
+  it('include the networks of tasks', () => {
+    const [a, b] = ['10.0.1.3/24', '10.0.1.4/24'].map((address) => {
+      const networks = [{ network: clusterNetwork('back'), addresses: [address], aliases: [], driverOptions: {} }]
+      return taskCodec.decode(taskCodec.encode({ ...task('t', { networks }), meta })).networks[0]?.network
+    })
+    assert.deepEqual(a, clusterNetwork('back'))
+    for (const part of ['spec', 'ipam', 'driverState'] as const) assert.equal(a?.[part], b?.[part])
   })
 
   it('are encoded alike each time', () => {
