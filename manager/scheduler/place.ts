@@ -20,12 +20,15 @@ export type Decision =
 
 /** How many nodes `LoadIndex` may try for a task. With more, ranking all nodes would be as cheap. */
 const triesMax = 32
+/** Ranking this many nodes takes about 10 ms. */
+const rankedMax = 10_000
 /** The highest count in a rank. Three such numbers fit into a safe integer. */
 const countMax = 2 ** 17 - 1
 
 /**
  * Places tasks one after another on `nodes`, and counts each of them there and for its `volumes`. `loads` is an index
- * of the same nodes, which saves comparing all of them for each service.
+ * of the same nodes, which saves comparing all of them for each service. Returns fewer decisions than there are tasks
+ * once it has ranked very many nodes: the caller then gives others a turn, and calls again with the rest.
  */
 export function place(
   tasks: readonly Task[],
@@ -37,12 +40,18 @@ export function place(
   volumes?: VolumeSet,
 ): Decision[] {
   const placers = new Map<string, GroupPlacer>()
-  return tasks.map((task) => {
+  const decisions: Decision[] = []
+  let ranked = 0
+  for (const task of tasks) {
     const key = task.serviceId === '' ? task.id : `${task.serviceId}@${task.specVersion}`
     let placer = placers.get(key)
+    if (!placer && ranked >= rankedMax) break
     if (!placer) placers.set(key, (placer = new GroupPlacer(task, nodes, filters, nowMs, rng, loads, volumes)))
-    return placer.place(task)
-  })
+    const hadRanked = placer.hasRanked
+    decisions.push(placer.place(task))
+    if (placer.hasRanked && !hadRanked) ranked += nodes.length
+  }
+  return decisions
 }
 
 /**
@@ -69,6 +78,10 @@ class GroupPlacer {
   ) {
     this.pipeline = new Pipeline(like, filters)
     this.preferences = (like.spec.placement?.preferences ?? []).map(({ spread }) => spread)
+  }
+
+  get hasRanked(): boolean {
+    return this.tree !== undefined
   }
 
   place(task: Task): Decision {

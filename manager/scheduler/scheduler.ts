@@ -22,6 +22,8 @@ import { VolumeSet } from './volume-set.js'
 
 /** Tasks per transaction. The event loop gets its turn between two of them. */
 const batchMax = 200
+/** The most tasks that are sorted at once. */
+const roundMax = 10_000
 
 /**
  * Assigns tasks to nodes. It tracks what runs where by the store's changes and its own decisions, and checks every
@@ -87,8 +89,7 @@ export class Scheduler implements LoopHandler {
 
   async run(): Promise<void> {
     while (this.queue.size > 0) {
-      const queued = [...this.queue.values()]
-      this.queue.clear()
+      const queued = this.takeQueued()
       const early = new Set(queued.filter((task) => this.startsLater(task) !== undefined))
       for (const batch of chunks([...early]))
         await this.decide(batch, (tasks) => tasks.map((task) => this.postpone(task)))
@@ -114,6 +115,15 @@ export class Scheduler implements LoopHandler {
         )
       }
     }
+  }
+
+  private takeQueued(): Task[] {
+    const queued: Task[] = []
+    for (const task of this.queue.values()) {
+      this.queue.delete(task.id)
+      if (queued.push(task) >= roundMax) break
+    }
+    return queued
   }
 
   private noteTask(task: Task): void {
@@ -166,9 +176,16 @@ export class Scheduler implements LoopHandler {
     return { task, nodeId: undefined, why: this.startsLater(task) ?? '', message: waitsForStartOrder }
   }
 
+  /** `choose` may decide about the first few tasks only. */
   private async decide(batch: readonly Task[], choose: (tasks: readonly Task[]) => Decision[]): Promise<void> {
-    const seen = this.changes
-    await this.apply(choose(batch.filter((task) => !this.isStale(task))), seen)
+    let rest = batch
+    while (rest.length > 0) {
+      const seen = this.changes
+      const tasks = rest.filter((task) => !this.isStale(task))
+      const decisions = choose(tasks)
+      rest = tasks.slice(decisions.length)
+      await this.apply(decisions, seen)
+    }
   }
 
   /** The task changed while it was queued. `observe` has queued the newer version. */

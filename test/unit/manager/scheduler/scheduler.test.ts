@@ -111,6 +111,43 @@ describe('the scheduler', () => {
     assert.deepEqual([...chosen], ['n2'])
   })
 
+  /** Places tasks of services in turns. Returns how many of them each transaction placed, and of how many services. */
+  async function placeInterleaved(nodes: number, services: number, replicas: number): Promise<[number, number][]> {
+    const { store, clock, ids } = createTestStore()
+    // With a preference, all nodes are ranked for each service.
+    const spec = taskSpec({
+      placement: { constraints: [], preferences: [{ spread: 'node.id' }], platforms: [], maxReplicas: 0 },
+    })
+    const numbers = (length: number): number[] => Array.from({ length }, (_, at) => at)
+    await batch(store, numbers(nodes), (tx, at) => tx.create('node', testNode(`n${at}`)))
+    await batch(store, numbers(services * replicas), (tx, at) =>
+      tx.create('task', task(`t${at}`, { spec, status: pending, serviceId: `s${at % services}` as Task['serviceId'] })),
+    )
+    const placed = new Map<number, string[]>()
+    using _watch = store.watch((event) => {
+      if (event.table === 'task') placed.set(event.index, [...(placed.get(event.index) ?? []), event.object.serviceId])
+      return false
+    })
+    const scheduler = new Scheduler({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+    scheduler.reset()
+    finishSteps(scheduler.read(store.view()))
+    await scheduler.run()
+    assert.equal(store.view().tasksByNode('').length, 0)
+    return [...placed.values()].map((ofServices) => [ofServices.length, new Set(ofServices).size])
+  }
+
+  it('ranks the nodes of a large swarm for a few services at a time', async () => {
+    assert.deepEqual(await placeInterleaved(1_000, 25, 1), [
+      [10, 10],
+      [10, 10],
+      [5, 5],
+    ])
+  })
+
+  it('places several tasks of a service in each turn if very many wait', async () => {
+    assert.deepEqual(await placeInterleaved(5, 100, 20), Array(10).fill([200, 10]))
+  })
+
   it('does not place a task on a node that is drained at the same time', async () => {
     const { store, cluster, clock, ids } = createTestStore()
     await store.update((tx) => {
