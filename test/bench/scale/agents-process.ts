@@ -5,7 +5,7 @@ import { nullLogger } from '#base/log.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { NodeDescription } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task, TaskStatus } from '#model/task.js'
+import type { TaskStatus } from '#model/task.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { ConnectionPool } from '#wire/grpc-client.js'
@@ -69,7 +69,8 @@ export interface AgentsOptions {
 
 /** Reports the tasks of one node in the states that they should have. */
 class SimulatedTasks implements AssignmentConsumer {
-  private readonly tasks = new Map<string, Task>()
+  /** Only the desired states, because one process has the tasks of a thousand nodes. */
+  private readonly tasks = new Map<string, TaskState>()
 
   constructor(
     private readonly reporter: Reporter,
@@ -83,27 +84,27 @@ class SimulatedTasks implements AssignmentConsumer {
       this.tasks.delete(id)
       this.reporter.forget(id)
     }
-    const starting: Task[] = []
-    for (const task of tasks) {
-      const isNew = !this.tasks.has(task.id)
-      this.tasks.set(task.id, task)
-      if (task.desiredState >= TaskState.shutdown) this.report(task, TaskState.shutdown)
-      else if (isNew || task.status.state < TaskState.running) starting.push(task)
+    const starting: string[] = []
+    for (const { id, desiredState, status } of tasks) {
+      const isNew = !this.tasks.has(id)
+      this.tasks.set(id, desiredState)
+      if (desiredState >= TaskState.shutdown) this.report(id, TaskState.shutdown)
+      else if (isNew || status.state < TaskState.running) starting.push(id)
     }
-    for (const task of starting) this.report(task, TaskState.preparing)
+    for (const id of starting) this.report(id, TaskState.preparing)
     if (starting.length > 0) setTimeout(() => this.start(starting), this.startMs)
     return Promise.resolve()
   }
 
-  private start(tasks: readonly Task[]): void {
-    for (const { id } of tasks) {
-      const task = this.tasks.get(id)
-      if (!task || task.desiredState >= TaskState.shutdown) continue
-      this.report(task, task.desiredState < TaskState.running ? TaskState.ready : TaskState.running)
+  private start(ids: readonly string[]): void {
+    for (const id of ids) {
+      const desired = this.tasks.get(id)
+      if (desired === undefined || desired >= TaskState.shutdown) continue
+      this.report(id, desired < TaskState.running ? TaskState.ready : TaskState.running)
     }
   }
 
-  private report(task: Task, state: TaskState): void {
+  private report(id: string, state: TaskState): void {
     const status: TaskStatus = {
       state,
       timestampMs: systemClock.nowMs(),
@@ -111,9 +112,9 @@ class SimulatedTasks implements AssignmentConsumer {
       err: '',
       ports: [],
       appliedBy: '',
-      ...(state >= TaskState.running && { container: { containerId: task.id.padEnd(64, '0'), pid: 1, exitCode: 0 } }),
+      ...(state >= TaskState.running && { container: { containerId: id.padEnd(64, '0'), pid: 1, exitCode: 0 } }),
     }
-    this.reporter.report(task.id, status)
+    this.reporter.report(id, status)
   }
 }
 

@@ -15,7 +15,7 @@ const programs = ['manager-process', 'agents-process'] as const
 /** The flags of skepd. */
 const managerFlags = ['--min-semi-space-size=2', '--max-semi-space-size=32']
 /** The agents share the processors with the managers, so they should take little of them. */
-const agentsFlags = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--single-threaded-gc']
+const agentsFlags = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--max-old-space-size=12000']
 /** Agents in one process. */
 const agentsPerProcess = 1_000
 const connectTimeoutMs = 600_000
