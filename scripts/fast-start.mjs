@@ -2,8 +2,9 @@
 // stored in a file beside the program.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { chmodSync, writeFileSync } from 'node:fs'
-import { basename } from 'node:path'
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
 
 /** A plugin of esbuild: each of these modules is loaded when something of it is first used. Most commands do without most. */
 export const lateModules = {
@@ -101,18 +102,27 @@ ${mark}`
   chmodSync(`${path}.cache`, 0o644)
 }
 
-/** V8's compiled code after a command without a daemon. It contains the functions that most commands use. */
+/** V8's compiled code after `ps` and `build` without a daemon. It contains the functions that most commands use. */
 function compiled(source, place) {
   const script = `
     const script = new (require('node:vm').Script)(require('node:fs').readFileSync(0, 'latin1'), ${JSON.stringify(place)})
     process.on('exit', () => require('node:fs').writeSync(3, script.createCachedData()))
-    process.argv = [process.execPath, 'skep', '-H', 'unix:///nowhere', 'ps']
-    script.runInThisContext()({}, require, {}, '/', '/')`
+    process.exit = () => undefined
+    for (const command of [['ps'], ['build', '--progress', 'plain', '-t', 'one', '.']]) {
+      process.argv = [process.execPath, 'skep', '-H', 'unix:///nowhere', ...command]
+      script.runInThisContext()({}, require, {}, '/', '/')
+    }`
+  const folder = mkdtempSync(join(tmpdir(), 'skep-compile-'))
+  writeFileSync(join(folder, 'Dockerfile'), 'FROM scratch\n')
   const { output } = spawnSync(process.execPath, ['-e', script], {
     input: source,
+    cwd: folder,
+    // Without the configuration of the user, whose credential helpers a build would run.
+    env: { ...process.env, DOCKER_CONFIG: folder, SKEP_CONFIG: folder },
     stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
     maxBuffer: 2 ** 28,
   })
+  rmSync(folder, { recursive: true })
   const [, , , data] = output
   if (data.length === 0) throw new Error(`${place.filename} did not run`)
   return data
