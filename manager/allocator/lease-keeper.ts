@@ -13,7 +13,7 @@ import { borrowNextPart, plainAddress } from './leased-subnets.js'
 import { findNetwork, ingressNetwork, isUnused } from './network-lookup.js'
 import { isReady, virtualIpNetworks } from './vip.js'
 
-/** Who needs an address. */
+/** The task or service that needs an address. */
 export interface Holder {
   table: 'task' | 'service'
   id: string

@@ -44,7 +44,7 @@ export interface Network {
   leases?: Leases
 }
 
-/** What a network has from its IPAM plugin, and has to give back. */
+/** The subnets and addresses that a network has from its IPAM plugin, and has to give back. */
 export interface Leases {
   pools: LeasedPool[]
   /** Single addresses and runs such as `10.1.0.1-10.1.0.200`, gateways included. */
@@ -60,7 +60,7 @@ export interface PoolRequest extends Pick<IpamConfig, 'subnet' | 'range'> {
 
 /** A subnet from an IPAM plugin. */
 export interface GivenPool {
-  /** What the plugin calls it. */
+  /** The plugin's name for the pool. */
   id: string
   addressSpace: string
   subnet: string

@@ -2,7 +2,7 @@ import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
-import { answerBatchCodec, callBatchCodec, noBytes, type BatchedCall } from './batch-messages.js'
+import { answerBatchCodec, batchCallsMax, callBatchCodec, noBytes, type BatchedCall } from './batch-messages.js'
 import type { EncodedMessage } from './encoded-message.js'
 import { abortError, fromFailure, fromStatus, NotAppliedError } from './error-status.js'
 import type { TransportOptions } from './transport.js'
@@ -115,7 +115,7 @@ export class BatchClient {
     while (this.unsent.length > 0 && !this.isFull) {
       const calls: BatchedCall[] = []
       let [count, bytes] = [0, 0]
-      for (; count < this.unsent.length && bytes < batchBytesAim; count++) {
+      for (; count < this.unsent.length && bytes < batchBytesAim && calls.length < batchCallsMax; count++) {
         const call = this.open.get(this.unsent[count] as number)?.call
         if (!call) continue
         calls.push(call)

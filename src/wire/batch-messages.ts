@@ -24,6 +24,8 @@ export interface BatchedAnswer {
 }
 
 export const exchangePath = methodPath('skep.v1.Batches', 'exchange')
+/** A batch with more calls is refused, because they begin without a pause. */
+export const batchCallsMax = 1_000
 export const callBatchCodec = codec<{ calls: BatchedCall[] }>(skep.v1.CallBatch)
 export const answerBatchCodec = codec<{ answers: BatchedAnswer[] }>(skep.v1.AnswerBatch)
 

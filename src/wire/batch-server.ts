@@ -1,6 +1,13 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import { onAbort } from '#base/abort.js'
-import { answerBatchCodec, callBatchCodec, type BatchedAnswer, type BatchedCall } from './batch-messages.js'
+import { invalid } from '#base/errors.js'
+import {
+  answerBatchCodec,
+  batchCallsMax,
+  callBatchCodec,
+  type BatchedAnswer,
+  type BatchedCall,
+} from './batch-messages.js'
 import { toFailure } from './error-status.js'
 
 /** With this many calls of one stream unanswered, no more are read. A manager forwards those of all of its nodes. */
@@ -49,7 +56,10 @@ export async function serveBatches(
   stream.on('data', (bytes: Uint8Array) => {
     if (signal.aborted) return
     try {
-      for (const call of callBatchCodec.decode(bytes).calls) void begin(call)
+      const { calls } = callBatchCodec.decode(bytes)
+      if (calls.length > batchCallsMax)
+        throw invalid(`a batch has ${calls.length} calls: send at most ${batchCallsMax} in one`)
+      for (const call of calls) void begin(call)
       flow()
     } catch (thrown) {
       settle(thrown as Error)

@@ -42,7 +42,7 @@ export async function withArchives(image: ImageRecord, held: HeldImages, signal:
   return packed
 }
 
-/** Makes the last step of `image` anew, on top of `parent`. */
+/** Repeats the last step of `image` on top of `parent`. */
 function pack(
   store: ImageStore,
   image: ImageRecord,

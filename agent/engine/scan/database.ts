@@ -8,7 +8,7 @@ import { trivy } from './scanners/trivy.js'
 
 export const scanners: Readonly<Record<ScannerName, Scanner>> = { grype, trivy }
 
-/** What the setting `vulnerability-database` names at the moment. */
+/** The database that the setting `vulnerability-database` names at the moment. */
 export interface Database {
   path: string
   /** Changes whenever its files do. */

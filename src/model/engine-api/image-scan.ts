@@ -12,7 +12,7 @@ export interface ImageScan {
   Uncovered?: number
   /** The program that did the scan: `grype` or `trivy`. Absent for advisories in the OSV format. */
   Scanner?: string
-  /** Of that program, for example about a distribution that it does not know. */
+  /** The scanner's warnings, for example about a distribution that it does not know. */
   Warnings?: string[]
   Database: {
     /** 0 for the database of a scanner, which does not tell. */

@@ -5,6 +5,7 @@ import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { Scope } from '#base/scope.js'
 import { systemClock } from '#sys/system-clock.js'
+import { callBatchCodec, exchangePath } from '#wire/batch-messages.js'
 import { codec } from '#wire/codec.js'
 import { asBuffer } from '#wire/encoded-message.js'
 import { NotAppliedError } from '#wire/error-status.js'
@@ -13,7 +14,7 @@ import { ConnectionPool, GrpcConnection } from '#wire/grpc-client.js'
 import { GrpcServer } from '#wire/grpc-server.js'
 import { LeaderRouter, type Leader } from '#wire/leader-proxy.js'
 import { service, unary, type CallContext, type Handlers } from '#wire/service-table.js'
-import { clientOf, servedMethods, type ServedMethod } from '#wire/transport.js'
+import { clientOf, once, only, servedMethods, type ServedMethod } from '#wire/transport.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
 import { testCluster, type TestCluster } from './test-cluster.js'
@@ -77,6 +78,16 @@ describe('calls in batches', () => {
     assert.deepEqual(await slow, { ref: 'hold' })
     assert.equal(new Set(calls.map(({ signal }) => signal)).size, 1)
     assert.deepEqual([calls[0]?.caller?.nodeId, calls[0]?.remoteAddress], ['w1', '127.0.0.1'])
+  })
+
+  it('are split into batches of a thousand, and a longer batch is refused', async () => {
+    const { address } = await listen()
+    const { echo, pool } = await client(address)
+    await Promise.all(Array.from({ length: 2_500 }, () => echo({ ref: 'a' })))
+    const call = { id: 1, path: '/skep.v1.Test/Echo', request: new Uint8Array(0) }
+    const batch = callBatchCodec.encode({ calls: Array<typeof call>(1_001).fill(call) })
+    await assert.rejects(only(pool.to(address).call(exchangePath, once(batch), {})), /a batch has 1001 calls/)
+    assert.equal(calls.length, 2_500)
   })
 
   it('fail by themselves, with the kind and the message of their error', async () => {
