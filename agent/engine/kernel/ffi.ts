@@ -64,9 +64,11 @@ const posixTypes: Record<string, string> = {
   gid_t: 'uint32_t',
 }
 
+/** Not by koffi's aliases: those belong to the process, and tests load this module twice. */
+const withCTypes = (prototype: string): string => prototype.replace(/\b\w+_t\b/g, (name) => posixTypes[name] ?? name)
+
 /** The C library that Node.js itself uses, whatever its file's name is. */
 function library(file: string | null): Library {
-  if (libraries.size === 0) for (const [name, type] of Object.entries(posixTypes)) koffi.alias(name, type)
   const key = file ?? ''
   let loaded = libraries.get(key)
   if (!loaded) libraries.set(key, (loaded = koffi.load(file)))
@@ -83,7 +85,7 @@ export function cFunction<Args extends readonly CArgument[], Result extends CRes
 ): (...args: Args) => Result {
   let bound: ((...args: Args) => Result) | undefined
   return (...args) => {
-    bound ??= library(file).func(prototype) as unknown as (...args: Args) => Result
+    bound ??= library(file).func(withCTypes(prototype)) as unknown as (...args: Args) => Result
     return bound(...args)
   }
 }
@@ -100,7 +102,7 @@ export function cFunctionAsync<Args extends readonly CArgument[], Result extends
   type Callback = (failure: unknown, result: Result) => void
   let bound: ((...args: [...Args, Callback]) => void) | undefined
   return (...args) => {
-    bound ??= library(file).func(prototype).async as (...args: [...Args, Callback]) => void
+    bound ??= library(file).func(withCTypes(prototype)).async as (...args: [...Args, Callback]) => void
     const call = bound
     return new Promise((resolve, reject) => {
       call(...args, (failure, result) => {
@@ -141,7 +143,7 @@ export function asyncSyscall<Args extends readonly CArgument[]>(prototype: strin
   const name = nameOf(prototype)
   let bound: Asynchronous | undefined
   return (...args) => {
-    bound ??= library(null).func(prototype) as unknown as Asynchronous
+    bound ??= library(null).func(withCTypes(prototype)) as unknown as Asynchronous
     const callable = bound
     return new Promise((resolve, reject) => {
       callable.async(...args, (failure, result) => {

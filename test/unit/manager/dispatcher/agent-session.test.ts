@@ -108,7 +108,7 @@ describe('a real agent session with the dispatcher', () => {
     assert.equal(stateOf('n1'), 'ready', 'a minute of heartbeats')
 
     await dispatcher.stop()
-    next.start()
+    await next.start()
     await assign('t2', 'n1')
     await pass(1)
     assert.equal(stateOf('n1'), 'unknown')

@@ -199,7 +199,7 @@ describe('Dispatcher', () => {
       await fixture.agent('n1').register()
       await fixture.dispatcher.stop()
       const next = new Dispatcher({ ...fixture, rng: seededRng(2), log: nullLogger, nodeId: 'm2' })
-      next.start()
+      await next.start()
       await fixture.clock.advance(1)
       assert.deepEqual([stateOf('n1'), stateOf('n2')], ['unknown', 'unknown'])
       await fixture.clock.advance(15_000)
