@@ -13,8 +13,8 @@ import { fixedIdentity } from '#wire/tls-identity.js'
 import { cpuMs, serve } from './child.js'
 import { identitiesOf, type NodeInSwarm, type SwarmCa } from './identities.js'
 
-/** Handshakes at once, so that a manager answers each of them in time. */
-const connectingMax = 20
+/** Handshakes at once in each process, so that a manager answers each of them in time. */
+const connectingMax = 6
 
 /**
  * The agents of many nodes. Sessions, heartbeats and reports are those of skepd, each node with a connection and a
