@@ -9,7 +9,7 @@ type Fields = Record<string, unknown>
 export class AddressPlugin {
   /** The given addresses by subnet, which is also the id of the pool. */
   readonly pools = new Map<string, Set<string>>()
-  /** What it proposes, in this order. */
+  /** The subnets that it proposes, in this order. */
   subnets = ['10.88.0.0/24', '10.88.1.0/24', 'fd77::/64']
 
   /** All that is given, sorted. */

@@ -212,7 +212,7 @@ describe('an IPAM plugin of a swarm', () => {
       for (let at = 1, isReached = true; isReached; at++) {
         await using swarm = await Swarm.start()
         let calls = 0
-        /** What the plugin gave in an answer that nobody heard. */
+        /** The plugin gave these in an answer that no leader received. */
         let lost: string[] = []
         swarm.through = async (_, ask) => {
           if (++calls !== at) return ask()
