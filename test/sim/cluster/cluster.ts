@@ -3,6 +3,7 @@ import type { Manager } from '#manager/manager.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import type { NodeRole } from '#model/node.js'
 import { cluster as clusterObject, node as nodeObject } from '#test/support/objects.js'
+import { fixAbortOrder } from '../abort-order.js'
 import { EventTurns } from '../event-turns.js'
 import { SimClock } from '../sim-clock.js'
 import { SimAuthority } from './certificates.js'
@@ -24,6 +25,7 @@ export class Violation extends Error {
  */
 export class SimCluster {
   private readonly turns = new EventTurns()
+  private readonly abortOrder = fixAbortOrder()
   readonly clock = new SimClock(() => this.turns.quiet())
   readonly rng: Rng
   readonly wire: SimWire
@@ -190,5 +192,6 @@ export class SimCluster {
   end(): void {
     for (const host of this.hosts) if (host.process) host.process.dead = true
     this.turns[Symbol.dispose]()
+    this.abortOrder[Symbol.dispose]()
   }
 }
