@@ -8,6 +8,8 @@ export interface SeedResult {
 }
 
 setMaxListeners(0)
+// Ctrl+C reaches the whole process group, but the parent decides when to end.
+process.on('SIGINT', () => undefined)
 process.on('message', ({ seed, turns }: { seed: number; turns: number }) => {
   live(seed, { turns }).then(
     () => process.send?.({}),

@@ -1,6 +1,10 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { buildProgram } from '../../bench/scale/build-program.js'
 import type { SeedResult } from './seed-process.js'
 
 export interface SeedsOptions {
@@ -11,14 +15,26 @@ export interface SeedsOptions {
   jobs: number
 }
 
-/** A seed that takes longer has an endless loop. */
-const seedMsMax = 300_000
+/** A seed that runs or sleeps for longer has an endless loop, or waits for something that never comes. */
+const seedMsMax = 120_000
+const watchEveryMs = 5_000
+/** Stacks and young garbage take a tenth of the time. The command that repeats a seed prints the stacks. */
+const nodeFlags = ['--stack-trace-limit=0', '--min-semi-space-size=32', '--max-semi-space-size=32']
 
 /**
  * Runs many seeds in several processes, and prints those that break a promise, with a command that repeats each. Ctrl+C
  * ends it after the seeds that are running. Returns whether no promise was broken.
  */
-export async function runSeeds({ first, count, turns, jobs }: SeedsOptions): Promise<boolean> {
+export async function runSeeds(options: SeedsOptions): Promise<boolean> {
+  const folder = await mkdtemp(join(tmpdir(), 'skep-seeds-'))
+  try {
+    return await runWith(await buildProgram(new URL('seed-process.ts', import.meta.url), folder), options)
+  } finally {
+    await rm(folder, { recursive: true, force: true })
+  }
+}
+
+async function runWith(program: string, { first, count, turns, jobs }: SeedsOptions): Promise<boolean> {
   const startedMs = performance.now()
   let next = first
   let last = first + count
@@ -31,8 +47,7 @@ export async function runSeeds({ first, count, turns, jobs }: SeedsOptions): Pro
     let child: ChildProcess | undefined
     while (next < last) {
       const seed = next++
-      // Ctrl+C reaches the whole process group, but this process decides when to end.
-      child ??= fork(join(import.meta.dirname, 'seed-process.ts'), { detached: true })
+      child ??= fork(program, { execArgv: nodeFlags })
       const failure = await failureOf(child, seed, turns)
       done++
       if (failure === undefined) continue
@@ -53,14 +68,38 @@ export async function runSeeds({ first, count, turns, jobs }: SeedsOptions): Pro
 async function failureOf(child: ChildProcess, seed: number, turns: number): Promise<string | undefined> {
   child.send({ seed, turns })
   const over = new AbortController()
-  const timer = setTimeout(() => child.kill('SIGKILL'), seedMsMax)
+  const timer = killIfStuck(child)
   const { signal } = over
   try {
     const ended = once(child, 'exit', { signal }).then(() => ({ failure: `seed ${seed}: the process ended or hung` }))
     const answered = once(child, 'message', { signal }).then(([result]) => result as SeedResult)
     return (await Promise.race([answered, ended])).failure
   } finally {
-    clearTimeout(timer)
+    clearInterval(timer)
     over.abort()
+  }
+}
+
+/** The time in which the process is stopped, or waits for a processor on a busy machine, does not count. */
+function killIfStuck(child: ChildProcess): NodeJS.Timeout {
+  let before = stateOf(child)
+  let spentMs = 0
+  return setInterval(() => {
+    const now = stateOf(child)
+    spentMs += now.sleeps ? watchEveryMs : now.cpuMs - before.cpuMs
+    before = now
+    if (spentMs > seedMsMax) child.kill('SIGKILL')
+  }, watchEveryMs)
+}
+
+/** Fields 3 and 14 of proc_pid_stat(5). A process that cannot be found there counts as sleeping. */
+function stateOf({ pid }: ChildProcess): { sleeps: boolean; cpuMs: number } {
+  try {
+    const fields = readFileSync(`/proc/${String(pid)}/stat`, 'utf8')
+      .replace(/^.*\) /, '')
+      .split(' ')
+    return { sleeps: fields[0] === 'S', cpuMs: Number(fields[11]) * 10 }
+  } catch {
+    return { sleeps: true, cpuMs: 0 }
   }
 }
