@@ -6,6 +6,7 @@ import { createRootCa } from '#pki/root-ca.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '../support/eventually.js'
 import { repetitions, type Bench } from './bench.js'
+import { cpuMs } from './measured-engine.js'
 import { memberPutPath, write, type WriteTarget, type Written } from './replicated/callers.js'
 import { EtcdGroup } from './replicated/etcd.js'
 import type { MemberCalls } from './replicated/member-process.js'
@@ -18,7 +19,9 @@ import { summarise } from './statistics.js'
 const valueBytes = 512
 const callerCounts = [1, 64, 512] as const
 const rounds = 3
-const usualDurationMs = 3_000
+const usualDurationMs = 2_000
+/** As skepd is started. */
+const memberFlags = ['--min-semi-space-size=2', '--max-semi-space-size=32']
 
 /**
  * Writes to three members of a Raft group, and beside them to three of etcd: each member a process with its log on the
@@ -36,16 +39,20 @@ export const benchReplicated: Bench = async (context) => {
     for (const callers of callerCounts) {
       const subject = `3 members, values of ${valueBytes} B, ${callers} caller${callers === 1 ? '' : 's'}`
       const written: Record<keyof typeof targets, Written[]> = { skep: [], peer: [] }
+      // A round that does not count, in which the code is compiled.
+      for (const target of Object.values(targets)) await write(target, valueBytes, callers, durationMs)
       for (let round = 0; round < rounds; round++)
         for (const name of ['skep', 'peer'] as const)
           written[name].push(await write(targets[name], valueBytes, callers, durationMs))
       const rate = (all: readonly Written[]): number =>
         Math.round(summarise(all.map(({ tookMs, seconds }) => tookMs.length / seconds)).median)
       const median = (all: readonly Written[]): number => summarise(all.flatMap(({ tookMs }) => tookMs)).median
+      const cpu = (all: readonly Written[]): number => summarise(all.map((one) => one.cpuMs / one.tookMs.length)).median
       context.say(`writes: ${subject}: ${rate(written.skep)}/s, etcd ${rate(written.peer)}/s`)
       const figure = { bench: 'writes', subject } as const
       figures.push({ ...figure, figure: 'writes', unit: '1/s', skep: rate(written.skep), peer: rate(written.peer) })
       figures.push({ ...figure, figure: 'median', unit: 'ms', skep: median(written.skep), peer: median(written.peer) })
+      figures.push({ ...figure, figure: 'CPU per write', unit: 'ms', skep: cpu(written.skep), peer: cpu(written.peer) })
     }
     return figures
   } finally {
@@ -60,7 +67,7 @@ async function startMembers(dir: string, children: Child<MemberCalls>[]): Promis
   const ca = { root: await createRootCa(systemClock.nowMs()), clusterId: 'bench' }
   let leader: { child: Child<MemberCalls>; address: string } | undefined
   for (const name of ['m1', 'm2', 'm3']) {
-    const child = new Child<MemberCalls>(program)
+    const child = new Child<MemberCalls>(program, { execArgv: memberFlags })
     children.push(child)
     const node: NodeInSwarm = { id: name, role: 'manager' }
     const through = leader && { through: leader.address }
@@ -70,11 +77,13 @@ async function startMembers(dir: string, children: Child<MemberCalls>[]): Promis
     const votes = async (): Promise<boolean> => (await first.call('voters')) === children.length
     await eventually(`${name} votes`, votes, { timeoutMs: 120_000 })
   }
+  const pids = await Promise.all(children.map((child) => child.call('pid')))
   const { address } = leader as { address: string }
   return {
     address,
     path: memberPutPath,
     tls: await identityOf(ca, { id: 'caller', role: 'manager' }),
     request: (value) => value,
+    cpuMs: () => cpuMs(pids),
   }
 }

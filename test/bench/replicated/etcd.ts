@@ -6,7 +6,9 @@ import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
 import { issueCertificate } from '../../support/issue-certificate.js'
 import protobuf from 'protobufjs/minimal.js'
-import { ask, connect, type WriteTarget } from './callers.js'
+import { cpuMs } from '../measured-engine.js'
+import type { WriteTarget } from './callers.js'
+import { UnaryClient } from './unary-client.js'
 
 const members = 3
 
@@ -57,6 +59,7 @@ export class EtcdGroup implements AsyncDisposable {
         path: '/etcdserverpb.KV/Put',
         tls: { rootsPem: authority.pem, keyPem: issued.keyPem, certPem: issued.pem },
         request: putRequest,
+        cpuMs: () => cpuMs(processes.map(({ pid }) => pid ?? -1)),
       }),
     )
     const group = new EtcdGroup(processes, targets[0] as WriteTarget)
@@ -86,26 +89,22 @@ export class EtcdGroup implements AsyncDisposable {
 
 /** Whether the member names itself as the leader, in `StatusResponse` of etcd's API. */
 async function leads(target: WriteTarget): Promise<boolean> {
-  const channel = connect(target)
-  try {
-    const answer = protobuf.Reader.create(await ask(channel, '/etcdserverpb.Maintenance/Status', Buffer.alloc(0)))
-    let member = ''
-    let leader = ''
-    while (answer.pos < answer.len) {
-      const tag = answer.uint32()
-      if (tag === 0x0a) {
-        const header = protobuf.Reader.create(answer.bytes())
-        while (header.pos < header.len) {
-          if (header.uint32() === 0x10) member = String(header.uint64())
-          else header.uint64()
-        }
-      } else if (tag === 0x20) leader = String(answer.uint64())
-      else answer.skipType(tag & 7)
-    }
-    return member !== '' && member === leader
-  } finally {
-    channel.close()
+  using client = await UnaryClient.connect({ ...target, path: '/etcdserverpb.Maintenance/Status' })
+  const answer = protobuf.Reader.create(await client.ask(Buffer.alloc(0)))
+  let member = ''
+  let leader = ''
+  while (answer.pos < answer.len) {
+    const tag = answer.uint32()
+    if (tag === 0x0a) {
+      const header = protobuf.Reader.create(answer.bytes())
+      while (header.pos < header.len) {
+        if (header.uint32() === 0x10) member = String(header.uint64())
+        else header.uint64()
+      }
+    } else if (tag === 0x20) leader = String(answer.uint64())
+    else answer.skipType(tag & 7)
   }
+  return member !== '' && member === leader
 }
 
 /** `PutRequest` of etcd's API, with its key (1) and value (2). */

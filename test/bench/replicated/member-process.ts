@@ -1,9 +1,11 @@
+import { randomBytes } from 'node:crypto'
 import { RaftNode } from '#manager/raft/node.js'
-import type { RaftStart } from '#manager/raft/node-types.js'
+import type { RaftStart, StateMachine } from '#manager/raft/node-types.js'
 import { grpcDialer } from '#manager/raft/transport/grpc-dialer.js'
 import { raftHandlers } from '#manager/raft/transport/service.js'
 import { must } from '#base/assert.js'
 import { nullLogger } from '#base/log.js'
+import { aesKeyBytes } from '#sys/aes-gcm.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { ConnectionPool } from '#wire/grpc-client.js'
@@ -26,7 +28,7 @@ export interface MemberOptions {
 
 let raft: RaftNode | undefined
 
-/** One member of a Raft group, as a manager has it: with its log on disk, and gRPC with mutual TLS. */
+/** One member of a Raft group, as a manager has it: with its encrypted log on disk, and gRPC with mutual TLS. */
 const calls = {
   async open({ dir, ca, node, through }: MemberOptions): Promise<string> {
     const identity = fixedIdentity(await identityOf(ca, node))
@@ -55,12 +57,15 @@ const calls = {
       rng: systemRng,
       log: nullLogger,
       dialer: (self) => grpcDialer(self, (to) => pool.to(to)),
-      stateMachine: { apply: () => undefined, snapshot: () => [], restore: () => Promise.resolve() },
+      stateMachine: newestValue(),
+      dataKeys: [{ id: 1, key: randomBytes(aesKeyBytes) }],
       start,
     })
     tellStarted()
     return address
   },
+
+  pid: (): number => process.pid,
 
   /** How many members vote, as the leader knows. 0 if this member does not lead. */
   voters: (): number => {
@@ -69,6 +74,20 @@ const calls = {
   },
 }
 export type MemberCalls = typeof calls
+
+/** Holds the value that was written last. */
+function newestValue(): StateMachine {
+  let parts: Uint8Array[] = []
+  return {
+    apply: (_index, _term, data) => void (parts = [data]),
+    snapshot: () => parts,
+    async restore(_index, chunks) {
+      const restored: Uint8Array[] = []
+      for await (const chunk of chunks) restored.push(chunk)
+      parts = restored
+    },
+  }
+}
 
 const put: ServedMethod = {
   path: memberPutPath,
