@@ -5,6 +5,7 @@ import { CertificateState, type NodeCertificate, type NodeRole } from '#model/no
 import type { Manager } from '#manager/manager.js'
 import type { TlsIdentity } from '#wire/tls-identity.js'
 import type { SimClock } from '../sim-clock.js'
+import { updateAt } from './leader-update.js'
 import type { Process } from './process.js'
 
 const retryMs = 1_000
@@ -24,7 +25,10 @@ export class SimAuthority {
 
   /** Requests a certificate, and returns its role. Throws `unavailable` if the leader cannot be reached. */
   async renew(nodeId: string): Promise<NodeRole> {
-    await change(this.leaderOf(nodeId), nodeId, (certificate) => ({ ...certificate, state: CertificateState.pending }))
+    await change(this.leaderOf(nodeId), this.clock, nodeId, (certificate) => ({
+      ...certificate,
+      state: CertificateState.pending,
+    }))
     this.sign(nodeId)
     for (;;) {
       await delay(this.clock, 20 + this.rng.below(200))
@@ -39,7 +43,7 @@ export class SimAuthority {
   /** Signs the request for the role that the node has by then, whatever becomes of the node. */
   private sign(nodeId: string): void {
     this.clock.setTimer(5 + this.rng.below(100), () => {
-      change(this.leader(), nodeId, (certificate) =>
+      change(this.leader(), this.clock, nodeId, (certificate) =>
         certificate.state === CertificateState.pending
           ? { ...certificate, state: CertificateState.issued, certificatePem: certificate.role }
           : certificate,
@@ -50,11 +54,11 @@ export class SimAuthority {
 
 async function change(
   leader: Manager | undefined,
+  clock: SimClock,
   nodeId: string,
   make: (certificate: NodeCertificate) => NodeCertificate,
 ): Promise<void> {
-  if (!leader) throw unavailable('no manager answers')
-  await leader.store.update((tx) => {
+  await updateAt(leader, clock, (tx) => {
     const node = tx.get('node', nodeId)
     if (!node) throw notFound(`node ${nodeId} not found`)
     const certificate = make(node.certificate)

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { SimCluster } from './cluster.js'
 import { live, shortLife, shortSeeds } from './life.js'
 
 describe('a simulated swarm', () => {
@@ -9,6 +10,18 @@ describe('a simulated swarm', () => {
 
   it('keeps every promise with three managers', async () => {
     await live(1002, { turns: 10, managers: 3 })
+  })
+
+  it('admits a host although the leader is killed before it answers', async () => {
+    const cluster = new SimCluster(1)
+    try {
+      await cluster.found(1, 0)
+      cluster.join()
+      cluster.hosts[0]?.kill()
+      await cluster.until('the admission', 60_000, () => cluster.members.length === 2)
+    } finally {
+      cluster.end()
+    }
   })
 
   it('has the same events for the same seed', async () => {

@@ -10,6 +10,7 @@ import { SimAuthority } from './certificates.js'
 import { CommittedState } from './committed-state.js'
 import { EventLog } from './event-log.js'
 import { hostResources, SimHost, type HostWorld } from './host.js'
+import { updateAt } from './leader-update.js'
 import { RunningContainers } from './running-containers.js'
 import { isInZoneA } from './specs.js'
 import { SimWire } from './wire.js'
@@ -142,16 +143,12 @@ export class SimCluster {
   /** Creates the node's object, as the managers do when they issue its certificate, and starts its daemon. */
   private admit(host: SimHost): void {
     const again = (): void => void this.clock.setTimer(500, () => this.admit(host))
-    const { leader } = this
-    if (!leader) return again()
-    leader.store
-      .update((tx) => {
-        if (!tx.get('node', host.name)) tx.create('node', this.nodeOf(host))
-      })
-      .then(() => {
-        host.admitted = true
-        host.start()
-      }, again)
+    updateAt(this.leader, this.clock, (tx) => {
+      if (!tx.get('node', host.name)) tx.create('node', this.nodeOf(host))
+    }).then(() => {
+      host.admitted = true
+      host.start()
+    }, again)
   }
 
   private nodeOf({ name, role }: SimHost): ReturnType<typeof nodeObject> {
