@@ -3,6 +3,7 @@ import { StatusError, unavailable } from '#base/errors.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
 import { NotAppliedError } from '#wire/error-status.js'
 import { Applier } from './applier.js'
+import { CommitNotices } from './commit-notices.js'
 import { ConfChangeKind, type ConfChange } from './core/confchange.js'
 import { EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'
 import { LostEntriesError } from './core/raft-log.js'
@@ -43,6 +44,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private readonly leadership: LeadershipWatch
   private readonly reachability: Reachability
   private readonly changes: MemberChanges
+  private readonly commitNotices: CommitNotices
   private readonly settings: () => RaftSettings
   private readonly turns = new Turns()
   private readonly memberListeners = new Set<() => void>()
@@ -71,6 +73,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     this.membership = membership
     this.settings = settings
     this.reads = new Reads(rng.below(2 ** 32) * 2 ** 16, (context) => raft.readIndex(context))
+    this.commitNotices = new CommitNotices(raft, clock, (index) => this.guarded(() => raft.sendCommit(index)))
     this.transport = new Transport({
       self: loaded.raftId,
       dialer: options.dialer(self),
@@ -359,6 +362,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     }
     this.transport.send(this.raft.takeMessages())
     this.answerReads()
+    this.commitNotices.check()
     this.turns.wake()
   }
 
@@ -388,8 +392,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     if (snapshot) await this.incoming.commit(snapshot)
     if (hardState && onlyCommitsChanges(ready)) this.storage.wal.defer(hardState)
     else if (hardState || entries.length > 0 || snapshot) {
-      const mark = snapshot ? { snapshot: { index: snapshot.index, term: snapshot.term } } : {}
-      await this.storage.wal.append({ hardState, entries, ...mark }, ready.mustSync)
+      const mark = snapshot && { index: snapshot.index, term: snapshot.term }
+      await this.storage.wal.append({ hardState, entries, snapshot: mark }, ready.mustSync)
     }
     if (this.ending) return
     this.transport.send(ready.messagesAfterPersist)
@@ -399,6 +403,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     for (const read of ready.readStates) this.reads.answered(read, this.ticks)
     this.raft.advance()
     this.answerReads()
+    this.commitNotices.check()
     this.leadership.update()
     this.snapshotter.maybeStart(this.options.stateMachine)
     this.turns.passed()
@@ -449,6 +454,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     if (this.ending) return
     this.ending = stopped
     this.ticker?.cancel()
+    this.commitNotices.end()
     const failure = this.endedError()
     this.proposals.failAll(failure)
     this.reads.failAll(failure)

@@ -14,6 +14,16 @@ const tagBytes = 16
 /** Short results take memory that the process has. For longer ones, the kernel has to clear new pages each time. */
 const pieceBytes = 64 * 1024
 
+/** Random bytes that no nonce has used. Getting 12 of them takes as long as getting 3,000. */
+let unused: Buffer = Buffer.alloc(0)
+
+function nextNonce(): Buffer {
+  if (unused.length === 0) unused = randomBytes(256 * nonceBytes)
+  const nonce = unused.subarray(0, nonceBytes)
+  unused = unused.subarray(nonceBytes)
+  return nonce
+}
+
 /**
  * AES-256-GCM with a random nonce: nonce (12 bytes), ciphertext, tag (16 bytes). `context` is not stored, and
  * decrypting with another one fails. Source: NIST SP 800-38D, which allows 2^32 random nonces per key.
@@ -24,7 +34,7 @@ export function aesSeal(key: Uint8Array, plain: Uint8Array, context: Uint8Array)
 
 /** As `aesSeal`, for data in parts and with a result in parts, so that long data is not copied. */
 export function aesSealParts(key: Uint8Array, plain: readonly Uint8Array[], context: Uint8Array): Buffer[] {
-  const nonce = randomBytes(nonceBytes)
+  const nonce = nextNonce()
   const cipher = createCipheriv('aes-256-gcm', key, nonce)
   cipher.setAAD(context)
   const sealed: Buffer[] = []

@@ -30,6 +30,9 @@ interface Read {
   readonly expected: number
 }
 
+/** The groups of the ordinary tests. */
+export const coreGroups = [3, 5].flatMap((size) => Array.from({ length: 26 }, (_, i) => ({ seed: i + 1, size })))
+
 /**
  * A group of Raft cores alone: no promises, files or time. Each step delivers a message, lets time pass or finishes a
  * part of a member's turn, in random order, so a second has as many elections as a day of the larger simulations.
@@ -77,6 +80,7 @@ export class CoreGroup {
     const dice = rng.below(1000)
     if (dice < 420) this.deliver()
     else if (dice < 620) this.advance(member)
+    else if (dice < 660) member.raft?.sendCommit(member.raft.committed)
     else if (dice < 900) member.raft?.tick()
     else if (dice < 950) this.propose(member)
     else if (dice < 975) this.read(member)

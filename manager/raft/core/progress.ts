@@ -13,6 +13,8 @@ export class Progress {
   match = 0
   /** The next index to send. */
   next: number
+  /** The commit index in the last append. */
+  sentCommit = 0
   /** The index of the snapshot being sent, in state `snapshot`. */
   pendingSnapshot = 0
   /** Heard from since the last quorum check. */

@@ -361,6 +361,24 @@ export class Raft {
     return { ok: true }
   }
 
+  /** Whether this member leads, and a follower that can take an append was not sent the commit index. */
+  get hasUnsentCommit(): boolean {
+    const { r } = this
+    if (r.role !== Role.leader) return false
+    for (const [id, progress] of r.progress)
+      if (id !== r.id && progress.state === 'replicate' && !progress.blocked && progress.sentCommit < r.log.committed)
+        return true
+    return false
+  }
+
+  /**
+   * Sends the commit index to followers that were not sent `index` or a later one. Without this call, they learn it with
+   * the next entries or heartbeat.
+   */
+  sendCommit(index: number): void {
+    if (this.r.role === Role.leader) broadcastAppend(this.r, index)
+  }
+
   /** The transport could not deliver to a peer. */
   reportUnreachable(id: PeerId): void {
     handleUnreachable(this.r, id)
@@ -438,16 +456,16 @@ export class Raft {
     const { r } = this
     if (this.broadcastDue) {
       this.broadcastDue = false
-      if (r.role === Role.leader) broadcastAppend(r)
+      if (r.role === Role.leader) broadcastAppend(r, 0)
     }
     const hardState = this.hardChanged() ? r.hardState : undefined
     const entries = [...r.log.unstableEntries]
     const snapshot = r.log.unstableSnapshot
     const syncs = entries.length > 0 || snapshot !== undefined
     const ready: Ready = {
-      ...(this.softChanged() ? { softState: this.softState } : {}),
-      ...(hardState ? { hardState } : {}),
-      ...(snapshot ? { snapshot } : {}),
+      softState: this.softChanged() ? this.softState : undefined,
+      hardState,
+      snapshot,
       entries,
       mustSync:
         syncs ||

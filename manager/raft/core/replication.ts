@@ -29,9 +29,9 @@ export function appendAsLeader(r: RaftState, contents: readonly Pick<Entry, 'kin
   return index
 }
 
-/** Sends each member what it lacks. */
-export function broadcastAppend(r: RaftState): void {
-  for (const [id, progress] of r.progress) if (id !== r.id) sendAppend(r, id, progress, true)
+/** Sends each member the entries that it lacks, and the commit index unless it was sent `commit` or a later one. */
+export function broadcastAppend(r: RaftState, commit = r.log.committed): void {
+  for (const [id, progress] of r.progress) if (id !== r.id) sendAppend(r, id, progress, progress.sentCommit < commit)
 }
 
 /**
@@ -48,6 +48,7 @@ export function sendAppend(r: RaftState, to: PeerId, progress: Progress, evenEmp
   let bytes = 0
   for (const entry of entries) bytes += entryBytes(entry)
   r.send({ kind: 'append', to, prevIndex, prevTerm, commit: r.log.committed, entries })
+  progress.sentCommit = r.log.committed
   progress.sent(prevIndex + entries.length, entries.length, bytes)
   return true
 }
@@ -103,6 +104,9 @@ export function startRead(r: RaftState, from: PeerId, context: number): void {
     return
   }
   r.reads.add(from, context, r.log.committed)
+  // The follower has to apply up to this index before it answers.
+  const reader = from === r.id ? undefined : r.progress.get(from)
+  if (reader && reader.sentCommit < r.log.committed) sendAppend(r, from, reader, true)
   if (r.voters.size === 1 && r.voters.has(r.id)) confirmReads(r)
   else broadcastHeartbeat(r)
 }
@@ -139,9 +143,11 @@ export function handleAppendReply(r: RaftState, m: AppendReply): void {
     progress.becomeReplicate()
   } else if (progress.state === 'replicate') progress.inflights.freeTo(m.index)
 
-  if (maybeCommit(r)) broadcastAppend(r)
-  else if (m.from !== r.id && wasBlocked) sendAppend(r, m.from, progress, true)
+  // Most commits travel with the next entries: see `Raft.sendCommit`. Elections depend on those of membership changes.
+  const isUrgent = r.pendingConfIndex > r.log.committed || !committedInTerm(r)
+  if (maybeCommit(r) && isUrgent) broadcastAppend(r)
   if (m.from === r.id) return
+  if (wasBlocked) sendAppend(r, m.from, progress, progress.sentCommit < r.log.committed)
   while (sendAppend(r, m.from, progress, false));
   if (r.transferee === m.from && progress.match === r.log.lastIndex) r.send({ kind: 'timeoutNow', to: m.from })
 }
@@ -164,18 +170,21 @@ export function handleHeartbeatReply(r: RaftState, m: HeartbeatReply): void {
 
 /** A follower handles an append. */
 export function handleAppend(r: RaftState, m: Append): void {
-  const reply = { kind: 'appendReply', to: m.from, hintIndex: 0, hintTerm: 0 } as const
-  if (m.prevIndex < r.log.committed) {
-    r.send({ ...reply, index: r.log.committed, reject: false })
-    return
-  }
-  const last = r.log.maybeAppend(m.prevIndex, m.prevTerm, m.commit, m.entries)
+  const last =
+    m.prevIndex < r.log.committed ? r.log.committed : r.log.maybeAppend(m.prevIndex, m.prevTerm, m.commit, m.entries)
   if (last !== undefined) {
-    r.send({ ...reply, index: last, reject: false })
+    r.send({ kind: 'appendReply', to: m.from, index: last, reject: false, hintIndex: 0, hintTerm: 0 })
     return
   }
   const hint = r.log.conflictByTerm(m.prevIndex, m.prevTerm)
-  r.send({ ...reply, index: m.prevIndex, reject: true, hintIndex: hint.index, hintTerm: hint.term })
+  r.send({
+    kind: 'appendReply',
+    to: m.from,
+    index: m.prevIndex,
+    reject: true,
+    hintIndex: hint.index,
+    hintTerm: hint.term,
+  })
 }
 
 /** A follower handles a heartbeat. */

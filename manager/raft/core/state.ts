@@ -45,7 +45,7 @@ export interface StoredState extends StoredLog {
 }
 
 /** A `Message` without the fields that `send` sets. */
-type Outgoing<M = Message> = M extends Message ? Omit<M, 'from' | 'term'> & { term?: number } : never
+type Outgoing<M = Message> = M extends Message ? Omit<M, 'from' | 'term'> & { from?: PeerId; term?: number } : never
 
 /** These messages make promises that must survive a crash, so they wait for the disk. */
 const afterPersist: ReadonlySet<MessageKind> = new Set(['appendReply', 'voteReply', 'preVoteReply'])
@@ -109,8 +109,11 @@ export class RaftState {
     return this.voters.has(this.id) && !this.log.unstableSnapshot
   }
 
+  /** Completes the message in place, because a copy of objects of so many shapes is slow. */
   send(message: Outgoing): void {
-    const full = { ...message, from: this.id, term: message.term ?? this.term } as Message
+    message.from = this.id
+    message.term ??= this.term
+    const full = message as Message
     if (full.to === this.id || afterPersist.has(full.kind)) this.messagesAfterPersist.push(full)
     else this.messages.push(full)
   }

@@ -45,7 +45,7 @@ async function* wireBatches(batches: AsyncIterable<readonly Message[]>, sender: 
   let first = true
   for await (const messages of batches) {
     // The sender's address is sent once per stream.
-    yield { messages: messages.map(toWire), ...(first ? { sender } : {}) }
+    yield { messages: messages.map(toWire), sender: first ? sender : undefined }
     first = false
   }
 }

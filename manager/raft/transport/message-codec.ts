@@ -1,81 +1,112 @@
 import type { WireRaftEntry, WireRaftMessage, WireSnapshotMeta } from '#wire/raft-service.js'
 import { EntryKind, type Entry, type Message, type SnapshotMeta } from '../core/message.js'
 
-const empty: Omit<WireRaftMessage, 'kind' | 'from' | 'to' | 'term'> = {
-  index: 0,
-  logTerm: 0,
-  commit: 0,
-  reject: false,
-  force: false,
-  hintIndex: 0,
-  hintTerm: 0,
-  context: 0,
-  entries: [],
-}
+// Each write passes here several times, so objects are written out: spreading them took a tenth of a member's time.
 
 /** Encodes a message of the core as `RaftMessage` of proto/raft.proto. */
 export function toWire(m: Message): WireRaftMessage {
-  const wire: WireRaftMessage = { ...empty, kind: m.kind, from: m.from, to: m.to, term: m.term }
+  const wire: WireRaftMessage = {
+    kind: m.kind,
+    from: m.from,
+    to: m.to,
+    term: m.term,
+    index: 0,
+    logTerm: 0,
+    commit: 0,
+    reject: false,
+    force: false,
+    hintIndex: 0,
+    hintTerm: 0,
+    context: 0,
+    entries: [],
+  }
   switch (m.kind) {
     case 'preVote':
     case 'vote':
-      return { ...wire, index: m.lastIndex, logTerm: m.lastTerm, force: m.force }
+      wire.index = m.lastIndex
+      wire.logTerm = m.lastTerm
+      wire.force = m.force
+      return wire
     case 'preVoteReply':
     case 'voteReply':
-      return { ...wire, reject: m.reject }
+      wire.reject = m.reject
+      return wire
     case 'append':
-      return { ...wire, index: m.prevIndex, logTerm: m.prevTerm, commit: m.commit, entries: [...m.entries] }
+      wire.index = m.prevIndex
+      wire.logTerm = m.prevTerm
+      wire.commit = m.commit
+      wire.entries = [...m.entries]
+      return wire
     case 'appendReply':
-      return { ...wire, index: m.index, reject: m.reject, hintIndex: m.hintIndex, hintTerm: m.hintTerm }
+      wire.index = m.index
+      wire.reject = m.reject
+      wire.hintIndex = m.hintIndex
+      wire.hintTerm = m.hintTerm
+      return wire
     case 'heartbeat':
-      return { ...wire, commit: m.commit, context: m.readSequence }
+      wire.commit = m.commit
+      wire.context = m.readSequence
+      return wire
     case 'heartbeatReply':
-      return { ...wire, context: m.readSequence }
+      wire.context = m.readSequence
+      return wire
     case 'snapshot':
-      return { ...wire, snapshot: snapshotToWire(m.snapshot) }
+      wire.snapshot = snapshotToWire(m.snapshot)
+      return wire
     case 'timeoutNow':
       return wire
     case 'readIndex':
-      return { ...wire, context: m.context }
+      wire.context = m.context
+      return wire
     case 'readIndexReply':
-      return { ...wire, context: m.context, index: m.index }
+      wire.context = m.context
+      wire.index = m.index
+      return wire
   }
 }
 
 /** Decodes it. Undefined for a kind that only newer versions know. */
 export function fromWire(wire: WireRaftMessage): Message | undefined {
   const { kind, from, to, term, index, logTerm, commit, reject } = wire
-  const head = { from, to, term }
   switch (kind) {
     case 'preVote':
     case 'vote':
-      return { ...head, kind, lastIndex: index, lastTerm: logTerm, force: wire.force }
+      return { kind, from, to, term, lastIndex: index, lastTerm: logTerm, force: wire.force }
     case 'preVoteReply':
     case 'voteReply':
-      return { ...head, kind, reject }
+      return { kind, from, to, term, reject }
     case 'append':
-      return { ...head, kind, prevIndex: index, prevTerm: logTerm, commit, entries: wire.entries.map(entryFromWire) }
+      return {
+        kind,
+        from,
+        to,
+        term,
+        prevIndex: index,
+        prevTerm: logTerm,
+        commit,
+        entries: wire.entries.map(entryFromWire),
+      }
     case 'appendReply':
-      return { ...head, kind, index, reject, hintIndex: wire.hintIndex, hintTerm: wire.hintTerm }
+      return { kind, from, to, term, index, reject, hintIndex: wire.hintIndex, hintTerm: wire.hintTerm }
     case 'heartbeat':
-      return { ...head, kind, commit, readSequence: wire.context }
+      return { kind, from, to, term, commit, readSequence: wire.context }
     case 'heartbeatReply':
-      return { ...head, kind, readSequence: wire.context }
+      return { kind, from, to, term, readSequence: wire.context }
     case 'snapshot':
-      return wire.snapshot && { ...head, kind, snapshot: snapshotFromWire(wire.snapshot) }
+      return wire.snapshot && { kind, from, to, term, snapshot: snapshotFromWire(wire.snapshot) }
     case 'timeoutNow':
-      return { ...head, kind }
+      return { kind, from, to, term }
     case 'readIndex':
-      return { ...head, kind, context: wire.context }
+      return { kind, from, to, term, context: wire.context }
     case 'readIndexReply':
-      return { ...head, kind, context: wire.context, index }
+      return { kind, from, to, term, context: wire.context, index }
     default:
       return undefined
   }
 }
 
-function entryFromWire(wire: WireRaftEntry): Entry {
-  return { ...wire, kind: wire.kind === EntryKind.confChange ? EntryKind.confChange : EntryKind.normal }
+function entryFromWire({ term, index, kind, data }: WireRaftEntry): Entry {
+  return { term, index, kind: kind === EntryKind.confChange ? EntryKind.confChange : EntryKind.normal, data }
 }
 
 function snapshotToWire(meta: SnapshotMeta): WireSnapshotMeta {

@@ -8,14 +8,18 @@ import { RaftState } from '#manager/raft/core/state.js'
 import type { Entry, Message } from '#manager/raft/core/message.js'
 import type { Ready } from '#manager/raft/core/ready.js'
 import { replay } from '#test/unit/manager/raft/core/transcript.js'
-import { CoreGroup } from '../core-group.js'
+import { CoreGroup, coreGroups } from '../core-group.js'
 import { replaced, type PlantedFault } from './fault.js'
 
-/** `core.test.ts` runs the same groups for longer, without a fault. */
+/**
+ * Begins with the group that finds the fault soonest. The others follow, because the events of a seed change with the
+ * program. `core.test.ts` runs the same groups without a fault.
+ */
 const group =
   (seed: number, size = 3) =>
-  (): void =>
-    new CoreGroup(seed, size).run(10_000)
+  (): void => {
+    for (const one of [{ seed, size }, ...coreGroups]) new CoreGroup(one.seed, one.size).run(10_000)
+  }
 
 const transcript = (name: string) => (): void => {
   const source = readFileSync(join(import.meta.dirname, `../../data/raft/${name}.txt`), 'utf8')
