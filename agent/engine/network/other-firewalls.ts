@@ -130,9 +130,8 @@ export class OtherFirewalls implements Disposable {
       this.nftChanged = false
       try {
         const passed = new Set(withNft ? [] : this.names.filter((name) => !name.endsWith('legacy')))
-        for (const variant of this.present())
-          if ((withNft || 'listedIn' in variant) && (await this.openIptables(variant.program)))
-            passed.add(variant.program)
+        for (const variant of this.present(withNft))
+          if (await this.openIptables(variant.program)) passed.add(variant.program)
         if (withNft) {
           if (await this.openFirewalld()) passed.add('firewalld')
           this.tellOfOthers()
@@ -170,14 +169,17 @@ export class OtherFirewalls implements Disposable {
     this.dropping = dropping
   }
 
-  /** The variants that have rules in the kernel. Asking their programs about others could create tables. */
-  private present(): typeof variants {
+  /**
+   * The variants that have rules in the kernel. Asking their programs about others could create tables.
+   * Looking at nftables takes milliseconds, because its library reads all rules.
+   */
+  private present(withNft = true): typeof variants {
     const { kernel, untouched } = this.given
     return variants
       .filter(({ program }) => !untouched.includes(program.startsWith('ip6') ? 6 : 4))
       .filter((variant) =>
         'family' in variant
-          ? kernel.nft.hasTable(variant.family, 'filter')
+          ? withNft && kernel.nft.hasTable(variant.family, 'filter')
           : // The root of a user namespace may not read it, and nobody else has rules in its network namespace.
             !isInUserNamespace() &&
             kernel.run(() => readIfPresent(`/proc/thread-self/net/${variant.listedIn}`))?.includes('filter'),
