@@ -17,10 +17,11 @@ export function runFilter(program: Buffer, { architecture, call, args = [] }: Sy
   args.forEach((value, n) => data.setBigUint64(16 + n * 8, BigInt(value), isLittle))
   const view = new DataView(program.buffer, program.byteOffset, program.length)
   let loaded = 0
-  for (let at = 0; at < program.length; at += 8) {
+  let at = 0
+  const jump = (holds: boolean): void => void (at += view.getUint8(at + (holds ? 2 : 3)) * 8)
+  for (; at < program.length; at += 8) {
     const code = view.getUint16(at, isLittle)
     const operand = view.getUint32(at + 4, isLittle)
-    const jump = (holds: boolean): void => void (at += view.getUint8(at + (holds ? 2 : 3)) * 8)
     if (code === 0x20) loaded = data.getUint32(operand, isLittle)
     else if (code === 0x06) return operand
     else if (code === 0x05) at += operand * 8

@@ -1,5 +1,5 @@
-import { endianness } from 'node:os'
 import type { OciSeccomp } from './bundle/spec.js'
+import { Code, encodeProgram, type Instruction } from './classic-bpf.js'
 
 /**
  * Numbers of the system calls added after libseccomp 2.5.0 (Linux 5.10), which are the same on every processor
@@ -60,8 +60,7 @@ const allow = 0x7fff_0000
 /** SECCOMP_RET_ERRNO with ENOSYS. */
 const absent = 0x0005_0000 | 38
 
-/** Instructions of classic BPF (the kernel's Documentation/networking/filter.rst). */
-const Code = { load: 0x20, jumpEqual: 0x15, jumpGreaterEqual: 0x35, jumpGreater: 0x25, return: 0x06 } as const
+/** Places in the kernel's `struct seccomp_data`. */
 const [callOffset, architectureOffset] = [0, 4]
 
 /**
@@ -99,20 +98,5 @@ export function newerSyscallsStub(profile: OciSeccomp, isKnown: (name: string) =
     ]
     instructions.push([Code.load, 0, 0, architectureOffset], [Code.jumpEqual, 0, block.length, number], ...block)
   }
-  return encode(instructions)
-}
-
-/** The code, the instructions to skip if a comparison is true or false, and the operand. */
-type Instruction = [code: number, ifTrue: number, ifFalse: number, operand: number]
-
-function encode(instructions: readonly Instruction[]): Buffer {
-  const bytes = new DataView(new ArrayBuffer(instructions.length * 8))
-  const littleEndian = endianness() === 'LE'
-  instructions.forEach(([code, ifTrue, ifFalse, operand], n) => {
-    bytes.setUint16(n * 8, code, littleEndian)
-    bytes.setUint8(n * 8 + 2, ifTrue)
-    bytes.setUint8(n * 8 + 3, ifFalse)
-    bytes.setUint32(n * 8 + 4, operand, littleEndian)
-  })
-  return Buffer.from(bytes.buffer)
+  return encodeProgram(instructions)
 }

@@ -23,7 +23,14 @@ export class SeccompCache {
     const { seccomp } = spec.linux
     if (!seccomp || !runtime.isCrun) return spec
     const filter = await this.filterOf(seccomp)
-    return filter === undefined ? spec : { ...spec, annotations: { ...spec.annotations, [filterAnnotation]: filter } }
+    if (filter === undefined) return spec
+    // crun would parse the rules for each start and exec, and not use them. Without them, a list of allowed calls allows none.
+    const syscalls = seccomp.defaultAction === 'SCMP_ACT_ERRNO' ? [] : seccomp.syscalls
+    return {
+      ...spec,
+      linux: { ...spec.linux, seccomp: { ...seccomp, syscalls } },
+      annotations: { ...spec.annotations, [filterAnnotation]: filter },
+    }
   }
 
   private filterOf(profile: OciSeccomp): Promise<string | undefined> {

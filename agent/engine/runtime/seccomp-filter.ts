@@ -1,7 +1,9 @@
 import { TimeSlice } from '../kernel/time-slice.js'
 import { knowsSyscall, SyscallFilter, type SyscallCondition } from '../kernel/seccomp.js'
 import type { OciSeccomp, OciSyscallRule } from './bundle/spec.js'
+import { decodeProgram, encodeProgram } from './classic-bpf.js'
 import { newerSyscallsStub } from './newer-syscalls.js'
+import { shortenFilter } from './shorten-filter.js'
 
 /** `SECCOMP_RET_*` of the kernel. */
 const actions: Readonly<Record<string, number>> = {
@@ -22,6 +24,12 @@ const eperm = 1
  * host's libseccomp. Throws if libseccomp is not installed or refuses the profile.
  */
 export async function compileSeccomp(profile: OciSeccomp): Promise<Buffer> {
+  const program = shortenFilter(decodeProgram(await compileWithLibrary(profile)))
+  return Buffer.concat([newerSyscallsStub(profile, knowsSyscall), encodeProgram(program)])
+}
+
+/** The program as libseccomp writes it. */
+export async function compileWithLibrary(profile: OciSeccomp): Promise<Buffer> {
   const slice = new TimeSlice()
   using filter = new SyscallFilter(actionOf(profile.defaultAction, profile.defaultErrnoRet))
   for (const name of profile.architectures ?? []) filter.addArchitecture(name.replace(/^SCMP_ARCH_/, '').toLowerCase())
@@ -35,7 +43,7 @@ export async function compileSeccomp(profile: OciSeccomp): Promise<Buffer> {
       }
     }
   }
-  return Buffer.concat([newerSyscallsStub(profile, knowsSyscall), await filter.compile()])
+  return await filter.compile()
 }
 
 function actionOf(name: string, errno = eperm): number {

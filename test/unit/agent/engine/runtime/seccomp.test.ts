@@ -1,11 +1,14 @@
 import { strict as assert } from 'node:assert'
 import { existsSync, readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
+import fc from 'fast-check'
 import { allCapabilities, defaultCapabilities } from '#engine/runtime/bundle/capabilities.js'
 import { customSeccomp, defaultSeccomp } from '#engine/runtime/bundle/seccomp.js'
 import type { OciSeccomp } from '#engine/runtime/bundle/spec.js'
+import { decodeProgram, encodeProgram } from '#engine/runtime/classic-bpf.js'
 import { newerSyscallsStub } from '#engine/runtime/newer-syscalls.js'
-import { compileSeccomp } from '#engine/runtime/seccomp-filter.js'
+import { compileSeccomp, compileWithLibrary } from '#engine/runtime/seccomp-filter.js'
+import { shortenFilter } from '#engine/runtime/shorten-filter.js'
 import { runFilter } from '#test/support/bpf.js'
 
 /** Docker's published profile. It is kept beside the project, like the definitions of the Engine API. */
@@ -44,7 +47,7 @@ describe("the default filter of system calls is Docker's", () => {
 
 describe('a compiled filter of system calls', () => {
   const [allowed, refused, absent] = [0x7fff0000, 0x50001, 0x50026]
-  const [x64, x86, arm64] = [0xc000003e, 0x40000003, 0xc00000b7]
+  const [x64, x86, arm64, arm] = [0xc000003e, 0x40000003, 0xc00000b7, 0x40000028]
   const profile = defaultSeccomp(defaultCapabilities, 'x64') as OciSeccomp
 
   it('allows only what the profile allows', async () => {
@@ -60,6 +63,45 @@ describe('a compiled filter of system calls', () => {
     assert.deepEqual([on(x64, personality, 8), on(x64, personality, 0x40000)], [allowed, refused])
     assert.equal(on(x64, kexecLoad), refused)
     assert.equal(on(x64, 9999), absent)
+  })
+
+  /** Asserts that the shortened program answers every call as libseccomp's does. Returns its part of the length. */
+  async function shortenedPart(one: OciSeccomp, argumentValues: readonly number[]): Promise<number> {
+    const original = await compileWithLibrary(one)
+    const shorter = encodeProgram(shortenFilter(decodeProgram(original)))
+    const numbers = Array.from({ length: 560 }, (_, call) => call)
+    const calls = [...numbers, ...numbers.map((call) => 0x40000000 + call), 0xf0002, 0x7fffffff, 0xfffffffe, 0xffffffff]
+    for (const architecture of [x64, x86, arm64, arm])
+      for (const call of calls)
+        for (const value of argumentValues) {
+          const data = { architecture, call, args: [value] }
+          if (runFilter(shorter, data) !== runFilter(original, data)) assert.fail(`differs for ${JSON.stringify(data)}`)
+        }
+    return shorter.length / original.length
+  }
+
+  for (const arch of ['x64', 'arm64'])
+    it(`has the answers of libseccomp's program in less than half its length, on ${arch}`, async () => {
+      const values = [0, 1, 8, 38, 40, 0x20000, 0x1000_0000, 0xffffffff, 2 ** 32 + 8]
+      assert.ok((await shortenedPart(defaultSeccomp(defaultCapabilities, arch) as OciSeccomp, values)) < 0.5)
+    })
+
+  it("has the answers of libseccomp's program for any profile", async function () {
+    this.timeout(30_000)
+    const actions = ['SCMP_ACT_ALLOW', 'SCMP_ACT_ERRNO', 'SCMP_ACT_KILL_PROCESS', 'SCMP_ACT_LOG']
+    const names = profile.syscalls[0]?.names ?? []
+    // Each call gets one of the actions, with a condition from 4 on.
+    const choices = fc.array(fc.nat(4), { minLength: names.length, maxLength: names.length })
+    const property = fc.asyncProperty(fc.constantFrom(...actions), choices, fc.nat(30), async (other, chosen, gap) => {
+      const syscalls = names.flatMap((name, n): OciSeccomp['syscalls'] => {
+        const choice = chosen[n - (n % (gap + 1))] ?? 0
+        const action = actions[choice % actions.length] ?? ''
+        const args = choice >= actions.length && n % 8 === 0 ? [{ index: 0, op: 'SCMP_CMP_EQ', value: 1 }] : []
+        return action === other || /^(socket|ipc)call$|^ipc$/.test(name) ? [] : [{ names: [name], action, args }]
+      })
+      await shortenedPart({ defaultAction: other, architectures: ['SCMP_ARCH_X86_64'], syscalls }, [0, 1])
+    })
+    await fc.assert(property, { numRuns: 20 })
   })
 
   it('handles system calls that are newer than libseccomp', () => {
