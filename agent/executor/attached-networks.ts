@@ -115,7 +115,7 @@ export class AttachedNetworks implements NetworkProvider {
     const local = this.local(ref)
     if (local) return local.name
     const network = await this.ask(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
-    return network?.spec.name ?? this.given.controller.inspect(ref).name
+    return network?.spec.name ?? this.given.controller.find(ref).name
   }
 
   async connect(containerId: string, ref: string, settings: EndpointSettings): Promise<EndpointInfo> {
@@ -142,7 +142,7 @@ export class AttachedNetworks implements NetworkProvider {
 
   async disconnect(containerId: string, ref: string): Promise<void> {
     const { controller } = this.given
-    const { id } = controller.inspect(ref)
+    const { id } = controller.find(ref)
     await controller.disconnect(containerId, ref)
     await this.giveBack(this.held.get(keyOf(containerId, id)))
   }
@@ -175,7 +175,7 @@ export class AttachedNetworks implements NetworkProvider {
   published: NetworkProvider['published'] = (containerId) => this.given.controller.published(containerId)
   endpointsOf: NetworkProvider['endpointsOf'] = (containerId) => this.given.controller.endpointsOf(containerId)
   recover: NetworkProvider['recover'] = (live) => this.given.controller.recover(live)
-  inspect: NetworkProvider['inspect'] = (ref) => this.given.controller.inspect(ref)
+  find: NetworkProvider['find'] = (ref) => this.given.controller.find(ref)
   setLinks: NetworkProvider['setLinks'] = (containerId, network, linkedTo) =>
     this.given.controller.setLinks(containerId, network, linkedTo)
   serveNames: NetworkProvider['serveNames'] = (containerId, resolver) =>
@@ -316,9 +316,9 @@ export class AttachedNetworks implements NetworkProvider {
     return this.managers
   }
 
-  private local(ref: string): ReturnType<NetworkController['inspect']> | undefined {
+  private local(ref: string): ReturnType<NetworkController['find']> | undefined {
     try {
-      return this.given.controller.inspect(ref)
+      return this.given.controller.find(ref)
     } catch (thrown) {
       if (kindOf(thrown) === ErrorKind.notFound) return undefined
       throw thrown

@@ -11,6 +11,7 @@ import type { Conmon } from '../runtime/conmon.js'
 import type { ExitWatch } from '../runtime/exit-watch.js'
 import type { OciRuntimes } from '../runtime/oci-runtimes.js'
 import type { SeccompCache } from '../runtime/seccomp-cache.js'
+import type { StartNamespaces } from '../runtime/start-namespaces.js'
 import type { DnsSettings } from '../network/dns/resolv-conf.js'
 import type { Background } from './background.js'
 import type { CdiRegistry } from './cdi/registry.js'
@@ -49,6 +50,8 @@ export interface EngineSettings {
   logOptions: Record<string, string>
   /** Where vendors place their files of the Container Device Interface. */
   cdiFolders: readonly string[]
+  /** From this number of running containers on, the next are started in `StartNamespaces`. */
+  manyContainers: number
   /** The users of containers on the host. By default, they are the same. */
   idMapping?: IdMapping
   /** The ids for containers with users of their own (`--userns auto`). Throws `invalid` if this host has none. */
@@ -68,6 +71,7 @@ export const defaultEngineSettings: EngineSettings = {
   logDriver: 'json-file',
   logOptions: {},
   cdiFolders: [],
+  manyContainers: 24,
 }
 
 /** The properties of this host. */
@@ -116,6 +120,7 @@ export interface EngineContext {
   network: NetworkProvider
   runtimes: OciRuntimes
   conmon: Conmon
+  startNamespaces: StartNamespaces
   seccomp: SeccompCache
   appArmor: AppArmor
   cgroups: Cgroups

@@ -26,6 +26,7 @@ import type { RuntimeChoice } from '../runtime/oci-runtime.js'
 import { OciRuntimes } from '../runtime/oci-runtimes.js'
 import { changesOf } from '../snapshot/diff.js'
 import { SeccompCache } from '../runtime/seccomp-cache.js'
+import { StartNamespaces } from '../runtime/start-namespaces.js'
 import type { ImageUser } from '../image/image-record.js'
 import { readArchive, statPath, writeArchive, type WriteArchiveOptions } from './files/archive.js'
 import { attachContainer } from './io/attach.js'
@@ -156,6 +157,11 @@ export class Engine implements AsyncDisposable {
       observer: { onAction: () => undefined, onNetworkAction: () => undefined, onHealthCheck: () => undefined },
       logs: new ContainerLogs({ paths, clock: shared.clock, rng: shared.rng, log, plugins: logPlugins }),
       conmon: new Conmon(conmonProgram, paths.socketDir, onSupervisor),
+      startNamespaces: new StartNamespaces(
+        [conmonProgram, runtimes.byDefault.program, ...paths.ofEveryStart],
+        shared.clock,
+        log,
+      ),
       cgroups: new Cgroups(cgroupMode, shared.clock),
       exitWatch: new ExitWatch(
         paths.exitDir,
@@ -228,6 +234,7 @@ export class Engine implements AsyncDisposable {
     this.context.stats.close()
     for (const container of store.all()) container.hub?.end()
     this.context.cgroups.removeIfEmpty(settings.cgroupParent ?? paths.cgroupParent)
+    this.context.startNamespaces[Symbol.dispose]()
     runtimes[Symbol.dispose]()
     events.close()
   }

@@ -41,9 +41,13 @@ export class EnginePaths {
   stagedMounts(id: string): string {
     return join(this.execRoot, 'staged', id)
   }
+  /** Secrets and configs of tasks. */
+  get taskFilesDir(): string {
+    return join(this.execRoot, 'tasks')
+  }
   /** The folders whose files the daemon itself writes for containers, with the containers' owners. */
   get ownFiles(): string[] {
-    return [join(this.execRoot, 'tasks'), join(this.dataRoot, 'builds'), join(this.dataRoot, 'build-cache')]
+    return [this.taskFilesDir, join(this.dataRoot, 'builds'), join(this.dataRoot, 'build-cache')]
   }
   exec(id: string, execId: string): string {
     return join(this.bundle(id), `exec-${execId.slice(0, 16)}`)
@@ -79,6 +83,12 @@ export class EnginePaths {
   }
   resolvConf(id: string): string {
     return join(this.container(id), 'resolv.conf')
+  }
+
+  /** The folders that supervisors and runtimes use for any container. */
+  get ofEveryStart(): string[] {
+    const { runtimeRoot, exitDir, bundlesDir, socketDir, containersDir, taskFilesDir } = this
+    return [runtimeRoot, exitDir, bundlesDir, socketDir, containersDir, taskFilesDir]
   }
 
   /** The control group above this daemon's containers. Daemons on one kernel have different exec roots. */

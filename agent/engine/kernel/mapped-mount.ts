@@ -21,7 +21,7 @@ const mountSetattr = syscall<[number, number, string, number, Uint8Array, number
 
 /** From `linux/mount.h` and `linux/fcntl.h`. */
 const currentFolder = -100
-const cloneTree = 1
+const cloning = 1
 const closeOnExec = 0o2000000
 const recursively = 0x8000
 const emptyPath = 0x1000
@@ -36,16 +36,25 @@ const privateMount = 1n << 18n
  * cannot do that, `ENOSYS` before Linux 5.12.
  */
 export function mountMapped(source: string, target: string, namespace: number): void {
-  const tree = withDetail(source, () =>
-    openTree(openTreeNumber, currentFolder, source, cloneTree | closeOnExec | recursively),
-  )
+  const tree = cloneTree(source, true)
   try {
     // struct mount_attr: flags to set and to clear, the propagation, the user namespace.
     const attributes = new BigUint64Array([idMapAttribute, 0n, privateMount, BigInt(namespace)])
     const bytes = new Uint8Array(attributes.buffer)
     withDetail(source, () => mountSetattr(mountSetattrNumber, tree, '', emptyPath, bytes, bytes.length))
-    withDetail(target, () => moveMount(moveMountNumber, tree, '', currentFolder, target, moveFromEmptyPath))
+    attachTree(tree, target)
   } finally {
     closeSync(tree)
   }
+}
+
+/** Opens a bind mount of `source` that is not attached anywhere yet (open_tree(2)). The caller closes it. */
+export function cloneTree(source: string, recursive: boolean): number {
+  const flags = cloning | closeOnExec | (recursive ? recursively : 0)
+  return withDetail(source, () => openTree(openTreeNumber, currentFolder, source, flags))
+}
+
+/** Mounts the result of `cloneTree`, also in another mount namespace. */
+export function attachTree(tree: number, target: string): void {
+  withDetail(target, () => moveMount(moveMountNumber, tree, '', currentFolder, target, moveFromEmptyPath))
 }

@@ -195,7 +195,7 @@ function unescapePath(escaped: string): string {
 
 /** Whether a process has this very file mounted, as containers do that were given the file instead of its folder. */
 export async function isFileMounted(path: string): Promise<boolean> {
-  const own = placeOf(realpathSync(path), parseMountInfo(await readFile('/proc/self/mountinfo', 'utf8')))
+  const own = placeOf(realpathSync(path), listMounts())
   if (!own) return false
   for (const name of readdirSync('/proc')) {
     if (!/^\d+$/.test(name)) continue

@@ -290,12 +290,17 @@ export class NetworkController implements Disposable {
     return this.networks.hasDefault
   }
 
-  /** The name of a network that a container can be connected to. Throws like `inspect`. */
+  /** The name of a network that a container can be connected to. Throws like `find`. */
   async nameOf(ref: string): Promise<string> {
     return this.networks.resolve(ref).name
   }
 
   /** Finds a network by id, name or prefix of the id. Throws `notFound`, or `invalid` if several match. */
+  find(ref: string): Network {
+    return publicNetwork(this.networks.resolve(ref))
+  }
+
+  /** The same with its containers. */
   inspect(ref: string): NetworkDetails {
     const network = this.networks.resolve(ref)
     const members = this.endpoints.ofNetwork(network.id).map((endpoint) => [endpoint.containerId, memberOf(endpoint)])

@@ -8,6 +8,7 @@ import { connectSeqpacket, type SeqpacketConnection } from '../kernel/seqpacket.
 import { spawnWithFds } from '../kernel/spawn.js'
 import { runtimeEnv, type OciRuntime } from './oci-runtime.js'
 import { execFailure, failureLogArgs, lastWords, runtimeError } from './runtime-error.js'
+import type { StartNamespace } from './start-namespaces.js'
 
 /**
  * conmon, the supervisor of one container. Its protocol is defined by `--help` and the source
@@ -29,6 +30,8 @@ export interface ConmonStart {
   stdin: boolean
   /** Whether the container's stdin stays open when the attach connection closes. */
   leaveStdinOpen: boolean
+  /** The mount namespace of conmon and the runtime. By default, the daemon's. */
+  namespace?: StartNamespace
 }
 
 export interface ConmonExecStart {
@@ -86,7 +89,8 @@ export class Conmon {
       ...(start.stdin ? ['-i'] : []),
       ...(start.leaveStdinOpen ? ['--leave-stdin-open'] : []),
     ]
-    const { messages, ended, saidBeforeItsEnd } = this.spawn(args, start.bundle)
+    const spawn = (): Spawned => this.spawn(args, start.bundle)
+    const { messages, ended, saidBeforeItsEnd } = start.namespace ? start.namespace.run(spawn) : spawn()
     const created = await first(messages)
     if (!created)
       throw internal(

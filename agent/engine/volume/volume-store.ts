@@ -251,6 +251,12 @@ export class VolumeStore {
     return folder
   }
 
+  /** Whether it is a folder in the data root, and not a mount or a plugin's. */
+  isPlainFolder(name: string): boolean {
+    const record = this.records.get(name)
+    return record?.driver === localDriver && !needsMount(record)
+  }
+
   /** The container no longer uses the volume: unmounts it after the last one. May be repeated. */
   async release(name: string, containerId: string): Promise<void> {
     const driver = await this.letGo(name, containerId)

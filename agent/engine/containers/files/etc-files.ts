@@ -113,7 +113,7 @@ function fileOwner(context: EngineContext, container: Container): string {
 export function hostGateways({ settings, network }: Pick<EngineContext, 'settings' | 'network'>): readonly string[] {
   if (settings.hostGateways.length > 0) return settings.hostGateways
   return network
-    .inspect('bridge')
+    .find('bridge')
     .ipam.config.map((config) => config.gateway)
     .filter((gateway) => gateway !== '')
 }

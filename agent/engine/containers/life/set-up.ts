@@ -29,6 +29,7 @@ import { containerSpec } from './container-spec.js'
 import { whileSourcesAnswer } from './silent-sources.js'
 import { fillVolume, fillVolumes } from './fill-volumes.js'
 import { removeStaged, StagedMounts } from './staged-mounts.js'
+import { openStartNamespace } from './start-namespace.js'
 import { checkParts, partOf, type VolumePart } from './volume-parts.js'
 
 /** The first kernel with mount_setattr(2), which makes whole trees read-only. */
@@ -250,7 +251,7 @@ function tellNetworks(context: EngineContext, container: Container, action: 'con
 /** Empty for a removed network. */
 function driverOf(context: EngineContext, networkId: string): string {
   try {
-    return context.network.inspect(networkId).driver
+    return context.network.find(networkId).driver
   } catch (thrown) {
     if (kindOf(thrown) === 'notFound') return ''
     throw thrown
@@ -298,6 +299,7 @@ const supervisor: SetUpStep = {
     const withFilter = await context.seccomp.withFilter(runtime, spec)
     writeFileSync(join(folder, 'config.json'), JSON.stringify(withFilter), { mode: 0o600 })
     const sources = draft.mounts.flatMap((mount) => (mount.kind === 'bind' ? [mount.source] : []))
+    using namespace = openStartNamespace(context, container, runtime, spec)
     const creating = context.conmon.create({
       id,
       name: record.name,
@@ -309,6 +311,7 @@ const supervisor: SetUpStep = {
       terminal: config.Tty ?? false,
       stdin: config.OpenStdin ?? false,
       leaveStdinOpen: !config.StdinOnce,
+      ...(namespace && { namespace }),
     })
     const made = await whileSourcesAnswer(context.clock, context.files, sources, creating)
     const process = identify(made.pid)

@@ -1,6 +1,6 @@
 import { invalid, kindOf, notFound, StatusError } from '#base/errors.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
-import type { NetworkDetails } from '../../network/types.js'
+import type { Network } from '../../network/types.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { updateLinkedHosts, writeHosts } from '../files/etc-files.js'
@@ -36,7 +36,7 @@ export function disconnectNetwork(context: EngineContext, container: Container, 
   return container.exclusive(async () => {
     const { record } = container
     // Only the managers know a cluster network that no container here uses.
-    const name = !container.isUp && network in record.networks ? network : context.network.inspect(network).name
+    const name = !container.isUp && network in record.networks ? network : context.network.find(network).name
     if (name === 'host' && record.hostConfig.NetworkMode === 'host')
       throw invalid('cannot disconnect container from host network - container was created in host network mode')
     if (container.isUp) {
@@ -54,9 +54,9 @@ export function disconnectNetwork(context: EngineContext, container: Container, 
  * Finds a network by name or id if this host knows it. It does not know cluster networks without containers here, or
  * networks that do not exist yet.
  */
-export function knownNetwork({ network }: Pick<EngineContext, 'network'>, ref: string): NetworkDetails | undefined {
+export function knownNetwork({ network }: Pick<EngineContext, 'network'>, ref: string): Network | undefined {
   try {
-    return network.inspect(ref)
+    return network.find(ref)
   } catch (thrown) {
     if (kindOf(thrown) === 'notFound') return undefined
     throw thrown

@@ -41,7 +41,7 @@ export type NetworkProvider = Pick<
   | 'endpointsOf'
   | 'removeSandbox'
   | 'recover'
-  | 'inspect'
+  | 'find'
   | 'serveNames'
   | 'nameOf'
   | 'hasDefault'
@@ -78,6 +78,8 @@ export interface VolumeProvider {
   }): Promise<VolumeInfo>
   /** Mounts it for a container and returns the folder. May be repeated. Throws `notFound`. */
   acquire(name: string, containerId: string, place?: VolumePlace): Promise<VolumeFolder>
+  /** Whether it is a folder in the data root, and not a mount or a plugin's. */
+  isPlainFolder(name: string): boolean
   /** The container no longer uses it. May be repeated. */
   release(name: string, containerId: string): Promise<void>
   /**

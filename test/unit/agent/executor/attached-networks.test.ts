@@ -16,7 +16,7 @@ class FakeController {
   known = new Map([['bridge', { id: 'bridge', name: 'bridge', scope: 'local' }]])
   failure: Error | undefined
   readonly settings: EndpointSettings[] = []
-  inspect(ref: string) {
+  find(ref: string) {
     const found = [...this.known.values()].find(({ id, name }) => id === ref || name === ref)
     if (!found) throw notFound(`network ${ref} not found`)
     return { ...found, containers: {} }
@@ -36,7 +36,7 @@ class FakeController {
     return endpoint
   }
   async disconnect(containerId: string, ref: string) {
-    this.drop(({ containerId: id, networkId }) => id === containerId && networkId === this.inspect(ref).id)
+    this.drop(({ containerId: id, networkId }) => id === containerId && networkId === this.find(ref).id)
   }
   async removeSandbox(containerId: string) {
     this.drop((endpoint) => endpoint.containerId === containerId)
