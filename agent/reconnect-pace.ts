@@ -3,7 +3,10 @@ import type { Rng } from '#base/rng.js'
 
 /** A manager that is gone refuses sooner than this. One that fails later may be overloaded. */
 const slowRefusalMs = 2_000
-/** After each such failure the spread doubles, up to this many times that of the managers, who wait that long. */
+/**
+ * The first such failure may only mean a long election. With each further one the spread doubles, up to this many times
+ * that of the managers, who wait that long.
+ */
 const spreadFactorMax = 4
 
 /**
@@ -34,8 +37,9 @@ export class ReconnectPace {
   /** The pause after an attempt that failed after `tookMs`. */
   afterAttempt(tookMs: number): number {
     if (tookMs < slowRefusalMs) return this.backoff.nextMs()
+    const pauseMs = this.backoff.nextMs() + this.spread()
     this.factor = Math.min(spreadFactorMax, this.factor * 2)
-    return this.backoff.nextMs() + this.spread()
+    return pauseMs
   }
 
   private spread(): number {

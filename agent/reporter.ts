@@ -1,5 +1,7 @@
 import { onAbort } from '#base/abort.js'
+import type { Clock, Timer } from '#base/clock.js'
 import { deepEqual } from '#model/equality.js'
+import { TaskState } from '#model/task-state.js'
 import type { TaskStatus } from '#model/task.js'
 import type { TaskStatusUpdate } from '#wire/dispatcher-service.js'
 
@@ -15,24 +17,40 @@ export class Reporter {
   private readonly latest = new Map<string, TaskStatus>()
   private readonly unsent = new Set<string>()
   private wake: (() => void) | undefined
+  /** Tasks with a status that may soon be replaced. */
+  private readonly heldBack = new Set<string>()
+  private holding: { delayMs: number; clock: Clock } | undefined
+  private release: Timer | undefined
 
   /** The number of tasks whose status has not arrived yet. */
   get pending(): number {
-    return this.unsent.size
+    return this.unsent.size + this.heldBack.size
   }
 
   /** Records a task's status, replacing an older one that was not sent yet. */
   report(taskId: string, status: TaskStatus): void {
     if (deepEqual(this.latest.get(taskId), status)) return
     this.latest.set(taskId, status)
+    if (this.holding && status.state < TaskState.running && !this.unsent.has(taskId)) {
+      this.heldBack.add(taskId)
+      this.release ??= this.holding.clock.setTimer(this.holding.delayMs, () => this.releaseAll())
+      return
+    }
+    this.heldBack.delete(taskId)
     this.unsent.add(taskId)
     this.wake?.()
+  }
+
+  /** From now on, the steps of a task before `running` wait up to this long for the next one. */
+  holdBack(delayMs: number, clock: Clock): void {
+    this.holding = delayMs > 0 ? { delayMs, clock } : undefined
   }
 
   /** The task was removed from this node. */
   forget(taskId: string): void {
     this.latest.delete(taskId)
     this.unsent.delete(taskId)
+    this.heldBack.delete(taskId)
   }
 
   /**
@@ -40,6 +58,7 @@ export class Reporter {
    * loses nothing.
    */
   async run(send: (updates: TaskStatusUpdate[]) => Promise<void>, signal: AbortSignal): Promise<void> {
+    this.releaseAll()
     for (const taskId of this.latest.keys()) this.unsent.add(taskId)
     using _listener = onAbort(signal, () => this.wake?.())
     while (!signal.aborted) {
@@ -52,6 +71,14 @@ export class Reporter {
       }
       await this.sendSome(send)
     }
+  }
+
+  private releaseAll(): void {
+    this.release?.cancel()
+    this.release = undefined
+    for (const taskId of this.heldBack) this.unsent.add(taskId)
+    this.heldBack.clear()
+    this.wake?.()
   }
 
   private async sendSome(send: (updates: TaskStatusUpdate[]) => Promise<void>): Promise<void> {

@@ -1,10 +1,10 @@
-import { onAbort } from '#base/abort.js'
+import { onAbort, unlessAborted } from '#base/abort.js'
+import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { jittered, type Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
-import { unlessAborted } from '#base/abort.js'
 import { CertificateState, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
 import {
   dispatcherService,
@@ -15,6 +15,7 @@ import {
   type SessionMessage,
   type WeightedPeer,
 } from '#wire/dispatcher-service.js'
+import type { ConnectionPool } from '#wire/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf, type Transport } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
@@ -26,7 +27,7 @@ import type { Reporter } from './reporter.js'
 export interface SessionDeps {
   identity: SessionIdentity
   managers: ManagerList
-  connections: { to(address: string): Transport; stopConnecting?(address: string): void }
+  connections: Pick<ConnectionPool, 'to'> & Partial<Pick<ConnectionPool, 'stopConnecting' | 'check'>>
   consumer: AssignmentConsumer
   /** Without it, network tables are not requested. */
   networks?: NetworkConsumer
@@ -56,6 +57,11 @@ export interface SessionIdentity {
   trustRoots(rootsPem: string): Promise<void>
 }
 
+export interface ManagerConnection {
+  transport: Transport
+  left: AbortSignal
+}
+
 /** Used until the manager sets another. */
 const firstHeartbeatMs = 5_000
 /** How long a manager may take to start the session. */
@@ -79,6 +85,8 @@ export class Session {
   /** No further session will start. */
   private over = false
   private readonly deliveries = new Sequencer()
+  /** The manager of the last session. `left` is aborted when a session begins with another. */
+  private last: { address: string; left: AbortController } | undefined
   /** Callers that wait for a session. */
   private readonly waiting = new Set<() => void>()
 
@@ -123,6 +131,16 @@ export class Session {
     }
   }
 
+  /**
+   * The connection of this session, once there is one, for streams that outlast a session. They should end when `left`
+   * is aborted, because only heartbeats show that a connection is lost. Rejects as `connected` does.
+   */
+  async connection(signal: AbortSignal): Promise<ManagerConnection> {
+    await this.connected(signal)
+    const { address, left } = must(this.last, 'a session has begun')
+    return { transport: this.deps.connections.to(address), left: left.signal }
+  }
+
   /** Reports the state of this node's data path to the managers. */
   async reportDataPath(report: Omit<ReportDataPathRequest, 'sessionId'>, signal: AbortSignal): Promise<void> {
     await this.dispatcher().reportDataPath(
@@ -148,13 +166,17 @@ export class Session {
           await this.once(address, signal, () => this.pace.reset())
         } catch (thrown) {
           if (signal.aborted) return
-          if (this.restart?.signal.aborted) continue
+          if (this.restart?.signal.aborted) {
+            if (this.current.connected) again = address
+            continue
+          }
           if (kindOf(thrown) === 'notFound') this.sessionId = ''
           const hadBegun = this.current.connected
           // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
           if (hadBegun && this.pace.spreadMs > 0 && kindOf(thrown) !== 'deadline') again = address
           else if (address !== undefined) managers.failed(address)
           if (address !== undefined) this.deps.connections.stopConnecting?.(address)
+          if (address !== undefined && kindOf(thrown) === 'deadline') this.deps.connections.check?.(address)
           this.current = { connected: false, error: messageOf(thrown) }
           log.warn(`session with manager ${address ?? '(none)'} ended`, { err: thrown })
           const pauseMs = hadBegun ? this.pace.afterSession() : this.pace.afterAttempt(clock.monotonicMs() - startMs)
@@ -180,6 +202,10 @@ export class Session {
       begun()
       this.deps.managers.answered(address)
       this.current = { connected: true, manager: address }
+      if (this.last?.address !== address) {
+        this.last?.left.abort(new StatusError('cancelled', 'this node has changed its manager'))
+        this.last = { address, left: new AbortController() }
+      }
       for (const wake of [...this.waiting]) wake()
       this.deps.log.info(`session with manager ${address} begun`, { session: this.sessionId })
       await all(ended, [
@@ -284,8 +310,9 @@ export class Session {
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
       periodMs = nextMs
       this.pace.spreadMs = answer.reconnectSpreadMs
+      this.deps.reporter.holdBack(answer.reportDelayMs, clock)
       // Slightly early, because the transfer takes time too.
-      await delay(clock, Math.max(1, jittered(rng, periodMs * 0.85, 0.1)), signal)
+      await delay(clock, answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1)), signal)
     }
   }
 

@@ -15,9 +15,10 @@ import type { Client } from '#wire/service-table.js'
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
 import type { Rng } from '#base/rng.js'
-import { clientOf, type Transport } from '#wire/transport.js'
+import { clientOf } from '#wire/transport.js'
 import { containerName, TaskLabel } from '../executor/container-spec.js'
 import { hasRun, type TaskEngine, type TaskEvents } from '../executor/task-engine.js'
+import type { ManagerConnection } from '../session.js'
 import { MessageMerge } from './message-merge.js'
 import { logMessages } from './task-log.js'
 
@@ -163,9 +164,9 @@ function selects(selector: LogSelector, task: Task): boolean {
 }
 
 interface KeepPublishingDeps {
-  publisher: LogPublisher
-  /** Connects to a manager. Undefined if none is known. */
-  connect: () => Transport | undefined
+  publisher: Pick<LogPublisher, 'run'>
+  /** Resolves when this node has a session: in a large swarm, it waits for its turn. */
+  connect: (signal: AbortSignal) => Promise<ManagerConnection>
   clock: Clock
   rng: Rng
   log: Logger
@@ -182,16 +183,17 @@ export async function keepPublishing(
 ): Promise<void> {
   const backoff = new Backoff(rng, retryFirstMs, retryMaxMs)
   while (!signal.aborted) {
-    const transport = connect()
-    const begunMs = clock.monotonicMs()
+    let begunMs = Infinity
     try {
-      if (transport) await publisher.run(clientOf(logBrokerService, transport), signal)
+      const { transport, left } = await connect(signal)
+      begunMs = clock.monotonicMs()
+      await publisher.run(clientOf(logBrokerService, transport), AbortSignal.any([signal, left]))
     } catch (thrown) {
       if (signal.aborted) return
       log.debug('lost the connection for logs', { err: thrown })
     }
     // After a connection that worked for a while, reconnect at once.
-    if (transport && clock.monotonicMs() - begunMs > retryMaxMs) backoff.reset()
+    if (clock.monotonicMs() - begunMs > retryMaxMs) backoff.reset()
     await delay(clock, backoff.nextMs(), signal).catch(() => undefined)
   }
 }

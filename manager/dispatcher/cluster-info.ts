@@ -35,6 +35,19 @@ export function reconnectSpreadMsOf(tx: ReadTx): number {
   return Math.max(0, tx.count('node') - reconnectingAtOnce) * reconnectMsPerNode
 }
 
+/** The managers get at most this many heartbeats per second. */
+const heartbeatsPerSecondMax = 200
+
+/** The least time between two heartbeats of a node. */
+export function heartbeatSpacingMsOf(tx: ReadTx): number {
+  return (tx.count('node') * 1_000) / heartbeatsPerSecondMax
+}
+
+/** How long nodes hold back the steps of a starting task. Each report is a write on all managers. */
+export function reportDelayMsOf(tx: ReadTx): number {
+  return tx.count('node') > reconnectingAtOnce ? 1_000 : 0
+}
+
 /** The heartbeat period of the cluster, in milliseconds. */
 export function heartbeatPeriodMsOf(tx: ReadTx): number | undefined {
   const periodNs = tx.list('cluster')[0]?.spec.dispatcher.heartbeatPeriodNs

@@ -29,7 +29,14 @@ import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { AssignmentSequence } from './assignment-messages.js'
 import { AssignmentSet } from './assignment-set.js'
 import { Attachments } from './attachments.js'
-import { heartbeatPeriodMsOf, managersOf, reconnectSpreadMsOf, rootCaOf } from './cluster-info.js'
+import {
+  heartbeatPeriodMsOf,
+  heartbeatSpacingMsOf,
+  managersOf,
+  reconnectSpreadMsOf,
+  reportDelayMsOf,
+  rootCaOf,
+} from './cluster-info.js'
 import { DataPaths } from './data-paths.js'
 import { Heartbeats } from './heartbeats.js'
 import { NetworkDispatch } from './network-dispatch.js'
@@ -93,6 +100,7 @@ export class Dispatcher {
       missedMax: defaults.heartbeatsMissedMax,
       // A node waits a quarter of the spread longer for the answer to a heartbeat, and then up to all of it.
       reconnectMs: () => 1.25 * reconnectSpreadMsOf(store.view()),
+      spacingMs: () => heartbeatSpacingMsOf(store.view()),
     })
     this.updates = new NodeUpdates(store)
     this.statuses = new StatusBatcher(store, clock, nodeId, deps.log)
@@ -214,7 +222,9 @@ export class Dispatcher {
   private async heartbeat({ sessionId }: HeartbeatRequest, call: CallContext): Promise<HeartbeatResponse> {
     const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
     this.networkTables.heard(nodeId)
-    return { periodMs: this.heartbeats.beat(nodeId), reconnectSpreadMs: reconnectSpreadMsOf(this.deps.store.view()) }
+    const view = this.deps.store.view()
+    const { periodMs, waitMs } = this.heartbeats.beat(nodeId)
+    return { periodMs, waitMs, reconnectSpreadMs: reconnectSpreadMsOf(view), reportDelayMs: reportDelayMsOf(view) }
   }
 
   private async *assignments(
@@ -301,7 +311,8 @@ export class Dispatcher {
     const graceMs =
       this.periodMs * defaults.heartbeatsMissedMax +
       Math.min(reconnectGraceMsMax, this.periodMs * reconnectGracePeriods) +
-      reconnectSpreadMsOf(tx)
+      reconnectSpreadMsOf(tx) +
+      heartbeatSpacingMsOf(tx)
     for (const { id, status } of tx.list('node')) {
       if (status.state === 'down') {
         this.downUntil.set(id, this.deps.clock.monotonicMs() + defaults.orphanAfterMs)

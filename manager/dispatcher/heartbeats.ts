@@ -3,6 +3,10 @@ import { jittered, type Rng } from '#base/rng.js'
 
 /** Heartbeat periods vary a little, so that nodes do not report all at once. */
 const jitterFraction = 0.1
+/** In a large swarm, heartbeats arrive together at this interval. Each then costs a third as much. */
+const roundMs = 250
+/** A swarm with a short period keeps it up to 100 nodes. */
+const spacingMsMin = 500
 const sweepMsMin = 50
 const sweepMsMax = 1_000
 /** This many new sessions within a heartbeat period are a wave, as after the loss of a manager in a large swarm. */
@@ -36,6 +40,8 @@ export class Heartbeats {
       missedMax: number
       /** The time that a node may need to find another manager, which it gets as well. */
       reconnectMs?: () => number
+      /** The time between the heartbeats of a node that the managers can bear. */
+      spacingMs?: () => number
     },
   ) {}
 
@@ -51,11 +57,13 @@ export class Heartbeats {
     this.waveUntilMs = -Infinity
   }
 
-  /** Records a heartbeat. Returns the time until the next one is due, in milliseconds. */
-  beat(nodeId: string): number {
+  /** Records a heartbeat. Returns when the next one is due: see `HeartbeatResponse`. */
+  beat(nodeId: string): { periodMs: number; waitMs: number } {
+    const { missedMax, reconnectMs, spacingMs } = this.options
     const periodMs = jittered(this.rng, this.options.periodMs(), jitterFraction)
-    this.expect(nodeId, periodMs * this.options.missedMax + (this.options.reconnectMs?.() ?? 0))
-    return periodMs
+    const waitMs = this.waitMs(spacingMs?.() ?? 0)
+    this.expect(nodeId, Math.max(periodMs, waitMs) + periodMs * (missedMax - 1) + (reconnectMs?.() ?? 0))
+    return { periodMs, waitMs }
   }
 
   /** The node began a session, which counts as a heartbeat. */
@@ -78,6 +86,13 @@ export class Heartbeats {
 
   forget(nodeId: string): void {
     this.deadlines.delete(nodeId)
+  }
+
+  private waitMs(spacingMs: number): number {
+    if (spacingMs <= Math.max(spacingMsMin, this.options.periodMs())) return 0
+    const nowMs = this.clock.monotonicMs()
+    const dueMs = nowMs + jittered(this.rng, spacingMs, jitterFraction)
+    return Math.round(Math.ceil(dueMs / roundMs) * roundMs - nowMs)
   }
 
   private arm(): void {

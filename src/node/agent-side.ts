@@ -1,6 +1,6 @@
 import type { Node, NodeDescription } from '#model/node.js'
 import type { ReportDataPathRequest } from '#wire/dispatcher-service.js'
-import type { ConnectionPool } from '#wire/grpc-client.js'
+import type { ManagerConnection } from '#agent/session.js'
 import type { AssignmentConsumer } from '#agent/assignments.js'
 import type { NetworkConsumer } from '#agent/network-stream.js'
 import type { AttachmentManagers } from '#agent/executor/attached-networks.js'
@@ -40,5 +40,5 @@ export interface AgentSide {
   /** Answers a question of a user on another node. */
   answer(kind: string, body: Uint8Array): Promise<Uint8Array>
   /** Answers requests for logs until the signal is aborted. */
-  publishLogs(manager: () => string | undefined, connections: ConnectionPool, signal: AbortSignal): Promise<void>
+  publishLogs(connect: (signal: AbortSignal) => Promise<ManagerConnection>, signal: AbortSignal): Promise<void>
 }

@@ -11,12 +11,12 @@ import { newestContainerField } from '#model/container-spec.js'
 import type { Network } from '#model/network.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import { issuerOf } from '#pki/issuer.js'
-import type { ConnectionPool } from '#wire/grpc-client.js'
 import { callController } from '#agent/csi/controller.js'
 import { DriverWatch } from '#agent/csi/driver-watch.js'
 import { Dependencies } from '#agent/dependencies.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
+import type { ManagerConnection } from '#agent/session.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
 import { ClusterNetworking } from '#engine/network/cluster/cluster-networking.js'
 import { Reporter } from '#agent/reporter.js'
@@ -211,19 +211,11 @@ export class LocalAgent implements AgentSide {
     return Buffer.from(JSON.stringify(answer))
   }
 
-  async publishLogs(
-    manager: () => string | undefined,
-    connections: ConnectionPool,
-    signal: AbortSignal,
-  ): Promise<void> {
+  async publishLogs(connect: (signal: AbortSignal) => Promise<ManagerConnection>, signal: AbortSignal): Promise<void> {
     const { parts, clock, rng } = this.deps
     const log = this.deps.log.child({ part: 'logs' })
     if (!this.worker) return
     const publisher = new LogPublisher({ engine: parts.engine, events: parts.events, tasks: this.worker, log })
-    const connect = () => {
-      const address = manager()
-      return address === undefined ? undefined : connections.to(address)
-    }
     await keepPublishing({ publisher, connect, clock, rng, log }, signal)
   }
 

@@ -7,7 +7,7 @@ import { Scope } from '#base/scope.js'
 import { defaults } from '#model/defaults.js'
 import { NodeRole } from '#model/node.js'
 import { caService } from '#wire/ca-service.js'
-import { ConnectionPool } from '#wire/grpc-client.js'
+import { agentLimits, ConnectionPool } from '#wire/grpc-client.js'
 import { clientOf } from '#wire/transport.js'
 import type { NodeIdentity } from '#agent/identity/node-identity.js'
 import { ManagerList } from '#agent/managers.js'
@@ -58,7 +58,7 @@ export class SwarmMembership {
   constructor(private readonly deps: SwarmMembershipDeps) {
     const { state, identity, disk, agent, clock, rng, ids, log } = deps
     this.managers = new ManagerList(rng, state.managers)
-    this.connections = this.scope.use(new ConnectionPool(identity, clock))
+    this.connections = this.scope.use(new ConnectionPool(identity, clock, agentLimits))
     this.session = new Session({
       identity,
       managers: this.managers,
@@ -138,7 +138,7 @@ export class SwarmMembership {
     const background = [
       session.run(scope.signal),
       identity.keepRenewed(ca, scope.signal),
-      agent.publishLogs(() => managers.choose(), connections, scope.signal),
+      agent.publishLogs((signal) => session.connection(signal), scope.signal),
     ]
     scope.defer(() => Promise.allSettled(background))
   }

@@ -2,7 +2,14 @@ import type { ClientDuplexStream } from '@grpc/grpc-js'
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
-import { answerBatchCodec, batchCallsMax, callBatchCodec, noBytes, type BatchedCall } from './batch-messages.js'
+import {
+  aloneMs,
+  answerBatchCodec,
+  batchCallsMax,
+  callBatchCodec,
+  noBytes,
+  type BatchedCall,
+} from './batch-messages.js'
 import type { EncodedMessage } from './encoded-message.js'
 import { abortError, fromFailure, fromStatus, NotAppliedError } from './error-status.js'
 import type { TransportOptions } from './transport.js'
@@ -33,8 +40,6 @@ const busyCallsPerSecond = 100
 /** How long a busy caller collects calls. */
 const collectMs = 25
 const batchBytesAim = 1024 * 1024
-/** A manager without batches is asked again after this time, because it may have been upgraded. */
-const aloneMs = 60_000
 
 /**
  * Makes short calls over one stream, because a call of its own costs both sides several times as much as a message.
@@ -107,7 +112,7 @@ export class BatchClient {
       this.send()
     }
     if (this.rate.isBusy) this.collecting = this.deps.clock.setTimer(collectMs, send)
-    else process.nextTick(send)
+    else setImmediate(send)
   }
 
   /** Sends at the server's pace. */

@@ -26,6 +26,8 @@ export interface BatchedAnswer {
 export const exchangePath = methodPath('skep.v1.Batches', 'exchange')
 /** A batch with more calls is refused, because they begin without a pause. */
 export const batchCallsMax = 1_000
+/** A manager that takes only calls by themselves is asked again after this time, because it may have been upgraded. */
+export const aloneMs = 60_000
 export const callBatchCodec = codec<{ calls: BatchedCall[] }>(skep.v1.CallBatch)
 export const answerBatchCodec = codec<{ answers: BatchedAnswer[] }>(skep.v1.AnswerBatch)
 

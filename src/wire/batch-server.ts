@@ -42,7 +42,7 @@ export async function serveBatches(
     flow()
   }
   const add = (one: BatchedAnswer): void => {
-    if (ready.push(one) === 1) process.nextTick(send)
+    if (ready.push(one) === 1) setImmediate(send)
   }
   const begin = async (call: BatchedCall): Promise<void> => {
     unanswered++

@@ -11,12 +11,19 @@ type SecureConnectResult = experimental.SecureConnectResult
  * accepts connections.
  */
 export class BoundedCredentials extends ChannelCredentials {
+  private readonly sockets = new Set<Socket>()
+
   constructor(
     private readonly inner: ChannelCredentials,
     private readonly clock: Clock,
     private readonly handshakeMs: number,
   ) {
     super()
+  }
+
+  /** Destroys the sockets that were secured with these credentials. The library only closes them after their calls. */
+  breakConnections(): void {
+    for (const socket of this.sockets) socket.destroy()
   }
 
   override _isSecure(): boolean {
@@ -38,6 +45,8 @@ export class BoundedCredentials extends ChannelCredentials {
   }
 
   private bound(socket: Socket, connecting: Promise<SecureConnectResult>): Promise<SecureConnectResult> {
+    this.sockets.add(socket)
+    socket.once('close', () => this.sockets.delete(socket))
     return withTimeout(this.clock, this.handshakeMs, connecting, () => {
       socket.destroy()
       return new StatusError('deadline', `no TLS handshake within ${this.handshakeMs} ms`)

@@ -54,6 +54,8 @@ export interface HeartbeatRequest {
 export interface HeartbeatResponse {
   periodMs: number
   reconnectSpreadMs: number
+  waitMs: number
+  reportDelayMs: number
 }
 
 export interface AssignmentsRequest {
@@ -170,6 +172,7 @@ export const dispatcherService = service('Dispatcher', {
     codec<SessionRequest>(skep.v1.SessionRequest),
     codec<SessionMessage>(skep.v1.SessionMessage),
     nodes,
+    { frequent: true },
   ),
   heartbeat: unary(
     codec<HeartbeatRequest>(skep.v1.HeartbeatRequest),
@@ -181,6 +184,7 @@ export const dispatcherService = service('Dispatcher', {
     codec<AssignmentsRequest>(skep.v1.AssignmentsRequest),
     codec<AssignmentsMessage>(skep.v1.AssignmentsMessage),
     nodes,
+    { frequent: true },
   ),
   updateTaskStatus: unary(codec<UpdateTaskStatusRequest>(skep.v1.UpdateTaskStatusRequest), emptyCodec, nodes, {
     frequent: true,
@@ -189,6 +193,7 @@ export const dispatcherService = service('Dispatcher', {
     codec<NetworksRequest>(skep.v1.NetworksRequest),
     codec<NetworksMessage>(skep.v1.NetworksMessage),
     nodes,
+    { frequent: true },
   ),
   acknowledgeNetworks: unary(codec<AcknowledgeNetworksRequest>(skep.v1.AcknowledgeNetworksRequest), emptyCodec, nodes, {
     readOnly: true,

@@ -9,7 +9,7 @@ import {
   type ClientDuplexStream,
 } from '@grpc/grpc-js'
 import type { Clock, Timer } from '#base/clock.js'
-import { StatusError } from '#base/errors.js'
+import { kindOf, StatusError } from '#base/errors.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
 import { BatchClient } from './batch-client.js'
 import { exchangePath } from './batch-messages.js'
@@ -18,8 +18,11 @@ import { messageBytesMax } from './codec.js'
 import { asBuffer, frameContent, type EncodedMessage } from './encoded-message.js'
 import { abortError, fromStatus, NotAppliedError } from './error-status.js'
 import { writeForwarded } from './forwarded.js'
+import { healthService } from './health-service.js'
+import { MultiplexClient } from './multiplex-client.js'
+import { carryPath } from './multiplex-messages.js'
 import type { IdentitySource } from './tls-identity.js'
-import { once, only, type Transport, type TransportOptions } from './transport.js'
+import { clientOf, once, only, type Transport, type TransportOptions } from './transport.js'
 
 type Stream = ClientDuplexStream<EncodedMessage, Uint8Array>
 
@@ -33,8 +36,16 @@ export interface ConnectLimits {
   connectMs: number
   /** The time between a sign of life and the next check. */
   keepaliveMs: number
+  /** A connection is broken if a check is not answered within this time. */
+  answerMs: number
 }
-const connectLimits: ConnectLimits = { handshakeMs: 4_000, connectMs: 5_000, keepaliveMs: 8_000 }
+const connectLimits: ConnectLimits = { handshakeMs: 4_000, connectMs: 5_000, keepaliveMs: 8_000, answerMs: 8_000 }
+
+/**
+ * For the connections of an agent. Its heartbeats show when to `check` them, and the regular checks of thousands of
+ * nodes would cost the managers more than those.
+ */
+export const agentLimits: ConnectLimits = { ...connectLimits, keepaliveMs: 300_000 }
 
 /** A connection to one manager. It is made on first use, and again when it is lost. */
 export class GrpcConnection implements Transport, Disposable {
@@ -44,8 +55,9 @@ export class GrpcConnection implements Transport, Disposable {
   private underWay = 0
   private whenIdle: (() => void) | undefined
   private whenClosed: (() => void) | undefined
-  private readonly channelCredentials: ChannelCredentials
+  private readonly channelCredentials: BoundedCredentials
   private readonly batches: BatchClient
+  private readonly multiplexer: MultiplexClient
 
   constructor(
     /** host:port */
@@ -59,8 +71,14 @@ export class GrpcConnection implements Transport, Disposable {
     this.batches = new BatchClient({
       address,
       clock,
-      open: () => this.openBatches(),
-      callAlone: (path, request, options) => only(this.call(path, once(request), options)),
+      open: () => this.openShared(exchangePath),
+      callAlone: (path, request, options) => only(this.callAlone(path, once(request), options)),
+    })
+    this.multiplexer = new MultiplexClient({
+      address,
+      clock,
+      open: () => this.openShared(carryPath),
+      callAlone: (path, request, options) => this.callAlone(path, once(request), options),
     })
   }
 
@@ -73,7 +91,30 @@ export class GrpcConnection implements Transport, Disposable {
     return this.batches.ask(path, request, options)
   }
 
-  async *call(
+  call(path: string, requests: AsyncIterable<EncodedMessage>, options: TransportOptions): AsyncIterable<Uint8Array> {
+    return options.multiplexed ? this.follow(path, requests, options) : this.callAlone(path, requests, options)
+  }
+
+  /** Breaks the connection unless the manager answers in time, so that its calls fail and the next one connects again. */
+  async check(): Promise<void> {
+    if (stateOf(this.channel) !== connectivityState.READY) return
+    try {
+      await clientOf(healthService, this).check({ service: '' }, { timeoutMs: this.limits.answerMs })
+    } catch (thrown) {
+      if (kindOf(thrown) === 'deadline') this.channelCredentials.breakConnections()
+    }
+  }
+
+  private async *follow(
+    path: string,
+    requests: AsyncIterable<EncodedMessage>,
+    options: TransportOptions,
+  ): AsyncGenerator<Uint8Array> {
+    const request = await only(requests)
+    yield* this.multiplexer.follow(path, request instanceof Uint8Array ? request : Buffer.concat(request), options)
+  }
+
+  private async *callAlone(
     path: string,
     requests: AsyncIterable<EncodedMessage>,
     options: TransportOptions,
@@ -128,6 +169,7 @@ export class GrpcConnection implements Transport, Disposable {
     const { channel } = this
     this.whenClosed = whenClosed
     this.batches.end()
+    this.multiplexer.end()
     if (this.underWay === 0 || this.disposed || stateOf(channel) !== connectivityState.READY)
       return this[Symbol.dispose]()
     this.whenIdle = () => this[Symbol.dispose]()
@@ -141,12 +183,14 @@ export class GrpcConnection implements Transport, Disposable {
     this.disposed = true
     this.connecting?.cancel()
     this.batches.end()
+    this.multiplexer.end()
     this.channel.close()
     this.whenClosed?.()
   }
 
-  private openBatches(): Stream {
-    const stream: Stream = this.channel.makeBidiStreamRequest(exchangePath, frameContent, asBuffer, new Metadata(), {})
+  /** Starts a call that carries others. */
+  private openShared(path: string): Stream {
+    const stream: Stream = this.channel.makeBidiStreamRequest(path, frameContent, asBuffer, new Metadata(), {})
     this.boundConnecting()
     this.underWay++
     stream.once('status', () => --this.underWay === 0 && this.whenIdle?.())
@@ -170,7 +214,9 @@ export class GrpcConnection implements Transport, Disposable {
       'grpc.max_receive_message_length': messageBytesMax,
       'grpc.max_send_message_length': messageBytesMax,
       'grpc.keepalive_time_ms': this.limits.keepaliveMs,
-      'grpc.keepalive_timeout_ms': 8_000,
+      'grpc.keepalive_timeout_ms': this.limits.answerMs,
+      // Statistics of the library that nobody reads.
+      'grpc.enable_channelz': 0,
       'grpc.initial_reconnect_backoff_ms': 100,
       'grpc.min_reconnect_backoff_ms': 100,
       'grpc.max_reconnect_backoff_ms': 2_000,
@@ -271,6 +317,12 @@ export class ConnectionPool implements Disposable {
    */
   stopConnecting(address: string): void {
     if (this.connections.get(address)?.isFailing) this.forget(address)
+  }
+
+  /** A manager did not answer in time: its connection is broken unless it answers a check. */
+  check(address: string): void {
+    for (const connection of [this.connections.get(address), ...this.retired])
+      if (connection?.address === address) void connection.check()
   }
 
   /** Forgets the connection to a manager that is gone. Its current calls finish. */

@@ -19,9 +19,11 @@ import { messageBytesMax } from './codec.js'
 import { asBuffer } from './encoded-message.js'
 import { NotAManagerError, NotAppliedError, toStatus } from './error-status.js'
 import { readForwarded } from './forwarded.js'
+import { carryPath } from './multiplex-messages.js'
+import { MultiplexServer } from './multiplex-server.js'
 import { CallKind, type CallContext, type Caller, type CallerRole } from './service-table.js'
 import { ServerCertificates, type IdentitySource } from './tls-identity.js'
-import { once, only, type OnBehalfOf, type ServedMethod } from './transport.js'
+import { isMultiplexed, once, only, type OnBehalfOf, type ServedMethod } from './transport.js'
 
 export interface GrpcServerOptions {
   /** `0.0.0.0:2377`; port 0 lets the system choose. */
@@ -49,6 +51,9 @@ interface Peer {
 const callIsOver = new StatusError('cancelled', 'the call is over')
 const callerWentAway = new StatusError('cancelled', 'the caller went away')
 
+/** The most multiplexed streams of a connection. A manager forwards four for each of its nodes. */
+const multiplexedMax = { worker: 64, manager: 200_000 } as const
+
 /** How long calls may take to finish when the server closes. */
 const closeGraceMs = 1_000
 
@@ -73,10 +78,10 @@ export class GrpcServer implements AsyncDisposable {
       'grpc.max_send_message_length': messageBytesMax,
       // Statistics of the library that nobody reads.
       'grpc.enable_channelz': 0,
-      // A follower forwards all of its agents' streams over one connection.
+      // A follower of an earlier release forwards each stream of its agents as a stream of HTTP/2.
       'grpc.max_concurrent_streams': 16_384,
-      // Clients check their connections themselves, and more often. This only frees those of clients that are gone.
-      'grpc.keepalive_time_ms': 30_000,
+      // Clients check their connections themselves. This only frees those of clients that are gone.
+      'grpc.keepalive_time_ms': 300_000,
       'grpc.keepalive_timeout_ms': 8_000,
       // MB.
       'grpc-node.max_session_memory': 128,
@@ -89,6 +94,7 @@ export class GrpcServer implements AsyncDisposable {
     setLogVerbosity(logVerbosity.NONE)
     const server = new GrpcServer(options)
     server.register(exchangePath, (call, signal) => server.exchange(call, signal))
+    server.register(carryPath, (call, signal) => server.carry(call, signal))
     server.serve(methods)
     await server.bind()
     return server
@@ -203,6 +209,24 @@ export class GrpcServer implements AsyncDisposable {
       }
     }
     return serveBatches(call, answer, signal)
+  }
+
+  /** Serves multiplexed streams. Each is checked by itself, as the calls of a batch are. */
+  private carry(call: Call, carried: AbortSignal): Promise<void> {
+    const { identity, address } = this.peerOf(call, carried)
+    requireRole(['worker', 'manager'], identity, carryPath)
+    const begin = ({ path, request = noBytes, onBehalfOf }: BatchedCall, signal: AbortSignal) => {
+      const served = this.methods.get(path)
+      if (!served || !isMultiplexed(served.method))
+        throw new StatusError('unsupported', `${path} cannot be multiplexed`)
+      return served.handle(once(request), this.contextOf(served, { identity, address, signal }, onBehalfOf))
+    }
+    return new MultiplexServer(call, {
+      clock: this.options.clock,
+      streamsMax: multiplexedMax[identity?.role ?? 'worker'],
+      open: begin,
+      onFailure: (path, thrown) => this.logFailure(path, call, thrown),
+    }).run(carried)
   }
 
   /**

@@ -16,6 +16,7 @@ import {
 import {
   clientMethod,
   clientOf,
+  isMultiplexed,
   methodsOf,
   only,
   once,
@@ -75,7 +76,9 @@ export class LeaderRouter {
         if (call.forwardedBy !== undefined) return this.here(() => handle(requests, call), call)
         return this.route(method, requests, call.signal, (leader, input, signal) => {
           if (leader.self) return handle(input, { ...call, signal })
-          return this.options.connections.to(leader.address).call(path, input, { signal, onBehalfOf: call })
+          return this.options.connections
+            .to(leader.address)
+            .call(path, input, { signal, onBehalfOf: call, multiplexed: isMultiplexed(method) })
         })
       }
       return { path, method, handle: routed, ...(answer && { answer: this.answering(path, answer, routed) }) }

@@ -37,10 +37,12 @@ export const logsService = service('Logs', {
 
 /** For agents: requests for logs, and their upload. One stream of `publishLogs` serves one subscription. */
 export const logBrokerService = service('LogBroker', {
-  listenSubscriptions: serverStream(emptyCodec, codec<SubscriptionMessage>(skep.v1.SubscriptionMessage), [
-    'worker',
-    'manager',
-  ]),
+  listenSubscriptions: serverStream(
+    emptyCodec,
+    codec<SubscriptionMessage>(skep.v1.SubscriptionMessage),
+    ['worker', 'manager'],
+    { frequent: true },
+  ),
   publishLogs: clientStream(codec<PublishLogsMessage>(skep.v1.PublishLogsMessage), emptyCodec, ['worker', 'manager']),
 })
 

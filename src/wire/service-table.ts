@@ -28,8 +28,9 @@ export interface Method<Request, Response, Kind extends CallKind> {
    */
   readonly onceOnly?: boolean
   /**
-   * Every node calls it often, so its calls share a stream (proto/batches.proto). Only for unary methods that workers
-   * may call, whose handlers end soon without being cancelled.
+   * Every node calls it often or keeps it open, so its calls share a stream. Only for methods that workers may call:
+   * unary ones whose handlers end soon without being cancelled (proto/batches.proto), and those with a stream of
+   * responses (proto/multiplex.proto).
    */
   readonly frequent?: boolean
 }

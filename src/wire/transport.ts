@@ -20,6 +20,8 @@ export interface OnBehalfOf {
 
 export interface TransportOptions extends CallOptions {
   onBehalfOf?: OnBehalfOf
+  /** The call has one request and a stream of responses, and may share a stream with others. */
+  multiplexed?: boolean
 }
 
 /** Sends calls as bytes. Every kind of call has a stream in each direction. Unary calls have one message. */
@@ -30,7 +32,7 @@ export interface Transport {
    * for long has to end by itself.
    */
   call(path: string, requests: AsyncIterable<EncodedMessage>, options: TransportOptions): AsyncIterable<Uint8Array>
-  /** A cheaper way to call a method that is `frequent`, if the transport has one. */
+  /** A cheaper way to call a unary method that is `frequent`, if the transport has one. */
   ask?(path: string, request: Uint8Array, options: TransportOptions): Promise<Uint8Array>
 }
 
@@ -46,7 +48,7 @@ export interface ServedMethod {
   readonly path: string
   readonly method: AnyMethod
   readonly handle: (requests: AsyncIterable<Uint8Array>, call: CallContext) => AsyncIterable<Uint8Array>
-  /** As `handle`, for a call in a batch. Only methods that are `frequent` have it. */
+  /** As `handle`, for a call in a batch. Only unary methods that are `frequent` have it. */
   readonly answer?: (request: Uint8Array, call: CallContext) => Promise<Uint8Array>
 }
 
@@ -71,7 +73,7 @@ export function servedMethods<M>(table: ServiceTable<M>, handlers: Handlers<M>):
           yield method.response.encode(response)
         }
       },
-      ...(method.frequent && {
+      ...(isBatched(method) && {
         answer: async (request: Uint8Array, call: CallContext) =>
           method.response.encode(await handler(method.request.decode(request), call)),
       }),
@@ -84,7 +86,7 @@ export function clientOf<M>(table: ServiceTable<M>, transport: Transport, onBeha
   const client: Record<string, unknown> = {}
   for (const [name, method] of methodsOf(table)) {
     const path = methodPath(table.name, name)
-    if (method.frequent && transport.ask) {
+    if (isBatched(method) && transport.ask) {
       const ask = transport.ask.bind(transport)
       client[name] = async (input: unknown, { signal, timeoutMs = unaryTimeoutMs }: CallOptions = {}) =>
         method.response.decode(await ask(path, method.request.encode(input), { signal, timeoutMs, onBehalfOf }))
@@ -93,7 +95,11 @@ export function clientOf<M>(table: ServiceTable<M>, transport: Transport, onBeha
     const stream = (input: unknown, options: CallOptions) =>
       decodeResponses(
         method,
-        transport.call(path, encodeAll(method, input), { ...options, ...(onBehalfOf && { onBehalfOf }) }),
+        transport.call(path, encodeAll(method, input), {
+          ...options,
+          ...(onBehalfOf && { onBehalfOf }),
+          multiplexed: isMultiplexed(method),
+        }),
       )
     client[name] = clientMethod(method, stream)
   }
@@ -138,6 +144,11 @@ export async function only<T>(stream: AsyncIterable<T>): Promise<T> {
 export async function* once<T>(value: T): AsyncGenerator<T> {
   yield value
 }
+
+const isBatched = ({ frequent, kind }: AnyMethod): boolean => frequent === true && kind === CallKind.unary
+
+export const isMultiplexed = ({ frequent, kind }: AnyMethod): boolean =>
+  frequent === true && kind === CallKind.serverStream
 
 /** Whether the method's requests are a stream. */
 export function takesMany(method: AnyMethod): boolean {

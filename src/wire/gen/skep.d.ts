@@ -12762,6 +12762,12 @@ export namespace skep {
             /** HeartbeatResponse reconnectSpreadMs. */
             reconnectSpreadMs: number;
 
+            /** HeartbeatResponse waitMs. */
+            waitMs: number;
+
+            /** HeartbeatResponse reportDelayMs. */
+            reportDelayMs: number;
+
             /**
              * Creates a new HeartbeatResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -12799,6 +12805,12 @@ export namespace skep {
 
                 /** HeartbeatResponse reconnectSpreadMs */
                 reconnectSpreadMs?: (number|null);
+
+                /** HeartbeatResponse waitMs */
+                waitMs?: (number|null);
+
+                /** HeartbeatResponse reportDelayMs */
+                reportDelayMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15463,6 +15475,302 @@ export namespace skep {
 
             /** Shape of a PublishLogsMessage. */
             type $Shape = skep.v1.PublishLogsMessage.$Properties;
+        }
+
+        /**
+         * Properties of a StreamRequests.
+         * @deprecated Use skep.v1.StreamRequests.$Properties instead.
+         */
+        interface IStreamRequests extends skep.v1.StreamRequests.$Properties {
+        }
+
+        /** Represents a StreamRequests. */
+        class StreamRequests {
+
+            /**
+             * Constructs a new StreamRequests.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StreamRequests.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StreamRequests opened. */
+            opened: skep.v1.BatchedCall.$Properties[];
+
+            /** StreamRequests read. */
+            read: skep.v1.StreamRead.$Properties[];
+
+            /** StreamRequests cancelled. */
+            cancelled: number[];
+
+            /**
+             * Creates a new StreamRequests instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StreamRequests instance
+             */
+            static create(properties: skep.v1.StreamRequests.$Shape): skep.v1.StreamRequests & skep.v1.StreamRequests.$Shape;
+            static create(properties?: skep.v1.StreamRequests.$Properties): skep.v1.StreamRequests;
+
+            /**
+             * Encodes the specified StreamRequests message. Does not implicitly {@link skep.v1.StreamRequests.verify|verify} messages.
+             * @param message StreamRequests message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StreamRequests.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StreamRequests message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StreamRequests & skep.v1.StreamRequests.$Shape} StreamRequests
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StreamRequests & skep.v1.StreamRequests.$Shape;
+        }
+
+        namespace StreamRequests {
+
+            /** Properties of a StreamRequests. */
+            interface $Properties {
+
+                /** StreamRequests opened */
+                opened?: (skep.v1.BatchedCall.$Properties[]|null);
+
+                /** StreamRequests read */
+                read?: (skep.v1.StreamRead.$Properties[]|null);
+
+                /** StreamRequests cancelled */
+                cancelled?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StreamRequests. */
+            type $Shape = skep.v1.StreamRequests.$Properties;
+        }
+
+        /**
+         * Properties of a StreamRead.
+         * @deprecated Use skep.v1.StreamRead.$Properties instead.
+         */
+        interface IStreamRead extends skep.v1.StreamRead.$Properties {
+        }
+
+        /** Represents a StreamRead. */
+        class StreamRead {
+
+            /**
+             * Constructs a new StreamRead.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StreamRead.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StreamRead id. */
+            id: number;
+
+            /** StreamRead bytes. */
+            bytes: number;
+
+            /**
+             * Creates a new StreamRead instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StreamRead instance
+             */
+            static create(properties: skep.v1.StreamRead.$Shape): skep.v1.StreamRead & skep.v1.StreamRead.$Shape;
+            static create(properties?: skep.v1.StreamRead.$Properties): skep.v1.StreamRead;
+
+            /**
+             * Encodes the specified StreamRead message. Does not implicitly {@link skep.v1.StreamRead.verify|verify} messages.
+             * @param message StreamRead message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StreamRead.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StreamRead message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StreamRead & skep.v1.StreamRead.$Shape} StreamRead
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StreamRead & skep.v1.StreamRead.$Shape;
+        }
+
+        namespace StreamRead {
+
+            /** Properties of a StreamRead. */
+            interface $Properties {
+
+                /** StreamRead id */
+                id?: (number|null);
+
+                /** StreamRead bytes */
+                bytes?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StreamRead. */
+            type $Shape = skep.v1.StreamRead.$Properties;
+        }
+
+        /**
+         * Properties of a StreamResponses.
+         * @deprecated Use skep.v1.StreamResponses.$Properties instead.
+         */
+        interface IStreamResponses extends skep.v1.StreamResponses.$Properties {
+        }
+
+        /** Represents a StreamResponses. */
+        class StreamResponses {
+
+            /**
+             * Constructs a new StreamResponses.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StreamResponses.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StreamResponses responses. */
+            responses: skep.v1.StreamResponse.$Properties[];
+
+            /**
+             * Creates a new StreamResponses instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StreamResponses instance
+             */
+            static create(properties: skep.v1.StreamResponses.$Shape): skep.v1.StreamResponses & skep.v1.StreamResponses.$Shape;
+            static create(properties?: skep.v1.StreamResponses.$Properties): skep.v1.StreamResponses;
+
+            /**
+             * Encodes the specified StreamResponses message. Does not implicitly {@link skep.v1.StreamResponses.verify|verify} messages.
+             * @param message StreamResponses message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StreamResponses.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StreamResponses message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StreamResponses & skep.v1.StreamResponses.$Shape} StreamResponses
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StreamResponses & skep.v1.StreamResponses.$Shape;
+        }
+
+        namespace StreamResponses {
+
+            /** Properties of a StreamResponses. */
+            interface $Properties {
+
+                /** StreamResponses responses */
+                responses?: (skep.v1.StreamResponse.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StreamResponses. */
+            type $Shape = skep.v1.StreamResponses.$Properties;
+        }
+
+        /**
+         * Properties of a StreamResponse.
+         * @deprecated Use skep.v1.StreamResponse.$Properties instead.
+         */
+        interface IStreamResponse extends skep.v1.StreamResponse.$Properties {
+        }
+
+        /** Represents a StreamResponse. */
+        class StreamResponse {
+
+            /**
+             * Constructs a new StreamResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StreamResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StreamResponse id. */
+            id: number;
+
+            /** StreamResponse message. */
+            message: Uint8Array;
+
+            /** StreamResponse ended. */
+            ended: boolean;
+
+            /** StreamResponse failure. */
+            failure?: (skep.v1.CallFailure.$Properties|null);
+
+            /**
+             * Creates a new StreamResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StreamResponse instance
+             */
+            static create(properties: skep.v1.StreamResponse.$Shape): skep.v1.StreamResponse & skep.v1.StreamResponse.$Shape;
+            static create(properties?: skep.v1.StreamResponse.$Properties): skep.v1.StreamResponse;
+
+            /**
+             * Encodes the specified StreamResponse message. Does not implicitly {@link skep.v1.StreamResponse.verify|verify} messages.
+             * @param message StreamResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StreamResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StreamResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StreamResponse & skep.v1.StreamResponse.$Shape} StreamResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StreamResponse & skep.v1.StreamResponse.$Shape;
+        }
+
+        namespace StreamResponse {
+
+            /** Properties of a StreamResponse. */
+            interface $Properties {
+
+                /** StreamResponse id */
+                id?: (number|null);
+
+                /** StreamResponse message */
+                message?: (Uint8Array|null);
+
+                /** StreamResponse ended */
+                ended?: (boolean|null);
+
+                /** StreamResponse failure */
+                failure?: (skep.v1.CallFailure.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StreamResponse. */
+            type $Shape = skep.v1.StreamResponse.$Properties;
         }
 
         /**

@@ -15,7 +15,7 @@ describe('the pause before a new session', () => {
     const pace = longest()
     pace.spreadMs = 60_000
     const pauses = [pace.afterSession(), ...[5, 4_000, 15_000, 15_000].map((ms) => pace.afterAttempt(ms))]
-    assert.deepEqual(minutes(pauses), [1, 0, 2, 4, 4])
+    assert.deepEqual(minutes(pauses), [1, 0, 1, 2, 4])
     pace.reset()
     assert.deepEqual(minutes([pace.afterSession()]), [1])
   })

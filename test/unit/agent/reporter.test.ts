@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { Reporter } from '#agent/reporter.js'
 import type { TaskStatus } from '#model/task.js'
 import type { TaskStatusUpdate } from '#wire/dispatcher-service.js'
-import { settle } from '../../support/manual-clock.js'
+import { ManualClock, settle } from '../../support/manual-clock.js'
 
 const status = (state: number): TaskStatus => ({
   state: state as TaskStatus['state'],
@@ -34,6 +34,24 @@ describe('the reporter', () => {
     arrive[1]?.()
     await settle()
     assert.equal(reporter.pending, 0)
+    ended.abort()
+    await running
+  })
+
+  it('holds back the steps before running if asked to, and sends only the last of each task', async () => {
+    const [reporter, clock, ended] = [new Reporter(), new ManualClock(), new AbortController()]
+    const sent: string[][] = []
+    const running = reporter.run(async (updates) => void sent.push(brief(updates)), ended.signal)
+    reporter.holdBack(1_000, clock)
+    for (const id of ['fast', 'slow', 'gone']) reporter.report(id, status(320))
+    await clock.advance(999)
+    reporter.report('fast', status(512))
+    reporter.report('slow', status(448))
+    reporter.forget('gone')
+    await settle()
+    assert.deepEqual([sent, reporter.pending], [[['fast=512']], 1])
+    await clock.advance(1)
+    assert.deepEqual(sent, [['fast=512'], ['slow=448']])
     ended.abort()
     await running
   })

@@ -3,7 +3,7 @@ import type { Assignments, AssignmentConsumer } from '#agent/assignments.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session, type SessionIdentity } from '#agent/session.js'
-import { notFound, unavailable } from '#base/errors.js'
+import { notFound, unavailable, StatusError } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Queue } from '#base/queue.js'
 import { seededRng } from '#base/rng.js'
@@ -62,6 +62,7 @@ class FakeDispatcher {
   sessions: SessionRequest[] = []
   heartbeats = 0
   reconnectSpreadMs = 0
+  waitMs = 0
   heartbeatFailure: Error | undefined
   hang = false
   updates: TaskStatusUpdate[][] = []
@@ -93,7 +94,7 @@ class FakeDispatcher {
         if (this.hang)
           await new Promise((_, reject) => call.signal.addEventListener('abort', () => reject(new Error('aborted'))))
         if (this.heartbeatFailure) throw this.heartbeatFailure
-        return { periodMs: 1_000, reconnectSpreadMs: this.reconnectSpreadMs }
+        return { periodMs: 1_000, waitMs: this.waitMs, reportDelayMs: 0, reconnectSpreadMs: this.reconnectSpreadMs }
       },
       assignments: (_request, call) => {
         this.assignmentCalls++
@@ -141,7 +142,7 @@ function transportTo(handlers: Handlers<DispatcherMethods>, clock: ManualClock):
       const timer =
         timeoutMs === undefined
           ? undefined
-          : clock.setTimer(timeoutMs, () => ended.abort(unavailable('no answer in time')))
+          : clock.setTimer(timeoutMs, () => ended.abort(new StatusError('deadline', 'no answer in time')))
       const both = signal ? AbortSignal.any([signal, ended.signal]) : ended.signal
       const aborted = new Promise<never>((_, reject) =>
         both.addEventListener('abort', () => reject(both.reason as Error), { once: true }),
@@ -199,6 +200,7 @@ describe('the session of a node', () => {
   let taken: Assignments[]
   let consume: AssignmentConsumer['onAssignments']
   let reporter: Reporter
+  let checked: string[]
   let session: Session
   let ended: AbortController
   let running: Promise<void>
@@ -209,6 +211,7 @@ describe('the session of a node', () => {
     managers = new ManagerList(seededRng(1), [{ nodeId: 'm1', address: 'm1:2377', weight: 1 }])
     remembered = []
     taken = []
+    checked = []
     consume = async (assignments) => void taken.push(assignments)
     reporter = new Reporter()
     ended = new AbortController()
@@ -224,6 +227,7 @@ describe('the session of a node', () => {
       identity,
       managers,
       connections: {
+        check: (address) => void checked.push(address),
         to: (address) => {
           const dispatcher = dispatchers[address]
           if (dispatcher) return transportTo(dispatcher.handlers(), clock)
@@ -394,6 +398,42 @@ describe('the session of a node', () => {
     assert.equal(dispatcher.sessions.length, 1)
     for (let step = 0; step < 100 && dispatcher.sessions.length === 1; step++) await clock.advance(10_000)
     assert.equal(dispatcher.sessions.length, 2)
+  })
+
+  it('waits for its next heartbeat as long as the managers of a large swarm ask for', async () => {
+    const dispatcher = await start()
+    dispatcher.waitMs = 30_000
+    await clock.advance(1_000)
+    const before = dispatcher.heartbeats
+    await clock.advance(29_000)
+    assert.equal(dispatcher.heartbeats, before)
+    await clock.advance(1_000)
+    assert.equal(dispatcher.heartbeats, before + 1)
+  })
+
+  it('has the connection checked when a heartbeat gets no answer, and not when it is refused', async () => {
+    const dispatcher = await start()
+    dispatcher.heartbeatFailure = unavailable('gone')
+    await clock.advance(1_000)
+    assert.deepEqual(checked, [])
+    dispatcher.hang = true
+    await clock.advance(7_000)
+    assert.deepEqual(checked, ['m1:2377'])
+  })
+
+  it('lends its connection to other streams until a session begins with another manager', async () => {
+    await start()
+    const { left } = await session.connection(ended.signal)
+    dispatchers['m2:2377'] = new FakeDispatcher()
+    managers.update([{ nodeId: 'm2', address: 'm2:2377', weight: 1 }])
+    session.refresh()
+    await clock.advance(1_000)
+    assert.equal(left.aborted, false)
+    delete dispatchers['m1:2377']
+    session.refresh()
+    await clock.advance(1_000)
+    assert.equal(left.aborted, true)
+    assert.equal((await session.connection(ended.signal)).left.aborted, false)
   })
 
   it('sends the latest status of each task, and again after a failure', async () => {

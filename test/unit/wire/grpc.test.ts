@@ -265,7 +265,12 @@ describe('the gRPC server and client', () => {
   it('continue a call with keepalives after the certificate was renewed', async () => {
     const identity = await cluster.identity('caller', 'manager')
     const pool = scope.use(
-      new ConnectionPool(identity, systemClock, { handshakeMs: 4_000, connectMs: 5_000, keepaliveMs: 1 }),
+      new ConnectionPool(identity, systemClock, {
+        handshakeMs: 4_000,
+        connectMs: 5_000,
+        keepaliveMs: 1,
+        answerMs: 8_000,
+      }),
     )
     const { upper, echo } = clientOf(table, pool.to(address))
     let more: (() => void) | undefined
@@ -288,7 +293,12 @@ describe('the gRPC server and client', () => {
   it('end a call on an old connection when the pool is disposed', async () => {
     const identity = await cluster.identity('caller', 'manager')
     const pool = scope.use(
-      new ConnectionPool(identity, systemClock, { handshakeMs: 4_000, connectMs: 5_000, keepaliveMs: 1 }),
+      new ConnectionPool(identity, systemClock, {
+        handshakeMs: 4_000,
+        connectMs: 5_000,
+        keepaliveMs: 1,
+        answerMs: 8_000,
+      }),
     )
     const hanging = clientOf(table, pool.to(address)).echo({ ref: 'hang' })
     await eventually('the handler runs', () => calls.length === 1)
@@ -362,7 +372,7 @@ describe('the gRPC server and client', () => {
     const isNotApplied = (thrown: unknown) =>
       thrown instanceof NotAppliedError && thrown.message.startsWith(`cannot connect to 127.0.0.1:${port}: `)
     await assert.rejects(
-      connect({ handshakeMs: 50, connectMs: 60_000, keepaliveMs: 60_000 }).open({ ref: 'x' }),
+      connect({ handshakeMs: 50, connectMs: 60_000, keepaliveMs: 60_000, answerMs: 8_000 }).open({ ref: 'x' }),
       isNotApplied,
     )
     await eventually(
@@ -372,15 +382,18 @@ describe('the gRPC server and client', () => {
         (sockets.forEach((socket) => socket.resume()) === undefined && false),
     )
     await assert.rejects(
-      connect({ handshakeMs: 60_000, connectMs: 50, keepaliveMs: 60_000 }).open({ ref: 'x' }),
+      connect({ handshakeMs: 60_000, connectMs: 50, keepaliveMs: 60_000, answerMs: 8_000 }).open({ ref: 'x' }),
       isNotApplied,
     )
     await assert.rejects(
-      connect({ handshakeMs: 60_000, connectMs: 60_000, keepaliveMs: 60_000 }).open({ ref: 'x' }, { timeoutMs: 50 }),
+      connect({ handshakeMs: 60_000, connectMs: 60_000, keepaliveMs: 60_000, answerMs: 8_000 }).open(
+        { ref: 'x' },
+        { timeoutMs: 50 },
+      ),
       isNotApplied,
     )
     const controller = new AbortController()
-    const waiting = connect({ handshakeMs: 60_000, connectMs: 60_000, keepaliveMs: 60_000 }).open(
+    const waiting = connect({ handshakeMs: 60_000, connectMs: 60_000, keepaliveMs: 60_000, answerMs: 8_000 }).open(
       { ref: 'x' },
       { signal: controller.signal },
     )

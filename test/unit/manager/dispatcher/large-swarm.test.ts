@@ -77,6 +77,26 @@ describe('the dispatcher of a large swarm', () => {
     assert.equal(state(), 'down')
   })
 
+  it('spaces the heartbeats of thousands of nodes, lets them come in rounds, and waits for them', async () => {
+    const agent = fixture.agent('n000')
+    await agent.register()
+    const few = await agent.heartbeat()
+    assert.deepEqual([few.waitMs, few.reportDelayMs], [0, 1_000])
+    await fixture.store.update((tx) => {
+      for (let at = ids.length; at < 3_000; at++) tx.create('node', node(`more${at}`))
+    })
+    await fixture.clock.advance(17)
+    const { periodMs, waitMs, reconnectSpreadMs } = await agent.heartbeat()
+    assert(waitMs >= 13_500 && waitMs <= 16_750, String(waitMs))
+    assert.equal((fixture.clock.monotonicMs() + waitMs) % 250, 0)
+    const state = (): unknown => fixture.store.view().get('node', 'n000')?.status.state
+    await fixture.clock.advance(waitMs + 2 * periodMs + 1.25 * reconnectSpreadMs - 100)
+    assert.equal(state(), 'ready')
+    await fixture.clock.advance(700)
+    await settle()
+    assert.equal(state(), 'down')
+  })
+
   it('takes no node for down while many others are still coming back', async () => {
     const late = (): unknown => fixture.store.view().get('node', 'n299')?.status.state
     for (let from = 0; from < 280; from += 40) {

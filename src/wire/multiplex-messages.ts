@@ -1,0 +1,32 @@
+import type { BatchedCall, CallFailure } from './batch-messages.js'
+import { codec } from './codec.js'
+import { skep } from './gen/skep.js'
+import { methodPath } from './service-table.js'
+
+/** See proto/multiplex.proto. */
+export interface StreamRequests {
+  opened: BatchedCall[]
+  read: { id: number; bytes: number }[]
+  cancelled: number[]
+}
+
+export interface StreamResponse {
+  id: number
+  message?: Uint8Array
+  ended?: boolean
+  failure?: CallFailure
+}
+
+export const carryPath = methodPath('skep.v1.Multiplexer', 'carry')
+export const streamRequestsCodec = codec<StreamRequests>(skep.v1.StreamRequests)
+export const streamResponsesCodec = codec<{ responses: StreamResponse[] }>(skep.v1.StreamResponses)
+
+/** A message with more requests is refused, because they are handled without a pause. */
+export const streamRequestsMax = 1_000
+/** A message of the carrier is sent once it has this size. */
+export const carriedBytesAim = 1024 * 1024
+/** A stream waits while this much of it is unread, as a stream of HTTP/2 does. */
+export const windowBytes = 64 * 1024
+
+/** What a message takes of the window. Empty ones count too. */
+export const windowBytesOf = (message: Uint8Array): number => message.length + 64
