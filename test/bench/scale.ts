@@ -14,11 +14,14 @@ export interface ScaleOptions {
   sizes: readonly { nodes: number; tasks: number }[]
   /** The replicas of each service. */
   replicas: number
+  /** The phases to leave out. */
+  without: readonly string[]
   /** Where to write CPU profiles of the leader and of a follower. */
   profiles?: string
 }
 
 const parts = ['leader', 'followers', 'agents'] as const
+const optionalPhases = ['rest', 'update', 'drain', 'death']
 const restMs = 5_000
 const progressMs = 10_000
 const drainedMax = 100
@@ -29,6 +32,8 @@ const timeoutMs = 1_800_000
  * figure grows with the size.
  */
 export async function benchScale(context: Parameters<Bench>[0], options: ScaleOptions): Promise<Figure[]> {
+  const unknown = options.without.find((name) => !optionalPhases.includes(name))
+  if (unknown !== undefined) throw new Error(`--without takes ${optionalPhases.join(', ')}, not '${unknown}'`)
   const figures: Figure[] = []
   if (options.profiles !== undefined) mkdirSync(options.profiles, { recursive: true })
   for (const { nodes, tasks } of options.sizes) {
@@ -67,7 +72,7 @@ interface Measured {
 }
 
 async function measure(
-  { managers, replicas, profiles }: ScaleOptions,
+  { managers, replicas, without, profiles }: ScaleOptions,
   nodes: number,
   tasks: number,
   say: (text: string) => void,
@@ -132,14 +137,18 @@ async function measure(
   await profile('connect', () => swarm.addWorkers(nodes))
   add('all nodes connected', 'ms', Date.now() - connect.atMs)
   await addCpu('connect: CPU per node', 'ms', connect.cpuMs, nodes)
-  await wait(restMs)
 
   const atRest = async (name: string): Promise<void> => {
-    await profile(name, async () => {
-      const beforeMs = await swarm.cpuMs()
+    if (!without.includes('rest')) {
+      // Long enough for a heartbeat of every node.
+      const lastsMs = Math.max(restMs, nodes * 5)
       await wait(restMs)
-      await addCpu(`${name}: CPU`, '%', beforeMs, restMs / 100)
-    })
+      await profile(name, async () => {
+        const beforeMs = await swarm.cpuMs()
+        await wait(lastsMs)
+        await addCpu(`${name}: CPU`, '%', beforeMs, lastsMs / 100)
+      })
+    }
     add(`${name}: resident memory of the leader`, 'MB', (await swarm.leader.call('residentBytes')) / 1e6)
   }
   await atRest('rest without tasks')
@@ -152,16 +161,18 @@ async function measure(
     return services * perService
   })
   await atRest('rest with tasks')
-  await phase('update of all', async () => {
-    await swarm.leader.call('updateServices')
-    return services * perService
-  })
+  if (!without.includes('update'))
+    await phase('update of all', async () => {
+      await swarm.leader.call('updateServices')
+      return services * perService
+    })
   const drained = Math.min(drainedMax, Math.floor(nodes / 2))
-  await phase(`drain of ${drained} nodes`, () => swarm.leader.call('drain', drained))
+  if (!without.includes('drain')) await phase(`drain of ${drained} nodes`, () => swarm.leader.call('drain', drained))
 
-  if (managers > 2) {
+  if (managers > 2 && !without.includes('death')) {
     const diedMs = Date.now()
     await swarm.killLeader()
+    add("leader's death: until another one serves", 'ms', Date.now() - diedMs)
     await profile("leader's death", async () => {
       const { leader } = swarm
       const until = <T>(what: string, found: () => Promise<T | false>): Promise<T> =>

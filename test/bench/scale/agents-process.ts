@@ -1,3 +1,4 @@
+import { keepPublishing, type LogPublisher } from '#agent/logs/log-publisher.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session, type AssignmentConsumer, type Assignments } from '#agent/session.js'
@@ -8,7 +9,7 @@ import { TaskState } from '#model/task-state.js'
 import type { TaskStatus } from '#model/task.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
-import { ConnectionPool } from '#wire/grpc-client.js'
+import { agentLimits, ConnectionPool } from '#wire/grpc-client.js'
 import { fixedIdentity } from '#wire/tls-identity.js'
 import { cpuMs, serve } from './child.js'
 import { identitiesOf, type NodeInSwarm, type SwarmCa } from './identities.js'
@@ -39,7 +40,7 @@ const calls = {
           systemRng,
           managers.map((address) => ({ nodeId: '', address, weight: 1 })),
         ),
-        connections: new ConnectionPool(fixedIdentity(identity), systemClock),
+        connections: new ConnectionPool(fixedIdentity(identity), systemClock, agentLimits),
         consumer: new SimulatedTasks(reporter, startMs),
         networks: { onNetworks: () => undefined },
         reporter,
@@ -50,6 +51,8 @@ const calls = {
         advertiseAddress: '127.0.0.1',
       })
       void session.run(signal)
+      const deps = { publisher: withoutLogs, clock: systemClock, rng: systemRng, log: nullLogger }
+      void keepPublishing({ ...deps, connect: (wanted) => session.connection(wanted) }, signal)
       await session.connected(signal)
     }
     const handshakes = new Semaphore(connectingMax)
@@ -65,6 +68,13 @@ export interface AgentsOptions {
   nodes: NodeInSwarm[]
   managers: string[]
   startMs: number
+}
+
+/** Waits for requests for logs, as every node does. None come. */
+const withoutLogs: Pick<LogPublisher, 'run'> = {
+  async run(broker, signal) {
+    for await (const { id } of broker.listenSubscriptions({}, { signal })) throw new Error(`no logs for ${id}`)
+  },
 }
 
 /** Reports the tasks of one node in the states that they should have. */
