@@ -15,6 +15,7 @@ import { BatchClient } from './batch-client.js'
 import { exchangePath } from './batch-messages.js'
 import { BoundedCredentials } from './bounded-credentials.js'
 import { messageBytesMax } from './codec.js'
+import { DirectClient } from './direct-client.js'
 import { asBuffer, frameContent, type EncodedMessage } from './encoded-message.js'
 import { abortError, fromStatus, NotAppliedError } from './error-status.js'
 import { writeForwarded } from './forwarded.js'
@@ -286,6 +287,7 @@ export class ConnectionPool implements Disposable {
   /** Old connections with unfinished calls. */
   private readonly retired = new Set<GrpcConnection>()
   private readonly stop: () => void
+  private readonly direct: DirectClient
   /** Kept, because reading the key and the certificates takes as long as a handshake. */
   private current: ChannelCredentials | undefined
 
@@ -294,6 +296,7 @@ export class ConnectionPool implements Disposable {
     private readonly clock: Clock,
     private readonly limits?: ConnectLimits,
   ) {
+    this.direct = new DirectClient({ identity, clock, managerOf, indirect: (address) => this.connection(address) })
     this.stop = identity.onChange(() => {
       this.current = undefined
       for (const address of [...this.connections.keys()]) this.forget(address)
@@ -306,7 +309,10 @@ export class ConnectionPool implements Disposable {
    */
   to(address: string): Transport {
     return {
-      call: (path, requests, options) => this.connection(address).call(path, requests, options),
+      call: (path, requests, options) =>
+        options.direct
+          ? this.direct.call(address, path, requests, options)
+          : this.connection(address).call(path, requests, options),
       ask: (path, request, options) => this.connection(address).ask(path, request, options),
     }
   }
@@ -336,6 +342,7 @@ export class ConnectionPool implements Disposable {
 
   [Symbol.dispose](): void {
     this.stop()
+    this.direct[Symbol.dispose]()
     for (const connection of [...this.connections.values(), ...this.retired]) connection[Symbol.dispose]()
     this.connections.clear()
   }

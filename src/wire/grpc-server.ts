@@ -16,6 +16,7 @@ import { identityOfSubject } from '#pki/node-certificate.js'
 import { exchangePath, noBytes, type BatchedCall } from './batch-messages.js'
 import { serveBatches } from './batch-server.js'
 import { messageBytesMax } from './codec.js'
+import { DirectServer } from './direct-server.js'
 import { asBuffer } from './encoded-message.js'
 import { NotAManagerError, NotAppliedError, toStatus } from './error-status.js'
 import { readForwarded } from './forwarded.js'
@@ -69,10 +70,16 @@ export class GrpcServer implements AsyncDisposable {
   /** By connection, because reading a certificate takes a tenth of the time of a short call. */
   private readonly peers = new WeakMap<object, Omit<Peer, 'signal'>>()
   private readonly methods = new Map<string, ServedMethod>()
+  private readonly direct: DirectServer
   private boundPort = 0
 
   private constructor(private readonly options: GrpcServerOptions) {
     this.certificates = new ServerCertificates(options.identity)
+    this.direct = new DirectServer({
+      ...options,
+      methods: this.methods,
+      contextOf: (served, peer) => this.contextOf(served, peer, undefined),
+    })
     this.server = new Server({
       'grpc.max_receive_message_length': messageBytesMax,
       'grpc.max_send_message_length': messageBytesMax,
@@ -97,6 +104,7 @@ export class GrpcServer implements AsyncDisposable {
     server.register(carryPath, (call, signal) => server.carry(call, signal))
     server.serve(methods)
     await server.bind()
+    server.direct.attach(server.server)
     return server
   }
 
@@ -123,6 +131,7 @@ export class GrpcServer implements AsyncDisposable {
   /** Stops listening and ends every call with `unavailable`. */
   async [Symbol.asyncDispose](): Promise<void> {
     const ended = new Promise<void>((resolve) => this.server.tryShutdown(() => resolve()))
+    this.direct[Symbol.dispose]()
     for (const call of this.calls) call.abort(new StatusError('unavailable', 'this manager is shutting down'))
     await withTimeout(this.options.clock, closeGraceMs, ended, () => new Error('calls remain')).catch(() =>
       this.server.forceShutdown(),

@@ -103,6 +103,8 @@ export interface CallOptions {
   signal?: AbortSignal
   /** The call then fails with `deadline`. Unary calls have 30 s by default, streams have no limit. */
   timeoutMs?: number
+  /** For a manager's stream of requests without a time limit: it gets a connection of its own (`DirectClient`). */
+  direct?: boolean
 }
 
 /** The methods of a client, the same over the network and within the process. */

@@ -6,7 +6,7 @@ import { toWire } from './message-codec.js'
 import type { PeerDialer } from './peer.js'
 
 /**
- * Connects to peers over the cluster's gRPC connections. `connect` returns the connection to an address
+ * Connects to peers at the cluster's port. `connect` returns the connection to an address
  * (`ConnectionPool.to`). It is called for each stream, so that a renewed certificate is used. `forget` is called when
  * no peer uses an address any more, because another member may use it later.
  */
@@ -23,10 +23,11 @@ export function grpcDialer(
       open.set(address, (open.get(address) ?? 0) + 1)
       return {
         send: (batches, signal) =>
-          clientOf(raftService, connect(address)).send(wireBatches(batches, sender), { signal }),
+          clientOf(raftService, connect(address)).send(wireBatches(batches, sender), { signal, direct: true }),
         sendSnapshot: async (message, roster, chunks, signal) => {
           await clientOf(raftService, connect(address)).sendSnapshot(wireParts(message, roster, chunks, sender), {
             signal,
+            direct: true,
           })
         },
         close: () => {
