@@ -1,12 +1,16 @@
 import { must } from '#base/assert.js'
+import { Semaphore } from '#base/semaphore.js'
 import { paired, repetitions, type Bench } from './bench.js'
 import { LeanClient, type LeanAnswer } from './lean-client.js'
-import { timedDocker, type MeasuredEngine } from './measured-engine.js'
+import { cpuMs, timedDocker, type MeasuredEngine } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { rounded, summarise } from './statistics.js'
 
 const usualRuns = 30
 const usualAtOnce = 100
+const thousand = 1_000
+/** As many as the agent of a swarm starts at once. */
+const callers = 16
 
 /**
  * The operations on one container, in this order. The first measures the cost of any request, which is the client's
@@ -97,6 +101,27 @@ export const benchContainers: Bench = async (context) => {
   return figures
 }
 
+/** Fills a host with containers on the bridge, and empties it again. */
+export const benchThousand: Bench = async (context) => {
+  const count = repetitions(context, thousand, callers)
+  const times = new Map<string, ManyTimes>()
+  for (const engine of context.engines) {
+    context.say(`thousand: ${count} containers, ${engine.name}`)
+    await engine.start()
+    times.set(engine.name, await manyAtOnce(engine, count, callers))
+    await engine.stop()
+  }
+  const figure = (subject: string, name: string, part: keyof ManyTimes): Figure => {
+    const values = new Map([...times].map(([engine, one]) => [engine, rounded(one[part])]))
+    return { bench: 'thousand', subject, figure: name, unit: 'ms', ...paired(values) }
+  }
+  return [
+    figure(`${count} created and started on the bridge, by ${callers} callers`, 'all', 'startedMs'),
+    figure("the daemon's processor time for each", 'mean', 'daemonMs'),
+    figure(`${count} removed by force`, 'all', 'removedMs'),
+  ]
+}
+
 async function lifeOf(engine: MeasuredEngine, client: LeanClient, name: string): Promise<Record<Step, number>> {
   const took: Partial<Record<Step, number>> = {}
   const timed = async <T>(step: Step, method: string, path: string, body?: unknown): Promise<T> => {
@@ -124,17 +149,30 @@ async function lifeOf(engine: MeasuredEngine, client: LeanClient, name: string):
   return took as Record<Step, number>
 }
 
+interface ManyTimes {
+  startedMs: number
+  /** The daemon's processor time for one creation and start. */
+  daemonMs: number
+  removedMs: number
+}
+
 /** A container that does not run makes the benchmark fail. */
-async function manyAtOnce(engine: MeasuredEngine, count: number): Promise<{ startedMs: number; removedMs: number }> {
-  const beginMs = performance.now()
+async function manyAtOnce(engine: MeasuredEngine, count: number, atOnce = count): Promise<ManyTimes> {
+  const places = new Semaphore(atOnce)
+  const inTurn = <T>(work: () => Promise<T>): Promise<T> => places.run(work, new AbortController().signal)
+  const pids = engine.daemonPids()
+  const [beginCpuMs, beginMs] = [cpuMs(pids), performance.now()]
   const ids = await Promise.all(
-    Array.from({ length: count }, async (_, n) => {
-      const id = await create(engine, `many-${n}`, 'bridge')
-      await request(engine, 'POST', `/containers/${id}/start`)
-      return id
-    }),
+    Array.from({ length: count }, (_, n) =>
+      inTurn(async () => {
+        const id = await create(engine, `many-${n}`, 'bridge')
+        await request(engine, 'POST', `/containers/${id}/start`)
+        return id
+      }),
+    ),
   )
   const startedMs = performance.now() - beginMs
+  const daemonMs = (cpuMs(pids) - beginCpuMs) / count
   const running = await request<unknown[]>(
     engine,
     'GET',
@@ -142,8 +180,8 @@ async function manyAtOnce(engine: MeasuredEngine, count: number): Promise<{ star
   )
   if (running.length !== count) throw new Error(`${engine.name}: ${running.length} of ${count} containers run`)
   const removeMs = performance.now()
-  await Promise.all(ids.map((id) => request(engine, 'DELETE', `/containers/${id}?force=1`)))
-  return { startedMs, removedMs: performance.now() - removeMs }
+  await Promise.all(ids.map((id) => inTurn(() => request(engine, 'DELETE', `/containers/${id}?force=1`))))
+  return { startedMs, daemonMs, removedMs: performance.now() - removeMs }
 }
 
 async function create(engine: MeasuredEngine, name: string, network: string): Promise<string> {

@@ -10,6 +10,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
+import { mount } from '#engine/kernel/mount.js'
 import { repositoryRoot } from '../lab/lab-paths.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -18,7 +19,7 @@ import type { Bench, BenchContext } from './bench.js'
 import { benchBuild } from './build.js'
 import { BuildahEngine } from './buildah-engine.js'
 import { benchCompose } from './compose.js'
-import { benchContainers } from './containers.js'
+import { benchContainers, benchThousand } from './containers.js'
 import { benchCopy } from './copy.js'
 import { DockerEngine } from './docker-engine.js'
 import { benchEncrypted } from './encrypted.js'
@@ -27,6 +28,7 @@ import { benchLogs } from './logs.js'
 import { benchMemory } from './memory.js'
 import { benchNetwork } from './network.js'
 import { PodmanEngine } from './podman-engine.js'
+import { benchPrograms } from './programs.js'
 import { benchProjects } from './projects.js'
 import { benchLargePull, benchPull } from './pull.js'
 import { benchRaft } from './raft.js'
@@ -44,6 +46,8 @@ import { benchWrites } from './writes.js'
 const engineBenches: Readonly<Record<string, Bench>> = {
   run: benchRun,
   containers: benchContainers,
+  thousand: benchThousand,
+  programs: benchPrograms,
   compose: (context) => benchCompose(values.compose)(context),
   build: benchBuild,
   copy: benchCopy,
@@ -168,6 +172,9 @@ async function runOnEngines(
     const archive = join(lab.folder, 'busybox.tar')
     writeFileSync(archive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
     for (const engine of engines) {
+      // On a real host it is below /run, which is in memory.
+      mkdirSync(engine.host.execRoot, { recursive: true })
+      mount({ source: 'tmpfs', target: engine.host.execRoot, type: 'tmpfs', data: 'mode=711' })
       await engine.start()
       await timedDocker(engine, ['load', '-i', archive])
       await engine.stop()

@@ -1,6 +1,14 @@
 import { eventually } from '../support/eventually.js'
 import { paired, type Bench, type BenchContext } from './bench.js'
-import { getJson, memoryOf, supervisorPids, timedDocker, type Memory, type MeasuredEngine } from './measured-engine.js'
+import {
+  cpuMs,
+  getJson,
+  memoryOf,
+  supervisorPids,
+  timedDocker,
+  type Memory,
+  type MeasuredEngine,
+} from './measured-engine.js'
 import type { Figure } from './report.js'
 import { rounded } from './statistics.js'
 
@@ -9,40 +17,63 @@ const manyContainers = 50
 const kinds = ['residentMb', 'proportionalMb', 'anonymousMb'] as const
 /** The time after which garbage collectors and caches have settled. */
 const settleMs = 5_000
+/** The time over which the processor time at rest is measured. It has two of each periodic check. */
+const restMs = 10_000
 
-/** The memory of the daemon's processes: idle, as a manager of a swarm, and with more and more containers. */
+/** The memory, and the percent of a core, by subject. */
+interface Measured {
+  memories: Map<string, Memory>
+  percents: Map<string, number>
+}
+
+/** The memory and processor time of the daemon's processes at rest: alone, with containers, and as a swarm's manager. */
 export const benchMemory: Bench = async (context) => {
-  const measured = new Map<string, Map<string, Memory>>()
+  const measured = new Map<string, Measured>()
   for (const engine of context.engines) measured.set(engine.name, await measure(context, engine))
-  const subjects = [...(measured.get('skep')?.keys() ?? [])]
-  return subjects.flatMap((subject) =>
+  const subjects = [...(measured.get('skep')?.memories.keys() ?? [])]
+  const sizes = subjects.flatMap((subject) =>
     kinds.map((kind): Figure => {
       const values = new Map(
-        [...measured].map(([name, memories]) => [name, rounded(memories.get(subject)?.[kind] ?? Number.NaN)]),
+        [...measured].map(([name, { memories }]) => [name, rounded(memories.get(subject)?.[kind] ?? Number.NaN)]),
       )
       return { bench: 'memory', subject, figure: kind.replace(/Mb$/, ''), unit: 'MB', ...paired(values) }
     }),
   )
+  const loads = [...(measured.get('skep')?.percents.keys() ?? [])].map((subject): Figure => {
+    const values = new Map(
+      [...measured].map(([name, { percents }]) => [name, rounded(percents.get(subject) ?? Number.NaN)]),
+    )
+    return { bench: 'memory', subject, figure: 'of a core', unit: '%', ...paired(values) }
+  })
+  return [...sizes, ...loads]
 }
 
-async function measure(context: BenchContext, engine: MeasuredEngine): Promise<Map<string, Memory>> {
+async function measure(context: BenchContext, engine: MeasuredEngine): Promise<Measured> {
   const memories = new Map<string, Memory>()
   const settled = async (): Promise<Memory> => {
     await new Promise((resolve) => setTimeout(resolve, settleMs))
     return memoryOf(engine.daemonPids())
   }
+  const percents = new Map<string, number>()
+  const atRest = async (subject: string): Promise<void> => {
+    await settled()
+    const pids = engine.daemonPids()
+    const beforeMs = cpuMs(pids)
+    await new Promise((resolve) => setTimeout(resolve, restMs))
+    percents.set(subject, (100 * (cpuMs(pids) - beforeMs)) / restMs)
+    memories.set(subject, memoryOf(pids))
+  }
   // The image exists already, so this is the daemon after a reboot.
   await engine.start()
   context.say(`memory: ${engine.name} idle`)
-  memories.set('daemon, idle after its start', await settled())
+  await atRest('daemon, idle after its start')
 
   context.say(`memory: ${engine.name} with ${manyContainers} containers`)
   await runContainers(engine, 0, fewContainers)
   const few = await settled()
   await runContainers(engine, fewContainers, manyContainers)
-  const many = await settled()
-  memories.set(`daemon, ${manyContainers} containers`, many)
-  const added = perContainer(few, many)
+  const added = perContainer(few, await settled())
+  await atRest(`daemon, ${manyContainers} containers`)
   memories.set(`daemon, per container (${fewContainers} to ${manyContainers})`, added)
   const supervisors = supervisorPids(engine)
   if (supervisors.length === 0) throw new Error(`${engine.name}: no process that looks after a container was found`)
@@ -61,10 +92,10 @@ async function measure(context: BenchContext, engine: MeasuredEngine): Promise<M
   await engine.stop()
   // The state after a manager's reboot.
   await engine.start()
-  memories.set('daemon, manager after its start', await settled())
+  await atRest('daemon, manager after its start')
   await timedDocker(engine, ['swarm', 'leave', '--force'])
   await engine.stop()
-  return memories
+  return { memories, percents }
 }
 
 async function runContainers(engine: MeasuredEngine, from: number, to: number): Promise<void> {

@@ -1,0 +1,68 @@
+import { execFileSync } from 'node:child_process'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { must } from '#base/assert.js'
+import type { OciSpec } from '#engine/runtime/bundle/spec.js'
+import { findProgram } from '#engine/runtime/programs.js'
+import { environment, type LabHost } from '../lab/lab-host.js'
+import { programsFolder } from '../lab/lab-paths.js'
+import { busyboxRootfs } from '../support/busybox-image.js'
+import { repetitions, type Bench } from './bench.js'
+import type { Figure } from './report.js'
+import { summarise } from './statistics.js'
+
+const usualRuns = 30
+/** The kernel makes a container wait longer if none was started just before, which is the usual case. */
+const pauseMs = 30
+
+/**
+ * The time of programs alone, without a daemon: the command line, and what no engine can save of `docker run`, which is
+ * the client's own start and the runtime's work.
+ */
+export const benchPrograms: Bench = async (context) => {
+  const { host } = must(context.engines[0], 'skep is measured')
+  const empty = join(host.folder, 'empty.cjs')
+  writeFileSync(empty, '')
+  const commands = new Map([
+    ['skep --version', [join(programsFolder, 'skep'), '--version']],
+    ['an empty program of Node.js', ['node', empty]],
+    ['docker --version', ['docker', '--version']],
+  ])
+  const crun = await findProgram('crun', process.env)
+  if (crun !== undefined) commands.set('crun run of busybox true', await bareContainer(host, crun))
+  const runs = repetitions(context, usualRuns, 5)
+  context.say(`programs: ${runs} runs of each`)
+  const tookMs = new Map([...commands.keys()].map((subject): [string, number[]] => [subject, []]))
+  for (let n = 0; n < runs; n++) {
+    for (const [subject, [program = '', ...args]] of commands) {
+      await sleep(pauseMs)
+      const startMs = performance.now()
+      execFileSync(program, args, { env: environment(host.folder), stdio: 'ignore' })
+      tookMs.get(subject)?.push(performance.now() - startMs)
+    }
+  }
+  return [...tookMs].map(
+    ([subject, values]): Figure => ({
+      bench: 'programs',
+      subject,
+      figure: 'median',
+      unit: 'ms',
+      skep: summarise(values).median,
+    }),
+  )
+}
+
+/** The command for a container with crun's example settings: no overlay, network, filter of system calls or log. */
+async function bareContainer(host: LabHost, crun: string): Promise<string[]> {
+  const bundle = join(host.execRoot, 'bare')
+  mkdirSync(join(bundle, 'rootfs'), { recursive: true })
+  execFileSync('tar', ['-x', '-C', join(bundle, 'rootfs')], { input: await busyboxRootfs() })
+  execFileSync(crun, ['spec'], { cwd: bundle })
+  const path = join(bundle, 'config.json')
+  const spec = JSON.parse(readFileSync(path, 'utf8')) as OciSpec
+  Object.assign(spec.process, { terminal: false, args: ['true'] })
+  spec.linux.cgroupsPath = `${host.cgroupParent}/bare`
+  writeFileSync(path, JSON.stringify(spec))
+  return [crun, '--root', join(bundle, 'state'), 'run', '--bundle', bundle, 'bare']
+}
