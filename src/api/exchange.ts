@@ -99,15 +99,14 @@ export class Exchange {
   }
 
   text(status: number, text: string, headers: OutgoingHttpHeaders = {}): void {
-    const length = Buffer.byteLength(text)
-    this.answer(status, { 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': length, ...headers }, text)
+    this.answer(status, { ...textHeaders(text), ...headers }, text)
   }
 
   /** Sends the headers now. `write` and `end` follow. */
   startStream(contentType: string, headers: OutgoingHttpHeaders = {}): void {
     const all = { 'Content-Type': contentType, ...headers }
     this.afterReview(200, all, undefined, () => {
-      this.response.writeHead(200, all)
+      this.response.writeHead(200, { ...this.commonHeaders, ...all })
       this.response.flushHeaders()
     })
   }
@@ -144,7 +143,7 @@ export class Exchange {
 
   private answer(status: number, headers: OutgoingHttpHeaders, text?: string): void {
     this.afterReview(status, headers, text, () => {
-      this.response.writeHead(status, headers)
+      this.response.writeHead(status, { ...this.commonHeaders, ...headers })
       this.response.end(text)
     })
   }
@@ -231,6 +230,11 @@ export class Exchange {
       },
     }
   }
+}
+
+/** The headers of an answer in plain text. */
+export function textHeaders(text: string): OutgoingHttpHeaders {
+  return { 'Content-Type': 'text/plain; charset=utf-8', 'Content-Length': Buffer.byteLength(text) }
 }
 
 /** The largest message of a client. Typed or piped input comes in much smaller ones. */

@@ -14,4 +14,9 @@ export interface Route {
   takesConnection?: true
   /** A client that waits for `100 Continue` gets it when the handler wants the body, which it may not need. */
   asksForBody?: true
+  /**
+   * The answer of `handle`, for a route that only reads memory and cannot fail. The server gives it without an `Exchange`
+   * to requests for exactly this path, unless they must be reviewed.
+   */
+  atOnce?: () => { headers: Record<string, string>; text: string }
 }

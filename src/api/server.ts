@@ -12,7 +12,7 @@ import { TLSSocket } from 'node:tls'
 import type { Clock } from '#base/clock.js'
 import { ErrorKind, StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import { Exchange, type Transport } from './exchange.js'
+import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
 import { chooseProtocol, isHttp2Start, releaseHttp2 } from './http2-connection.js'
 import { describe, listenOn, type ServedAddress } from './listen.js'
@@ -57,9 +57,12 @@ export class ApiServer {
   private readonly aborts = new Set<AbortController>()
   private closing: StatusError | undefined
   private readonly headers: Record<string, string>
+  /** The routes with `atOnce`. */
+  private readonly quickRoutes: readonly Route[]
 
   constructor(private readonly options: ApiServerOptions) {
     this.router = new Router(options.routes)
+    this.quickRoutes = options.routes.filter(({ atOnce }) => atOnce)
     this.headers = {
       'Api-Version': apiVersionMax,
       'Docker-Experimental': 'false',
@@ -112,7 +115,9 @@ export class ApiServer {
       : createHttpServer(options)
     server.on('connection', (socket: Socket) => this.track(socket))
     server.on('secureConnection', (socket: Duplex) => this.track(socket))
-    server.on('request', (request, response) => void this.serve(request, response, { body: request }))
+    server.on('request', (request, response) => {
+      if (!this.answerAtOnce(request, response)) void this.serve(request, response, { body: request })
+    })
     server.on('checkContinue', (request, response) => {
       const isLater = this.routeOf(request)?.asksForBody ?? false
       if (!isLater) response.writeContinue()
@@ -208,6 +213,16 @@ export class ApiServer {
     socket.once('close', () => timer.cancel())
   }
 
+  /** False if the request needs `serve`. Every command of a client begins with a ping, and monitors send little else. */
+  private answerAtOnce({ method, url }: IncomingMessage, response: ServerResponse): boolean {
+    const route = this.quickRoutes.find((one) => one.path === url && one.method === method)
+    if (!route?.atOnce || this.options.reviewer?.isActive) return false
+    const { headers, text } = route.atOnce()
+    response.writeHead(200, { ...this.headers, ...textHeaders(text), ...headers }).end(text)
+    this.options.logger.debug(`${route.method} ${route.path}`, { status: 200, elapsedMs: 0 })
+    return true
+  }
+
   private async serve(request: IncomingMessage, response: ServerResponse, given: Transport): Promise<void> {
     const startedMs = this.options.clock.monotonicMs()
     const abort = new AbortController()
@@ -219,7 +234,6 @@ export class ApiServer {
     }
     ;(given.connection?.socket ?? response).once('close', gone)
     response.on('error', () => undefined)
-    for (const [name, value] of Object.entries(this.headers)) response.setHeader(name, value)
 
     const [path, search] = splitQuery(request.url ?? '/')
     const method = request.method ?? 'GET'
@@ -287,7 +301,7 @@ export class ApiServer {
         return this.answerError(refusal, exchange, response, what)
       }
     }
-    response.writeHead(status, headers)
+    response.writeHead(status, { ...this.headers, ...headers })
     response.end(isEmpty ? undefined : text)
   }
 }

@@ -13,8 +13,8 @@ export function systemRoutes(
 ): Route[] {
   const handlers = systemHandlers(deps)
   return [
-    { method: 'GET', path: '/_ping', handle: handlers.ping },
-    { method: 'HEAD', path: '/_ping', handle: handlers.ping },
+    { method: 'GET', path: '/_ping', handle: handlers.ping, atOnce: handlers.pong },
+    { method: 'HEAD', path: '/_ping', handle: handlers.ping, atOnce: handlers.pong },
     { method: 'GET', path: '/version', handle: handlers.version },
     { method: 'GET', path: '/info', handle: handlers.info },
     { method: 'GET', path: '/system/df', handle: diskUsageHandler(deps) },
@@ -26,14 +26,20 @@ export function systemRoutes(
 }
 
 function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
-  const ping: Handler = async (exchange) => {
-    exchange.text(200, 'OK', {
+  const pong = () => ({
+    text: 'OK',
+    headers: {
       // 1 is the classic builder. Clients choose how to build by it.
       'Builder-Version': '1',
       'Cache-Control': 'no-cache, no-store, must-revalidate',
       Pragma: 'no-cache',
       Swarm: swarmHeader(swarm.localInfo()),
-    })
+    },
+  })
+
+  const ping: Handler = (exchange) => {
+    const { text, headers } = pong()
+    exchange.text(200, text, headers)
   }
 
   const version: Handler = async (exchange) => {
@@ -77,7 +83,7 @@ function systemHandlers({ system, swarm }: Pick<ApiDeps, 'system' | 'swarm'>) {
 
   const doctor: Handler = async (exchange) => exchange.json(200, await system.examine(exchange.signal))
 
-  return { ping, version, info, auth, metrics, doctor }
+  return { ping, pong, version, info, auth, metrics, doctor }
 }
 
 /** The `Swarm` header of a ping: the state, and the role of an active node. */
