@@ -13,6 +13,7 @@ export interface Bucket<T> {
   get(key: string): T | undefined
   /** Every record, ordered by key. */
   list(): { key: string; value: T }[]
+  /** Stores the value as it is at the call. The caller may change it at once. */
   put(key: string, value: T): Promise<void>
   /** Does nothing if there is no such key. */
   delete(key: string): Promise<void>

@@ -7,7 +7,7 @@ import { listMounts, mount, MountFlag, unmountAll } from '#engine/kernel/mount.j
 import { StartNamespaces } from '#engine/runtime/start-namespaces.js'
 import type { HostConfig } from '#model/engine-api/container.js'
 import { systemClock } from '#sys/system-clock.js'
-import { engineForSuite, runToEnd, type EngineHost } from '../support/engine-host.js'
+import { collect, engineForSuite, runToEnd, type EngineHost } from '../support/engine-host.js'
 
 describe('starts on a host with many containers', function () {
   this.timeout(60_000)
@@ -18,12 +18,12 @@ describe('starts on a host with many containers', function () {
 
   const namespaceOf = (pid: number | 'self'): string => readlinkSync(`/proc/${pid}/ns/mnt`)
 
-  /** Starts a container that stays. Returns the ids of its process and of its supervisor. */
-  async function started(HostConfig: HostConfig): Promise<{ pid: number; supervisor: number }> {
+  /** Starts a container that stays. Returns its id, and those of its process and of its supervisor. */
+  async function started(HostConfig: HostConfig): Promise<{ id: string; pid: number; supervisor: number }> {
     const { Id: id = '' } = await host.engine.create(undefined, { Image: 'busybox', Cmd: ['sleep', '60'], HostConfig })
     await host.engine.start(id)
     const { process, conmon } = host.engine.find(id).record.state
-    return { pid: must(process, 'it runs').pid, supervisor: must(conmon, 'it is supervised').pid }
+    return { id, pid: must(process, 'it runs').pid, supervisor: must(conmon, 'it is supervised').pid }
   }
 
   it('gives a container the same mounts as on any host, and leaves none of any container with its supervisor', async () => {
@@ -49,6 +49,12 @@ describe('starts on a host with many containers', function () {
   it('delivers output and the exit code', async () => {
     const ended = await runToEnd(host, ['sh', '-c', 'echo out; exit 3'])
     assert.deepEqual(ended, { stdout: 'out\n', stderr: '', exitCode: 3 })
+  })
+
+  it('runs an exec in the container', async () => {
+    const { id } = await started({ Tmpfs: { '/only-here': '' } })
+    const execId = await host.engine.execs.create(id, { Cmd: ['ls', '-d', '/only-here'], AttachStdout: true })
+    assert.equal((await collect((await host.engine.execs.start(execId, {})).output)).stdout, '/only-here\n')
   })
 
   it("starts a container with a user's folder among the host's mounts", async () => {

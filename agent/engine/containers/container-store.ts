@@ -85,7 +85,7 @@ export class ContainerStore {
   /** Saves the current record, unless the container is temporary. */
   save(container: Container): Promise<void> {
     if (!this.byId.has(container.id) || container.isTemporary) return Promise.resolve()
-    return this.bucket.put(container.id, structuredClone(container.record))
+    return this.bucket.put(container.id, container.record)
   }
 
   async rename(container: Container, name: string): Promise<void> {

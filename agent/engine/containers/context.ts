@@ -6,6 +6,7 @@ import type { IdMapping } from '#model/id-mapping.js'
 import type { SubordinateIds } from '#model/subordinate-ids.js'
 import type { LogPlugins } from '../log-drivers/plugins.js'
 import type { Cgroups } from '../runtime/cgroup/cgroup.js'
+import type { MoveWarmer } from '../runtime/cgroup/move-warmer.js'
 import type { AppArmor } from '../runtime/apparmor.js'
 import type { Conmon } from '../runtime/conmon.js'
 import type { ExitWatch } from '../runtime/exit-watch.js'
@@ -124,6 +125,7 @@ export interface EngineContext {
   seccomp: SeccompCache
   appArmor: AppArmor
   cgroups: Cgroups
+  moveWarmer: MoveWarmer
   exitWatch: ExitWatch
   background: Background
   logs: ContainerLogs

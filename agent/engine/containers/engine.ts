@@ -20,6 +20,7 @@ import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
 import { AppArmor } from '../runtime/apparmor.js'
 import { Cgroups } from '../runtime/cgroup/cgroup.js'
 import type { CgroupMode } from '../runtime/cgroup/mode.js'
+import { MoveWarmer, ownGroupFile } from '../runtime/cgroup/move-warmer.js'
 import { Conmon, resizeTerminal } from '../runtime/conmon.js'
 import { ExitWatch } from '../runtime/exit-watch.js'
 import type { RuntimeChoice } from '../runtime/oci-runtime.js'
@@ -163,6 +164,7 @@ export class Engine implements AsyncDisposable {
         log,
       ),
       cgroups: new Cgroups(cgroupMode, shared.clock),
+      moveWarmer: new MoveWarmer(ownGroupFile(cgroupMode), shared.clock),
       exitWatch: new ExitWatch(
         paths.exitDir,
         (id, exitCode) => {
@@ -235,6 +237,7 @@ export class Engine implements AsyncDisposable {
     for (const container of store.all()) container.hub?.end()
     this.context.cgroups.removeIfEmpty(settings.cgroupParent ?? paths.cgroupParent)
     this.context.startNamespaces[Symbol.dispose]()
+    this.context.moveWarmer[Symbol.dispose]()
     runtimes[Symbol.dispose]()
     events.close()
   }

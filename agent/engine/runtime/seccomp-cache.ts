@@ -15,6 +15,7 @@ const filtersMax = 32
  */
 export class SeccompCache {
   private readonly filters = new Map<string, Promise<string | undefined>>()
+  private readonly keys = new WeakMap<OciSeccomp, string>()
 
   constructor(private readonly log: Logger) {}
 
@@ -34,7 +35,8 @@ export class SeccompCache {
   }
 
   private filterOf(profile: OciSeccomp): Promise<string | undefined> {
-    const key = createHash('sha256').update(JSON.stringify(profile)).digest('hex')
+    const key = this.keys.get(profile) ?? createHash('sha256').update(JSON.stringify(profile)).digest('hex')
+    this.keys.set(profile, key)
     const known = this.filters.get(key)
     if (known) return known
     const made = this.compile(profile)

@@ -37,20 +37,30 @@ export class StartNamespaces implements Disposable {
 
   /** A namespace that also has these mounts of one container. Undefined if it cannot be made: use the host's then. */
   open(own: readonly string[]): StartNamespace | undefined {
-    let namespace: MountNamespace | undefined
-    try {
-      namespace = this.commonNamespace()?.copyWith(own)
-    } catch (err) {
-      if (!this.hasLogged) this.log.info('a container starts beside all mounts of the host: that takes longer', { err })
-      this.hasLogged = true
-    }
+    const namespace = this.attempt(() => this.commonNamespace()?.copyWith(own))
     return namespace && this.forOneStart(namespace, own)
+  }
+
+  /** Runs `act`, which starts a runtime that needs no mounts of a container, in a small namespace if there is one. */
+  run<T>(act: () => T): T {
+    const namespace = this.attempt(() => this.commonNamespace())
+    return namespace ? namespace.run(act) : act()
   }
 
   [Symbol.dispose](): void {
     this.common?.timer.cancel()
     this.common?.namespace?.[Symbol.dispose]()
     this.common = undefined
+  }
+
+  private attempt(make: () => MountNamespace | undefined): MountNamespace | undefined {
+    try {
+      return make()
+    } catch (err) {
+      if (!this.hasLogged) this.log.info('a runtime starts beside all mounts of the host: that takes longer', { err })
+      this.hasLogged = true
+      return undefined
+    }
   }
 
   private commonNamespace(): MountNamespace | undefined {

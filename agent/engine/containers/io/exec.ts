@@ -7,7 +7,7 @@ import { detachKeysDefault, parseDetachKeys } from '#base/detach-keys.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
 import { readIfPresent } from '#sys/files.js'
 import { identify, sendSignal, setOomScoreAdj, withOomScoreAdj, type ProcessIdentity } from '../../kernel/process.js'
-import type { DescriptorUse } from '../../kernel/spawn.js'
+import type { DescriptorUse, SpawnedProcess } from '../../kernel/spawn.js'
 import { effectiveCapabilities } from '../../runtime/bundle/capabilities.js'
 import { capabilitySets, environment, processLimits } from '../../runtime/bundle/process.js'
 import type { OciProcess } from '../../runtime/bundle/spec.js'
@@ -21,6 +21,7 @@ import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { ExecSession } from './exec-session.js'
 import { inputTo } from './input-stream.js'
+import { suitsStartNamespaces } from '../life/start-namespace.js'
 import { runningLinkEnvironment } from '../net/links.js'
 import { OutputQueue } from './output-queue.js'
 import { readInRoot } from '../files/rootfs-path.js'
@@ -167,15 +168,17 @@ async function startOnPipes(
   const { hostConfig } = container.record
   const attached = <Use extends DescriptorUse>(wanted: boolean | undefined, use: Use) =>
     wanted && !detached ? use : 'ignore'
+  // Always read stderr, because the runtime's own errors appear there too.
   const descriptors = [
     attached(request.AttachStdin, 'input'),
     attached(request.AttachStdout, 'output'),
     'output',
   ] as const
-  // Always read stderr, because the runtime's own errors appear there too. Runtimes set it only for a container's first
-  // process.
+  const runtime = context.runtimes.of(hostConfig.Runtime)
+  const spawn = (): SpawnedProcess => runtime.exec(container.id, folder, descriptors)
+  // Runtimes set the score only for a container's first process.
   const spawned = withOomScoreAdj(hostConfig.OomScoreAdj ?? 0, () =>
-    context.runtimes.of(hostConfig.Runtime).exec(container.id, folder, descriptors),
+    suitsStartNamespaces(context, runtime) ? context.startNamespaces.run(spawn) : spawn(),
   )
   session.spawned = spawned
   const streams = [

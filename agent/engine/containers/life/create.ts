@@ -81,7 +81,7 @@ export async function createContainer(
   if (wantsInit(context, hostConfig)) initProgramPath(context.settings.initPath)
 
   // Most containers are started right after their creation.
-  context.cgroups.anticipateMove()
+  context.moveWarmer.anticipate()
   const id = context.ids.hexId()
   const chosen = name?.replace(/^\//, '') ?? generateName(context.rng, (one) => context.store.isNameTaken(one))
   config.Hostname ||= hostConfig.NetworkMode === 'host' || hostConfig.UTSMode === 'host' ? hostname() : id.slice(0, 12)

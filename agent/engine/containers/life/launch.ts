@@ -17,7 +17,7 @@ export async function launch(context: EngineContext, container: Container): Prom
   const { state } = container.record
   container.restartTimer?.cancel()
   container.restartTimer = undefined
-  context.cgroups.anticipateMove()
+  context.moveWarmer.anticipate()
   container.isTakenDown = false
   state.starting = true
   delete state.process

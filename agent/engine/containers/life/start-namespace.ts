@@ -5,20 +5,25 @@ import type { StartNamespace } from '../../runtime/start-namespaces.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 
+/** Whether `StartNamespaces` save time, and have all that the runtime needs. Others than crun may use any file. */
+export function suitsStartNamespaces({ runtimes, settings, store }: EngineContext, runtime: OciRuntime): boolean {
+  if (runtime !== runtimes.byDefault || !runtime.isCrun || isInUserNamespace()) return false
+  return store.all().filter(({ isUp }) => isUp).length >= settings.manyContainers
+}
+
 /**
- * A small mount namespace for the container's start (see `StartNamespaces`), if that saves time and all that it needs is
- * known to be the daemon's own. Other runtimes and hooks may use any file of the host, and a user's folder may be on a
- * disk that does not answer.
+ * A small mount namespace for the container's start, if all that it needs is known to be the daemon's own. Hooks may use
+ * any file of the host, and a user's folder may be on a disk that does not answer.
  */
 export function openStartNamespace(
-  { paths, runtimes, settings, startNamespaces, store, volumes }: EngineContext,
+  context: EngineContext,
   { record }: Container,
   runtime: OciRuntime,
   spec: OciSpec,
 ): StartNamespace | undefined {
-  if (runtime !== runtimes.byDefault || !runtime.isCrun || isInUserNamespace()) return undefined
+  const { paths, startNamespaces, volumes } = context
+  if (!suitsStartNamespaces(context, runtime)) return undefined
   if (spec.hooks || spec.linux.rootfsPropagation || record.state.idMapping) return undefined
-  if (store.all().filter(({ isUp }) => isUp).length < settings.manyContainers) return undefined
 
   const plainVolumes = record.mounts.flatMap(({ type, name, source }) =>
     type === 'volume' && name !== undefined && volumes.isPlainFolder(name) ? [source] : [],

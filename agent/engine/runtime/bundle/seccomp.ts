@@ -14,9 +14,18 @@ const enosys = 38
 
 /**
  * The default profile for a container with these capabilities: a list of allowed calls. All others fail with EPERM.
- * Undefined on processors without a list.
+ * Undefined on processors without a list. The result is shared: do not change it.
  */
 export function defaultSeccomp(capabilities: readonly string[], arch: string): OciSeccomp | undefined {
+  const key = [arch, ...capabilities].join()
+  if (latest?.key !== key) latest = { key, profile: makeDefault(capabilities, arch) }
+  return latest.profile
+}
+
+/** Most containers have the capabilities of the one before, and `SeccompCache` recognises the same object at once. */
+let latest: { key: string; profile: OciSeccomp | undefined } | undefined
+
+function makeDefault(capabilities: readonly string[], arch: string): OciSeccomp | undefined {
   const architecture = seccompArchitectures[arch]
   if (!architecture) return undefined
   const names = new Set([...alwaysAllowed, ...architecture.allowed])

@@ -1,5 +1,4 @@
 import { readdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs'
-import { writeFile } from 'node:fs/promises'
 import { join, posix } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
 import { conflict, errnoOf } from '#base/errors.js'
@@ -20,8 +19,6 @@ const removalRetryMs = 20
 
 /** The control groups of containers, by path (`/skep-1a2b3c4d/<id>`), for both versions. */
 export class Cgroups {
-  private ownProcs: string | undefined
-  private isMoving = false
   private knownSupport: CgroupSupport | undefined
 
   constructor(
@@ -83,20 +80,6 @@ export class Cgroups {
       writeFileSync(state, wanted)
       return readFileSync(state, 'utf8').trim() === wanted
     })
-  }
-
-  /**
-   * Prepares the kernel for moving a process into a group. The first move after a pause waits for an RCU grace period
-   * (10 to 20 ms), the next ones do not. Moving this process to its own group takes that wait now, on another thread,
-   * while a container is being set up or an exec's runtime starts. One wait is enough for all moves during it.
-   */
-  anticipateMove(): void {
-    this.ownProcs ??= ownGroupFile(this.mode)
-    if (this.isMoving || this.ownProcs === undefined) return
-    this.isMoving = true
-    void writeFile(this.ownProcs, '0')
-      .catch(() => undefined)
-      .finally(() => (this.isMoving = false))
   }
 
   /** The group's current usage. Undefined if it does not exist. */
@@ -186,17 +169,6 @@ export class Cgroups {
       await delay(this.clock, removalRetryMs)
     }
   }
-}
-
-/** The `cgroup.procs` file of this process's own group. */
-function ownGroupFile(mode: CgroupMode): string | undefined {
-  for (const line of readOr('/proc/self/cgroup', '').split('\n')) {
-    const [number, controllers = '', path = ''] = line.split(':')
-    if (mode.version === 2 && number === '0') return join(cgroupRoot, path, 'cgroup.procs')
-    const hierarchy = mode.version === 1 ? mode.hierarchies.get(controllers.split(',')[0] ?? '') : undefined
-    if (hierarchy !== undefined) return join(hierarchy, path, 'cgroup.procs')
-  }
-  return undefined
 }
 
 /** False while it is busy. Few groups have others below them, so these are searched only if the kernel refuses. */
