@@ -190,6 +190,19 @@ for (const bridgeNetfilter of [false, true])
       assert.equal(await host.ask(one.path, '127.0.0.1', 9, 400), undefined)
     })
 
+    it('deletes the interface of an ended container whose sockets keep its namespace, also when it closes', async () => {
+      const hostEnds = (): number => tool(host.host, 'ip', '-o', 'link').match(/: skv/g)?.length ?? 0
+      for (const name of ['one', 'two'] as const)
+        await host.serve((await start(ids[name], name, 'bridge')).path, 80, name)
+      await start(ids.three, 'three', 'bridge')
+      await networks.removeSandbox(ids.one)
+      await host.clock.advance(1_000)
+      await eventually('the first is gone', () => hostEnds() === 2)
+      await networks.removeSandbox(ids.two)
+      networks[Symbol.dispose]()
+      assert.equal(hostEnds(), 1)
+    })
+
     it('withdraws a port with its container and gives it to the next', async () => {
       const one = await start(ids.one, 'one', 'bridge', [web('8080')])
       await host.serve(one.path, 80, 'one')

@@ -380,6 +380,7 @@ export class NetworkController implements Disposable {
     this.dns[Symbol.dispose]()
     this.firewall[Symbol.dispose]()
     this.ports.close()
+    this.networks.bridgeDriver.close()
     this.networks.overlayDriver.close()
     this.encryption[Symbol.dispose]()
     this.kernel[Symbol.dispose]()

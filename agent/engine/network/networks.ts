@@ -8,6 +8,7 @@ import { unlessAborted } from '#base/abort.js'
 import { prefixesOf } from './address-book.js'
 import type { AddressBook } from './address-book.js'
 import { BridgeDriver, tableNetwork } from './bridge/bridge-driver.js'
+import { LingeringLinks } from './bridge/lingering-links.js'
 import { checkConfigOnly, withConfiguration } from './config-network.js'
 import { DevicelessDriver } from './deviceless-driver.js'
 import type { NetworkDriver, NewNetworkFacts } from './driver.js'
@@ -76,7 +77,12 @@ export class Networks {
 
   constructor(private readonly given: NetworksGiven) {
     this.table = new NetworkTable(given.store)
-    this.bridgeDriver = new BridgeDriver(given.kernel, given.table, given.options.mtu ?? 1500)
+    this.bridgeDriver = new BridgeDriver(
+      given.kernel,
+      given.table,
+      given.options.mtu ?? 1500,
+      new LingeringLinks(given),
+    )
     this.overlayDriver = new OverlayDriver(given.kernel, given.overlayDir, given.encryption, given.log)
     const onParents = [new MacvlanDriver(given.kernel), new IpvlanDriver(given.kernel)]
     this.parentDrivers = new Map(onParents.map((driver) => [driver.name, driver]))

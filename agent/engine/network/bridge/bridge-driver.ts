@@ -14,6 +14,7 @@ import type { TableNetwork } from '../lb/host-ruleset.js'
 import type { NetworkSpec } from '../types.js'
 import { checkGatewayModes, readBridgeOptions } from './bridge-options.js'
 import type { BridgeOptions } from './bridge-options.js'
+import type { LingeringLinks } from './lingering-links.js'
 
 /** Networks on this host: a Linux bridge, a veth pair for each endpoint, and rules in the host's nftables table. */
 export class BridgeDriver implements NetworkDriver {
@@ -24,6 +25,7 @@ export class BridgeDriver implements NetworkDriver {
     private readonly kernel: HostKernel,
     private readonly table: HostTable,
     private readonly defaultMtu: number,
+    private readonly lingering: LingeringLinks,
   ) {}
 
   validate(spec: NetworkSpec): void {
@@ -91,6 +93,15 @@ export class BridgeDriver implements NetworkDriver {
 
   async leave(_network: StoredNetwork, endpoint: Endpoint): Promise<void> {
     await this.kernel.remover.remove([endpoint.hostLink])
+  }
+
+  forgot(_network: StoredNetwork, endpoint: Endpoint): void {
+    this.lingering.add(endpoint.hostLink)
+  }
+
+  /** Deletes the interfaces that ended containers have left. Those of running ones stay. */
+  close(): void {
+    this.lingering[Symbol.dispose]()
   }
 
   /** Removes the host ends on these networks' bridges that belong to no endpoint. Returns their names. */
