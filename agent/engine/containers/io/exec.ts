@@ -288,6 +288,7 @@ const startPatienceMs = 1000
 
 function finish(context: EngineContext, container: Container, session: ExecSession, exitCode: number): void {
   if (session.status === 'ended') return
+  context.moveWarmer.moved()
   // Its file goes.
   session.pid = execPid(context, session)
   session.status = 'ended'

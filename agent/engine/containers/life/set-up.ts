@@ -314,6 +314,7 @@ const supervisor: SetUpStep = {
       ...(namespace && { namespace }),
     })
     const made = await whileSourcesAnswer(context.clock, context.files, sources, creating)
+    context.moveWarmer.moved()
     const process = identify(made.pid)
     const conmon = identify(made.conmonPid)
     if (!process || !conmon) throw internal(`container ${id} ended before it was started`)

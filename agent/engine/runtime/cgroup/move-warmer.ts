@@ -35,6 +35,11 @@ export class MoveWarmer implements Disposable {
     this.move(this.file)
   }
 
+  /** The runtime has moved it, which keeps the kernel ready for another period. */
+  moved(): void {
+    this.untilMs = 0
+  }
+
   [Symbol.dispose](): void {
     this.isClosed = true
     this.timer?.cancel()
