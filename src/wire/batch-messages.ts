@@ -1,4 +1,4 @@
-import { codec } from './codec.js'
+import { envelopeCodec } from './codec.js'
 import { skep } from './gen/skep.js'
 import { methodPath } from './service-table.js'
 import type { OnBehalfOf } from './transport.js'
@@ -24,12 +24,12 @@ export interface BatchedAnswer {
 }
 
 export const exchangePath = methodPath('skep.v1.Batches', 'exchange')
-/** A batch with more calls is refused, because they begin without a pause. */
+/** A batch with more calls is refused. */
 export const batchCallsMax = 1_000
 /** A manager that takes only calls by themselves is asked again after this time, because it may have been upgraded. */
 export const aloneMs = 60_000
-export const callBatchCodec = codec<{ calls: BatchedCall[] }>(skep.v1.CallBatch)
-export const answerBatchCodec = codec<{ answers: BatchedAnswer[] }>(skep.v1.AnswerBatch)
+export const callBatchCodec = envelopeCodec<{ calls: BatchedCall[] }>(skep.v1.CallBatch)
+export const answerBatchCodec = envelopeCodec<{ answers: BatchedAnswer[] }>(skep.v1.AnswerBatch)
 
 /** The message of a call or answer that has no fields. */
 export const noBytes = new Uint8Array(0)

@@ -1,6 +1,8 @@
 import { messageOf, StatusError } from '#base/errors.js'
+import { asBuffer } from './encoded-message.js'
+import { MessageReader } from './message-reader.js'
 import { MessageWriter } from './message-writer.js'
-import { plain } from './plain-message.js'
+import { plain, plainWithViews } from './plain-message.js'
 
 /** Encodes and decodes one type of the model, or one message of an RPC. */
 export interface Codec<T> {
@@ -15,7 +17,7 @@ export interface Codec<T> {
 export interface GeneratedType {
   readonly name: string
   encode(message: object, writer: MessageWriter): unknown
-  decode(bytes: Uint8Array): object
+  decode(reader: MessageReader): object
 }
 
 /** One is enough, because encoding does not wait for anything. */
@@ -31,6 +33,15 @@ export const messageBytesMax = 16 * 1024 * 1024
  * either.
  */
 export function codec<T extends object>(type: GeneratedType, bytesMax = messageBytesMax): Codec<T> {
+  return codecWith(type, bytesMax, plain)
+}
+
+/** As `codec`, for a message that only carries others: those share its memory, and are not kept. */
+export function envelopeCodec<T extends object>(type: GeneratedType): Codec<T> {
+  return codecWith(type, messageBytesMax, plainWithViews)
+}
+
+function codecWith<T extends object>(type: GeneratedType, bytesMax: number, convert: typeof plain): Codec<T> {
   const encoded = <Bytes>(value: T, finish: () => Bytes): Bytes => {
     try {
       // The generated encoder reads fields by name from any object.
@@ -51,7 +62,7 @@ export function codec<T extends object>(type: GeneratedType, bytesMax = messageB
         )
       }
       try {
-        return plain(type.decode(bytes)) as T
+        return convert(type.decode(new MessageReader(asBuffer(bytes)))) as T
       } catch (thrown) {
         if (thrown instanceof StatusError) throw thrown
         throw new StatusError('invalid', `damaged ${type.name} message: ${messageOf(thrown)}`, { cause: thrown })

@@ -1,5 +1,5 @@
 import type { BatchedCall, CallFailure } from './batch-messages.js'
-import { codec } from './codec.js'
+import { envelopeCodec } from './codec.js'
 import { skep } from './gen/skep.js'
 import { methodPath } from './service-table.js'
 
@@ -18,10 +18,10 @@ export interface StreamResponse {
 }
 
 export const carryPath = methodPath('skep.v1.Multiplexer', 'carry')
-export const streamRequestsCodec = codec<StreamRequests>(skep.v1.StreamRequests)
-export const streamResponsesCodec = codec<{ responses: StreamResponse[] }>(skep.v1.StreamResponses)
+export const streamRequestsCodec = envelopeCodec<StreamRequests>(skep.v1.StreamRequests)
+export const streamResponsesCodec = envelopeCodec<{ responses: StreamResponse[] }>(skep.v1.StreamResponses)
 
-/** A message with more requests is refused, because they are handled without a pause. */
+/** A message with more requests is refused. */
 export const streamRequestsMax = 1_000
 /** A message of the carrier is sent once it has this size. */
 export const carriedBytesAim = 1024 * 1024

@@ -18,6 +18,18 @@ export function plain(message: object): Plain {
   return (convert ?? addConverter(Object.getPrototypeOf(message) as object))(message)
 }
 
+let copiesBytes = true
+
+/** As `plain`, with byte fields that are views of the decoded bytes. A copy of each would be a buffer to collect. */
+export function plainWithViews(message: object): Plain {
+  copiesBytes = false
+  try {
+    return plain(message)
+  } finally {
+    copiesBytes = true
+  }
+}
+
 /**
  * Writes a function for one type of message, as protobufjs does for decoding. A loop over the names of the fields takes
  * three times as long, and its objects need more memory. The names are those of our own .proto files.
@@ -60,7 +72,7 @@ function plainValue(value: unknown): unknown {
     const first: unknown = value[0]
     return typeof first === 'object' || typeof first === 'number' ? value.map(plainValue) : value
   }
-  if (value instanceof Uint8Array) return ownBytes(value)
+  if (value instanceof Uint8Array) return copiesBytes ? ownBytes(value) : value
   if (Object.getPrototypeOf(value) !== Object.prototype) return plain(value)
   // In a map, all values are scalars, or all are messages.
   for (const key in value) {

@@ -9,6 +9,7 @@ const contentsMax = 1_000
 interface Reader {
   buf: Uint8Array
   pos: number
+  len: number
 }
 /** The part of a generated message type of `gen/skep.js` that is replaced. */
 interface SharedType {
@@ -57,19 +58,33 @@ function sharedEncoder(encode: Encode): Encode {
 }
 
 function sharedDecoder(decode: Decode): Decode {
-  const known = new Map<string, object>()
+  /** By the hash of their bytes. Of two contents with the same hash, the later one stays. */
+  const known = new Map<number, { bytes: Uint8Array; message: object }>()
   return (reader, length, end, depth, target) => {
-    if (length === undefined || length > bytesMax || target) return decode(reader, length, end, depth, target)
     const { buf, pos } = reader
-    const content = Buffer.from(buf.buffer, buf.byteOffset + pos, Math.min(length, buf.length - pos)).toString('latin1')
-    const message = known.get(content)
-    if (message) {
+    if (length === undefined || length > bytesMax || target || pos + length > reader.len)
+      return decode(reader, length, end, depth, target)
+    const hash = hashOf(buf, pos, pos + length)
+    const seen = known.get(hash)
+    if (seen?.bytes.length === length && standsAt(seen.bytes, buf, pos)) {
       reader.pos = pos + length
-      return message
+      return seen.message
     }
-    const decoded = decode(reader, length, end, depth, target)
+    const message = decode(reader, length, end, depth, target)
     if (known.size >= contentsMax) known.clear()
-    known.set(content, decoded)
-    return decoded
+    known.set(hash, { bytes: new Uint8Array(buf.subarray(pos, pos + length)), message })
+    return message
   }
+}
+
+/** A small integer, which V8 keeps without an object. */
+function hashOf(buf: Uint8Array, start: number, end: number): number {
+  let hash = 0
+  for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + (buf[at] as number)) | 0
+  return hash >> 1
+}
+
+function standsAt(bytes: Uint8Array, buf: Uint8Array, start: number): boolean {
+  for (let at = 0; at < bytes.length; at++) if (bytes[at] !== buf[start + at]) return false
+  return true
 }

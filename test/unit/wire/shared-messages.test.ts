@@ -21,6 +21,14 @@ describe('messages that many others contain', () => {
     assert.deepEqual(decoded.actions[0]?.task, actions[0]?.task)
   })
 
+  it('are told apart if their bytes have the same hash, as short texts are', () => {
+    // 31 * 'A' + 'a' = 31 * 'B' + 'B'
+    for (const name of ['Aa', 'BB', 'Aa', 'Äa', 'x'.repeat(64), 'x'.repeat(65), 'x'.repeat(200)]) {
+      const named = { ...task(name, { annotations: { name, labels: {} } }), meta }
+      assert.deepEqual(taskCodec.decode(taskCodec.encode(named)), named)
+    }
+  })
+
   it('include the networks of tasks', () => {
     const [a, b] = ['10.0.1.3/24', '10.0.1.4/24'].map((address) => {
       const networks = [{ network: clusterNetwork('back'), addresses: [address], aliases: [], driverOptions: {} }]
