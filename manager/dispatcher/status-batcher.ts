@@ -31,7 +31,7 @@ export class StatusBatcher {
    */
   async report(nodeId: string, reports: readonly TaskReport[]): Promise<void> {
     const view = this.store.view()
-    const known = reports.filter(({ taskId }) => {
+    const news = reports.filter(({ taskId, status }) => {
       const task = view.get('task', taskId)
       if (task && task.nodeId !== nodeId) {
         this.log.warn('a node reports on a task that it does not have', {
@@ -40,16 +40,15 @@ export class StatusBatcher {
           owner: task.nodeId,
         })
       }
-      return task?.nodeId === nodeId
+      // A node repeats all of its reports in a new session.
+      return task?.nodeId === nodeId && isNews(status, task.status)
     })
-    await Promise.all(known.map(({ taskId, status }) => this.writer.add(taskId, status)))
+    await Promise.all(news.map(({ taskId, status }) => this.writer.add(taskId, status)))
   }
 
-  /** A task only moves forward: a late report of an earlier state changes nothing. */
   private decide(tx: WriteTx, taskId: string, reported: TaskStatus): void {
     const task = tx.get('task', taskId)
-    if (!task || task.status.state > reported.state) return
-    if (task.status.state === reported.state && deepEqual(withoutStamp(task.status), withoutStamp(reported))) return
+    if (!task || !isNews(reported, task.status)) return
     const status = Object.assign({}, reported, {
       appliedBy: this.managerId,
       appliedAtMs: Math.floor(this.clock.nowMs()),
@@ -58,10 +57,16 @@ export class StatusBatcher {
   }
 }
 
+/** A task only moves forward: a late report of an earlier state changes nothing. */
+function isNews(reported: TaskStatus, stored: TaskStatus): boolean {
+  if (reported.state !== stored.state) return reported.state > stored.state
+  return !deepEqual(withoutStamp(stored), withoutStamp(reported))
+}
+
 function newest(waiting: TaskStatus, status: TaskStatus): TaskStatus {
   return status.state >= waiting.state ? status : waiting
 }
 
-function withoutStamp(status: TaskStatus): TaskStatus {
-  return { ...status, appliedBy: '', appliedAtMs: 0 }
+function withoutStamp({ appliedBy: _by, appliedAtMs: _at, ...reported }: TaskStatus): Partial<TaskStatus> {
+  return reported
 }

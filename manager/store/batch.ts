@@ -1,4 +1,5 @@
 import { TransactionTooLargeError } from './memory-store.js'
+import { nextTurn } from './store-loop.js'
 import type { Store, WriteTx } from './store.js'
 
 /** The most items per transaction. Others get their turn between two of them. */
@@ -25,5 +26,7 @@ export async function batch<T>(
       continue
     }
     at += part.length
+    // A transaction without changes does not wait for anything.
+    if (at < items.length) await nextTurn()
   }
 }

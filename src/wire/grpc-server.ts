@@ -12,6 +12,7 @@ import {
 import { withTimeout, type Clock } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
+import { TimeSlices } from '#base/time-slices.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
 import { exchangePath, noBytes, type BatchedCall } from './batch-messages.js'
 import { serveBatches } from './batch-server.js'
@@ -71,9 +72,12 @@ export class GrpcServer implements AsyncDisposable {
   private readonly peers = new WeakMap<object, Omit<Peer, 'signal'>>()
   private readonly methods = new Map<string, ServedMethod>()
   private readonly direct: DirectServer
+  /** For the calls that share a stream. */
+  private readonly slices: TimeSlices
   private boundPort = 0
 
   private constructor(private readonly options: GrpcServerOptions) {
+    this.slices = new TimeSlices(options.clock)
     this.certificates = new ServerCertificates(options.identity)
     this.direct = new DirectServer({
       ...options,
@@ -208,6 +212,7 @@ export class GrpcServer implements AsyncDisposable {
     // All calls of the stream share it.
     setMaxListeners(0, signal)
     const answer = async ({ path, request = noBytes, onBehalfOf }: BatchedCall): Promise<Uint8Array> => {
+      await this.slices.turn()
       try {
         const served = this.methods.get(path)
         if (!served?.answer) throw new StatusError('unsupported', `${path} cannot be called in a batch`)
@@ -233,6 +238,7 @@ export class GrpcServer implements AsyncDisposable {
     return new MultiplexServer(call, {
       clock: this.options.clock,
       streamsMax: multiplexedMax[identity?.role ?? 'worker'],
+      slices: this.slices,
       open: begin,
       onFailure: (path, thrown) => this.logFailure(path, call, thrown),
     }).run(carried)
