@@ -1,4 +1,4 @@
-import type { AssignmentChange } from '#wire/dispatcher-service.js'
+import type { AssignmentChange, NetworkChange } from '#wire/dispatcher-service.js'
 
 /** The approximate size of a message. Secrets and configs are large. */
 const partBytesMax = 1024 * 1024
@@ -33,7 +33,7 @@ export class AssignmentSequence<Change = AssignmentChange> {
     const parts: Change[][] = [[]]
     let bytes = 0
     for (const change of changes) {
-      const size = changes.length > 1 ? roughBytes(change) : 0
+      const size = changes.length > 1 ? changeBytes(change) : 0
       const last = parts.at(-1) ?? []
       if (last.length > 0 && (last.length >= partChangesMax || bytes + size > partBytesMax)) {
         parts.push([change])
@@ -47,8 +47,24 @@ export class AssignmentSequence<Change = AssignmentChange> {
   }
 }
 
-/** By object, because thousands of tasks share a spec. */
-const bytesOfSpecs = new WeakMap<object, number>()
+/** By object, because thousands of tasks share a spec, and thousands of nodes get the same rows. */
+const bytesOfShared = new WeakMap<object, number>()
+/** The ids, times and states of a task. */
+const taskBytesMin = 400
+
+function changeBytes(change: unknown): number {
+  const task = (change as Partial<AssignmentChange>).assignment?.task
+  if (!task) {
+    const { network, endpoint, service, peer } = change as Partial<NetworkChange>
+    const row = network ?? endpoint ?? service ?? peer
+    return row ? sharedBytes(row) : roughBytes(change)
+  }
+  const { spec, serviceAnnotations, annotations, endpoint, logDriver, networks, status } = task
+  let bytes = taskBytesMin + status.err.length + status.message.length
+  for (const part of [spec, serviceAnnotations, annotations, endpoint, logDriver]) if (part) bytes += sharedBytes(part)
+  for (const { network, ...own } of networks) bytes += sharedBytes(network) + roughBytes(own)
+  return bytes
+}
 
 /** The approximate size on the wire: texts and bytes as they are, a little for everything else. */
 function roughBytes(value: unknown): number {
@@ -56,15 +72,12 @@ function roughBytes(value: unknown): number {
   if (typeof value !== 'object' || value === null) return 4
   if (value instanceof Uint8Array) return value.length + 4
   let bytes = 2
-  for (const key in value) {
-    const part: unknown = (value as Record<string, unknown>)[key]
-    bytes += key === 'spec' && typeof part === 'object' && part !== null ? specBytes(part) : roughBytes(part)
-  }
+  for (const key in value) bytes += key.length + roughBytes((value as Record<string, unknown>)[key])
   return bytes
 }
 
-function specBytes(spec: object): number {
-  let bytes = bytesOfSpecs.get(spec)
-  if (bytes === undefined) bytesOfSpecs.set(spec, (bytes = roughBytes(spec)))
+function sharedBytes(part: object): number {
+  let bytes = bytesOfShared.get(part)
+  if (bytes === undefined) bytesOfShared.set(part, (bytes = roughBytes(part)))
   return bytes
 }

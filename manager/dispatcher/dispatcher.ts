@@ -42,6 +42,7 @@ import { Heartbeats } from './heartbeats.js'
 import { NetworkDispatch } from './network-dispatch.js'
 import { NodeQuestions } from './node-questions.js'
 import { NodeUpdates, orphanTasks } from './node-updates.js'
+import { PlacementFlood } from './placement-flood.js'
 import { Sessions, type Session } from './sessions.js'
 import { StatusBatcher } from './status-batcher.js'
 
@@ -77,6 +78,7 @@ interface AssignmentStream {
 export class Dispatcher {
   private running: { stop: AbortController; events: Subscription<StoreEvent>; ended: Promise<void> } | undefined
   private readonly sessions: Sessions
+  private readonly flood: PlacementFlood
   private readonly heartbeats: Heartbeats
   private readonly updates: NodeUpdates
   private readonly statuses: StatusBatcher
@@ -93,7 +95,8 @@ export class Dispatcher {
 
   constructor(private readonly deps: DispatcherDeps) {
     const { store, clock, rng, ids, nodeId } = deps
-    this.sessions = new Sessions(ids, clock)
+    this.flood = new PlacementFlood(clock)
+    this.sessions = new Sessions(ids, clock, () => this.flood.restMs)
     this.heartbeats = new Heartbeats(clock, rng, {
       periodMs: () => this.periodMs,
       onExpired: (id) => this.expire(id),
@@ -379,6 +382,7 @@ export class Dispatcher {
     this.networkTables.observe(view, batch)
     /** The nodes whose assignments may have changed. */
     const nodeIds = new Set<string>()
+    let placed = 0
     const fileChanged = (assignment: Assignment, index: number): void => {
       for (const [nodeId, { set }] of this.assignmentStreams) {
         set.fileChanged(assignment, index)
@@ -392,6 +396,7 @@ export class Dispatcher {
           if (event.action === 'remove') stream?.set.taskRemoved(event.object, event.index)
           else stream?.set.taskChanged(view, event.object, event.index)
           nodeIds.add(event.object.nodeId)
+          if (event.old?.nodeId === '' && event.object.nodeId !== '') placed++
           break
         }
         case 'secret':
@@ -419,6 +424,7 @@ export class Dispatcher {
         case 'restore':
       }
     }
+    this.flood.count(placed)
     for (const nodeId of nodeIds) {
       if (this.assignmentStreams.get(nodeId)?.set.isEmpty === false)
         this.sessions.streamOf(nodeId, 'assignments')?.notify()

@@ -27,10 +27,12 @@ export class Sessions {
   constructor(
     private readonly ids: IdSource,
     clock: Clock,
+    /** How long assignments wait after those of some dozen nodes. */
+    assignmentRestMs: () => number,
   ) {
     this.wakeQueues = {
       session: new WakeQueue(clock),
-      assignments: new WakeQueue(clock),
+      assignments: new WakeQueue(clock, assignmentRestMs),
       networks: new WakeQueue(clock),
     }
   }

@@ -14,7 +14,11 @@ export class WakeQueue {
   private readonly waiting = new Set<() => void>()
   private left = perTurnMax
 
-  constructor(private readonly clock: Clock) {}
+  /** `restMsMin` is the least rest after a full turn. */
+  constructor(
+    private readonly clock: Clock,
+    private readonly restMsMin: () => number = () => 0,
+  ) {}
 
   /** Calls `wake` at once, or when it is its turn. */
   add(wake: () => void): void {
@@ -27,7 +31,7 @@ export class WakeQueue {
   }
 
   private rest(tookMs: number): void {
-    const restMs = this.left === 0 ? Math.min(restMsMax, tookMs * restFactor) : 0
+    const restMs = this.left === 0 ? Math.max(this.restMsMin(), Math.min(restMsMax, tookMs * restFactor)) : 0
     if (restMs >= 1) this.clock.setTimer(restMs, () => this.nextTurn())
     else this.nextTurn()
   }

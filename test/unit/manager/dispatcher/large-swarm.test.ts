@@ -1,9 +1,12 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import type { NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
+import { TaskState } from '#model/task-state.js'
 import type { NetworksMessage } from '#wire/dispatcher-service.js'
 import { settle } from '#test/support/manual-clock.js'
 import { clusterNetwork } from '#test/support/network-rows.js'
-import { node } from '#test/support/objects.js'
+import { node, task } from '#test/support/objects.js'
 import { dispatcherFixture, Reader } from './fixture.js'
 
 const ids = Array.from({ length: 300 }, (_, at) => `n${String(at).padStart(3, '0')}`)
@@ -108,6 +111,34 @@ describe('the dispatcher of a large swarm', () => {
     await fixture.clock.advance(2_000)
     await settle()
     assert.equal(late(), 'down')
+  })
+
+  it('tells fewer nodes at a time while tasks are placed by the thousand, and all of them afterwards', async () => {
+    const agents = ids.map((id) => fixture.agent(id))
+    await Promise.all(agents.map((agent) => agent.register()))
+    await Promise.all(agents.map((agent) => agent.assignments()))
+    const placeOnEach = async (count: number): Promise<void> => {
+      const before = fixture.store.view().count('task')
+      const added = ids
+        .flatMap((nodeId) => Array<string>(count).fill(nodeId))
+        .map((nodeId, at) => ({ nodeId, id: `t${before + at}` }))
+      await fixture.store.update((tx) => added.forEach(({ id }) => tx.create('task', task(id))))
+      const status = { ...task('x').status, state: TaskState.assigned }
+      await fixture.store.update((tx) => {
+        for (const { id, nodeId } of added)
+          tx.update('task', { ...must(tx.get('task', id), id), nodeId: nodeId as NodeId, status })
+      })
+    }
+    const told = async (): Promise<number> =>
+      (await Promise.all(agents.map(async ({ assigned }) => assigned?.takeAll()))).filter((some) => some?.length).length
+    await placeOnEach(1)
+    assert.equal(await told(), 300)
+    await placeOnEach(2)
+    assert.equal(await told(), 50)
+    await fixture.clock.advance(200)
+    assert.equal(await told(), 50)
+    await fixture.clock.advance(800)
+    assert.equal(await told(), 200)
   })
 
   it('sends news for all nodes over several turns of the event loop', async () => {
