@@ -6,8 +6,8 @@ import type { Task } from '#model/task.js'
 import { batch } from '../store/batch.js'
 import type { ReadTx } from '../store/store.js'
 import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
-import { deepEqual, taskSpecsEqual } from '#model/equality.js'
-import { matchesPlacement } from './placement.js'
+import { taskSpecsEqual } from '#model/equality.js'
+import { fitsSameTasks, matchesPlacement } from './placement.js'
 import { byCreation } from './slots.js'
 
 /** The most nodes and tasks to look at without a pause. A new leader has to look at all of them. */
@@ -87,13 +87,7 @@ class ConstraintEnforcer implements LoopHandler {
       return
     }
     const { object: node, old } = change
-    const same =
-      old &&
-      deepEqual(
-        [old.spec, old.description, old.observedRole, old.status.address],
-        [node.spec, node.description, node.observedRole, node.status.address],
-      )
-    if (!same) this.nodes.add(node.id)
+    if (!old || !fitsSameTasks(old, node)) this.nodes.add(node.id)
   }
 
   async run(): Promise<void> {

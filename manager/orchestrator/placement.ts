@@ -1,4 +1,5 @@
 import { matches, parseConstraints } from '#model/constraint.js'
+import { deepEqual } from '#model/equality.js'
 import type { Node } from '#model/node.js'
 import type { Placement } from '#model/service.js'
 
@@ -13,4 +14,12 @@ export function matchesPlacement(placement: Placement | undefined, node: Node): 
   } catch {
     return false
   }
+}
+
+/** Whether the same tasks fit a node after its change, if it is up. After an election, every node changes twice. */
+export function fitsSameTasks(old: Node, node: Node): boolean {
+  return deepEqual(
+    [old.spec, old.description, old.observedRole, old.status.address],
+    [node.spec, node.description, node.observedRole, node.status.address],
+  )
 }

@@ -1,5 +1,5 @@
 import type { ServiceId, TaskId } from '#model/ids.js'
-import type { Node } from '#model/node.js'
+import { NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -8,10 +8,11 @@ import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { nextTurn, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { inFlight } from './init-tasks.js'
+import { fitsSameTasks } from './placement.js'
 import { act, describeStep, raiseDesired, type ActContext, type Plan, type ServiceView, type Step } from './plan.js'
 import { RestartSupervisor } from './restart/supervisor.js'
 import { isJob, isWanted, statusTimeMs } from './slots.js'
-import type { TaskFactory } from './task-factory.js'
+import { neighbouringIds, type TaskFactory } from './task-factory.js'
 import { UpdateSupervisor } from './update/supervisor.js'
 
 /** The decision about one task that should run. */
@@ -60,6 +61,8 @@ export class ServiceLoop implements LoopHandler {
   readonly restarts: RestartSupervisor
   readonly updates: UpdateSupervisor
   private readonly dirty = new Set<ServiceId>()
+  /** Services that were not compared since the store was read. They wait for those that have changed. */
+  private readonly unchecked = new Set<ServiceId>()
   private readonly changedTasks = new Set<TaskId>()
   /** Nodes whose tasks have to be checked. */
   private readonly changedNodes = new Set<string>()
@@ -85,6 +88,7 @@ export class ServiceLoop implements LoopHandler {
   reset(): void {
     this.stop()
     this.dirty.clear()
+    this.unchecked.clear()
     this.changedTasks.clear()
     this.changedNodes.clear()
     this.services.clear()
@@ -95,7 +99,7 @@ export class ServiceLoop implements LoopHandler {
     for (const service of tx.list('service')) {
       if (!this.kind.relates(service)) continue
       this.services.add(service.id)
-      this.dirty.add(service.id)
+      this.unchecked.add(service.id)
       const tasks = tx.tasksByService(service.id)
       const nowMs = this.deps.clock.nowMs()
       const { delayed, restarts, ended } = inFlight(service, tasks, nowMs)
@@ -117,7 +121,7 @@ export class ServiceLoop implements LoopHandler {
     this.restarts.observe(change)
     if (change.table === 'service') this.observeService(change.object, change.action === 'remove')
     else if (change.table === 'task') this.observeTask(change.object, change.action === 'remove')
-    else if (change.table === 'node') this.observeNode(change.object)
+    else if (change.table === 'node') this.observeNode(change.object, change.old)
   }
 
   async run(): Promise<void> {
@@ -142,6 +146,7 @@ export class ServiceLoop implements LoopHandler {
   private hasWork(): boolean {
     return (
       this.dirty.size > 0 ||
+      this.unchecked.size > 0 ||
       this.changedTasks.size > 0 ||
       this.changedNodes.size > 0 ||
       this.restarts.hasDue ||
@@ -176,9 +181,11 @@ export class ServiceLoop implements LoopHandler {
       this.changedTasks.add(task.id)
   }
 
-  private observeNode(node: Node): void {
+  /** Without `old`, the node is new or gone. */
+  private observeNode(node: Node, old: Node | undefined): void {
     if (this.services.size === 0) return
-    this.changedNodes.add(node.id)
+    const staysUp = old && old.status.state !== NodeState.down && node.status.state !== NodeState.down
+    if (!staysUp || !fitsSameTasks(old, node)) this.changedNodes.add(node.id)
     if (this.kind.followsNodes) for (const id of this.services) this.dirty.add(id)
   }
 
@@ -200,9 +207,10 @@ export class ServiceLoop implements LoopHandler {
       this.changedTasks.delete(taskId)
       left -= this.checkTask(tx, taskId)
     }
-    for (const serviceId of this.dirty) {
+    for (const serviceId of this.servicesInTurn()) {
       if (left <= 0 || lookedAt >= lookedAtMax) return
       this.dirty.delete(serviceId)
+      this.unchecked.delete(serviceId)
       const service = tx.get('service', serviceId)
       const filling = this.filling.get(serviceId)
       this.filling.delete(serviceId)
@@ -227,11 +235,17 @@ export class ServiceLoop implements LoopHandler {
     if (left > 0) this.updates.step(tx, cluster, left)
   }
 
+  private *servicesInTurn(): Generator<ServiceId> {
+    yield* this.dirty
+    yield* this.unchecked
+  }
+
   /** Continues a plan. After its end the service is compared once more. Returns the number of steps. */
   private fill(tx: WriteTx, filling: Filling, limit: number, context: ActContext): number {
     const { id } = context.service
     const steps = filling.steps.slice(filling.at, filling.at + limit)
-    for (const step of steps) if (!tx.tasksBySlot(id, step.place.slot).some(isWanted)) this.act(tx, step, context)
+    const together = { ...context, factory: { ...context.factory, ids: neighbouringIds(context.factory.ids) } }
+    for (const step of steps) if (!tx.tasksBySlot(id, step.place.slot).some(isWanted)) this.act(tx, step, together)
     filling.at += steps.length
     this.dirty.add(id)
     if (filling.at < filling.steps.length) this.filling.set(id, filling)

@@ -6,7 +6,7 @@ import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
 import { UpdateState, type Service, type TaskSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
+import { pendingScheduling, type Task } from '#model/task.js'
 import { matchesPlacement } from './placement.js'
 import { deepEqual, taskSpecsEqual } from '#model/equality.js'
 import { isJob, runState } from './slots.js'
@@ -23,6 +23,16 @@ export interface TaskFactory {
   nowMs(): number
 }
 
+/**
+ * Ids with the same two first characters, for the hundreds of tasks of one transaction. The store keeps tasks in the
+ * order of their ids. These go through their states together, and each step then copies a few pages, not one for each.
+ */
+export function neighbouringIds(ids: IdSource): IdSource {
+  const head = ids.objectId().slice(0, 2)
+  // Unlike `+`, `join` makes one flat string.
+  return { ...ids, objectId: () => [head, ids.objectId().slice(head.length)].join('') }
+}
+
 /** One object for all tasks, of which there may be a million. */
 const unnamed: Annotations = { name: '', labels: {} }
 
@@ -36,8 +46,8 @@ function annotationsOf({ spec }: Service): Annotations {
 }
 
 /**
- * A task of the service's current spec in state `new`. Its desired state is that of the service's tasks, unless given:
- * `ready` for one that has to wait for its predecessor or a delay.
+ * A task of the service's current spec in state `new`, or `pending` if the allocator has nothing to give it. Its desired
+ * state is that of the service's tasks, unless given: `ready` for one that has to wait for its predecessor or a delay.
  */
 export function newTask(
   factory: TaskFactory,
@@ -47,6 +57,7 @@ export function newTask(
   desiredState: TaskState = runState(service),
 ): NewTask {
   const logDriver = service.spec.task.logDriver ?? cluster?.spec.taskDefaults.logDriver
+  const isNew = needsAllocation(service)
   const task: NewTask = {
     id: factory.ids.objectId() as TaskId,
     spec: service.spec.task,
@@ -57,9 +68,9 @@ export function newTask(
     serviceAnnotations: annotationsOf(service),
     annotations: unnamed,
     status: {
-      state: TaskState.new,
+      state: isNew ? TaskState.new : TaskState.pending,
       timestampMs: factory.nowMs(),
-      message: 'created',
+      message: isNew ? 'created' : pendingScheduling,
       err: '',
       ports: [],
       appliedBy: '',
@@ -72,6 +83,11 @@ export function newTask(
   if (logDriver) task.logDriver = logDriver
   if (isJob(service)) task.jobIteration = service.jobStatus?.jobIteration ?? 0
   return task
+}
+
+function needsAllocation({ spec, endpoint }: Service): boolean {
+  const lists = [spec.task.networks, spec.networks, spec.endpoint?.ports, endpoint?.ports, endpoint?.virtualIps]
+  return lists.some((list) => list !== undefined && list.length > 0)
 }
 
 /**

@@ -34,7 +34,7 @@ export interface ReadTx {
   byIdPrefix<K extends TableName>(table: K, prefix: string, limit?: number): Tables[K][]
   /** Ordered by slot, then id. */
   tasksByService(serviceId: string): Task[]
-  /** An empty id returns the tasks without a node. */
+  /** Tasks without a node are not found this way. */
   tasksByNode(nodeId: string): Task[]
   tasksBySlot(serviceId: string, slot: number): Task[]
   /** Services and tasks that use a network, secret, config or volume, including tasks that have ended. */

@@ -108,7 +108,10 @@ export const taskTable = table('task', {
       keysOf: (task) => (task.serviceId === '' ? [] : [indexKey(task.serviceId, slotKey(task.slot))]),
       isUnchanged: (old, next) => old.slot === next.slot && old.serviceId === next.serviceId,
     },
-    node: { keysOf: (task) => [task.nodeId], isUnchanged: (old, next) => old.nodeId === next.nodeId },
+    node: {
+      keysOf: ({ nodeId }) => (nodeId === '' ? [] : [nodeId]),
+      isUnchanged: (old, next) => old.nodeId === next.nodeId,
+    },
     uses: {
       keysOf: ({ spec, networks, volumes }) =>
         usesNothing(spec) && networks.length === 0 && !volumes

@@ -36,8 +36,14 @@ function fieldsEqual(a: Record<string, unknown>, b: Record<string, unknown>): bo
  */
 export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
   const compared = (spec: TaskSpec) => ({ ...withoutCredentials(spec), placement: undefined })
-  return a === b || deepEqual(compared(a), compared(b))
+  if (a === b) return true
+  if (lastCompared?.a !== a || lastCompared.b !== b)
+    lastCompared = { a, b, areEqual: deepEqual(compared(a), compared(b)) }
+  return lastCompared.areEqual
 }
+
+/** The thousands of tasks of a service share their spec, and are compared one after the other. */
+let lastCompared: { a: TaskSpec; b: TaskSpec; areEqual: boolean } | undefined
 
 /** The spec without the credentials for pulling its image. */
 export function withoutCredentials(spec: TaskSpec): TaskSpec {

@@ -1,14 +1,16 @@
 import { strict as assert } from 'node:assert'
 import { nullLogger } from '#base/log.js'
-import type { ServiceId } from '#model/ids.js'
+import type { NodeId, ServiceId } from '#model/ids.js'
+import { TaskState } from '#model/task-state.js'
 import { finishSteps } from '#manager/store/steps.js'
 import { seededRng } from '#base/rng.js'
 import type { ServiceKind } from '#manager/orchestrator/service-loop.js'
 import { ServiceLoop } from '#manager/orchestrator/service-loop.js'
+import type { StoreChange } from '#manager/store/store-loop.js'
 import { reconcileReplicated } from '#manager/orchestrator/replicated/reconcile.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
-import { cluster, service, serviceSpec, task } from '#test/support/objects.js'
+import { cluster, node, service, serviceSpec, task } from '#test/support/objects.js'
 
 const kindWith = (over: Partial<ServiceKind>): ServiceKind => ({
   name: 'counted',
@@ -81,6 +83,49 @@ describe('a service with very many replicas', () => {
       Array.from({ length: 2_500 }, (_, at) => at + 1),
     )
     assert.equal(compared, 2)
+    const tasks = store.view().tasksByService('web')
+    assert.ok(
+      tasks.every(({ status }) => status.state === TaskState.pending),
+      'without networks, they need not wait for the allocator',
+    )
+    const together = tasks.slice(200, 400).map(({ id }) => id)
+    assert.equal(new Set(together.map((id) => id.slice(0, 2))).size, 1)
+    assert.ok(together.every((id) => /^[0-9a-z]{25}$/.test(id)))
+  })
+
+  it('does not keep a new leader from a changed service, nor do nodes that come back', async () => {
+    const { store, clock, ids } = createTestStore()
+    const seen: string[] = []
+    const kind = kindWith({
+      reconcile: (view) => {
+        seen.push(view.service.id)
+        return { steps: [], update: [] }
+      },
+      verdict: (_, { id }) => {
+        seen.push(id)
+        return 'keep'
+      },
+    })
+    await store.update((tx) => {
+      for (const id of ['a', 'b']) tx.create('service', service(id))
+      tx.create('node', node('n1', { status: { state: 'unknown', message: '', address: '' } }))
+      tx.create('task', task('t1', { serviceId: 'a' as ServiceId, nodeId: 'n1' as NodeId }))
+    })
+    const loop = new ServiceLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger }, kind, () => undefined)
+    finishSteps(loop.read(store.view()))
+    using events = store.watch(({ table }) => table !== 'commit')
+    const afterNodeIs = async (state: 'ready' | 'down'): Promise<string[]> => {
+      await store.update((tx) => {
+        for (const one of tx.list('node')) tx.update('node', { ...one, status: { ...one.status, state } })
+      })
+      seen.length = 0
+      for (const event of (await events.takeAll()) ?? []) loop.observe(event as StoreChange)
+      await loop.run()
+      return seen
+    }
+    await store.update((tx) => tx.create('service', service('z')))
+    assert.deepEqual(await afterNodeIs('ready'), ['z', 'a', 'b'])
+    assert.deepEqual(await afterNodeIs('down'), ['t1'])
   })
 
   it('is updated all at once, in as many transactions as it takes', async () => {

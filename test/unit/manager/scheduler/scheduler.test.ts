@@ -132,7 +132,13 @@ describe('the scheduler', () => {
     scheduler.reset()
     finishSteps(scheduler.read(store.view()))
     await scheduler.run()
-    assert.equal(store.view().tasksByNode('').length, 0)
+    assert.deepEqual(
+      store
+        .view()
+        .list('task')
+        .filter(({ nodeId }) => nodeId === ''),
+      [],
+    )
     return [...placed.values()].map((ofServices) => [ofServices.length, new Set(ofServices).size])
   }
 

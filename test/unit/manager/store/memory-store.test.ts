@@ -218,7 +218,7 @@ describe('the store', () => {
       view.tasksBySlot('web', 10).map((t) => t.id),
       ['t10'],
     )
-    assert.equal(view.tasksByNode('').length, 2)
+    assert.equal(view.tasksByNode('n1').length, 0)
     assert.deepEqual(
       view.servicesUsing('network', 'net1').map((s) => s.id),
       ['web'],
@@ -230,7 +230,7 @@ describe('the store', () => {
         nodeId: 'n1' as never,
       }),
     )
-    assert.deepEqual([store.view().tasksByNode('').length, store.view().tasksByNode('n1').length], [1, 1])
+    assert.deepEqual([store.view().tasksByNode('').length, store.view().tasksByNode('n1').length], [0, 1])
   })
 
   it('publishes changes in order, with a commit event after each transaction', async () => {

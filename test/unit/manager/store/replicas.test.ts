@@ -73,7 +73,7 @@ function checkIndexes(view: ReadTx): void {
       )
     }
   }
-  for (const id of ['n1', 'n2', ''])
+  for (const id of ['n1', 'n2'])
     assert.deepEqual(ids(view.tasksByNode(id)), ids(tasks.filter(({ nodeId }) => nodeId === id)))
   for (const id of ['w1', 'w2']) {
     assert.deepEqual(
