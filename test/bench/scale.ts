@@ -101,9 +101,10 @@ async function measure(
   const profile = async <T>(name: string, work: () => Promise<T>): Promise<T> => {
     const profiled = profiles === undefined ? [] : swarm.leaderAndFollower
     for (const [, manager] of profiled) await manager.call('startProfile')
-    await swarm.stallMs()
+    for (const what of ['stallMs', 'collectionMs'] as const) await swarm.longestMs(what)
     const result = await work()
-    add(`${name}: stall`, 'ms', await swarm.stallMs())
+    add(`${name}: stall`, 'ms', await swarm.longestMs('stallMs'))
+    add(`${name}: pause of the garbage collector`, 'ms', await swarm.longestMs('collectionMs'))
     for (const [role, manager] of profiled) {
       const file = join(profiles ?? '', `${name.replaceAll(' ', '-')}-${nodes}-${tasks}-${role}.cpuprofile`)
       await manager.call('endProfile', { file })
@@ -179,6 +180,7 @@ async function measure(
         eventually(what, found, { timeoutMs, everyMs: 100 })
       await leader.call('counted', { restart: true })
       await leader.call('createServices', { names: ['after'], replicas: 1 })
+      add("leader's death: until a service is created", 'ms', Date.now() - diedMs)
       const { placedAtMs } = await until('a task is placed', async () => {
         const now = await leader.call('counted', { restart: false })
         return now.placed > 0 && now

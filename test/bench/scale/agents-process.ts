@@ -15,7 +15,7 @@ import { cpuMs, serve } from './child.js'
 import { identitiesOf, type NodeInSwarm, type SwarmCa } from './identities.js'
 
 /** Handshakes at once in each process, so that a manager answers each of them in time. */
-const connectingMax = 6
+const connectingMax = 20
 
 /**
  * The agents of many nodes. Sessions, heartbeats and reports are those of skepd, each node with a connection and a
@@ -79,7 +79,7 @@ const withoutLogs: Pick<LogPublisher, 'run'> = {
 
 /** Reports the tasks of one node in the states that they should have. */
 class SimulatedTasks implements AssignmentConsumer {
-  /** Only the desired states, because one process has the tasks of a thousand nodes. */
+  /** Only the desired states, because one process has the tasks of thousands of nodes. */
   private readonly tasks = new Map<string, TaskState>()
 
   constructor(

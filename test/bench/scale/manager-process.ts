@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { Session } from 'node:inspector/promises'
+import { PerformanceObserver } from 'node:perf_hooks'
 import { foundCluster } from '#manager/ca/found-cluster.js'
 import { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
@@ -29,6 +30,10 @@ const callsAtOnce = 16
 const profiler = new Session()
 let running: Manager | undefined
 let counts: TaskCounts | undefined
+let collectionMs = 0
+new PerformanceObserver((list) => {
+  for (const { duration } of list.getEntries()) collectionMs = Math.max(collectionMs, duration)
+}).observe({ entryTypes: ['gc'] })
 
 /** One manager of the swarm, with everything that skepd's manager has. */
 const calls = {
@@ -125,6 +130,13 @@ const calls = {
     process.emit('SIGUSR2')
     const probe = JSON.parse(readFileSync(process.env['SCALE_PROBE'] ?? '', 'utf8')) as { ownMs: number }
     return probe.ownMs
+  },
+
+  /** The longest pause of the garbage collector since the last call, with waiting for a processor. */
+  collectionMs: (): number => {
+    const longestMs = collectionMs
+    collectionMs = 0
+    return longestMs
   },
 
   startProfile: async (): Promise<void> => {

@@ -14,10 +14,13 @@ import type { ManagerCalls } from './manager-process.js'
 const programs = ['manager-process', 'agents-process'] as const
 /** The flags of skepd. */
 const managerFlags = ['--min-semi-space-size=2', '--max-semi-space-size=32']
-/** The agents share the processors with the managers, so they should take little of them. */
-const agentsFlags = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--max-old-space-size=12000']
+/** The agents share the processors with the managers, so they should take little of them to collect garbage. */
+const agentsFlags = [
+  ...['--min-semi-space-size=32', '--max-semi-space-size=32', '--no-memory-reducer'],
+  ...['--initial-old-space-size=1500', '--max-old-space-size=12000'],
+]
 /** Agents in one process. */
-const agentsPerProcess = 1_000
+const agentsPerProcess = 2_500
 const connectTimeoutMs = 600_000
 const heapMb = 12_000
 
@@ -25,7 +28,7 @@ export type CpuTimes = Record<'leader' | 'followers' | 'agents', number>
 
 type ManagerChild = Child<ManagerCalls>
 
-/** A swarm of real managers and simulated nodes, each manager and each thousand nodes in a process of their own. */
+/** A swarm of real managers and simulated nodes, in processes of their own. */
 export class ScaleSwarm implements AsyncDisposable {
   private readonly managers: ManagerChild[] = []
   private readonly agents: Child<AgentsCalls>[] = []
@@ -116,9 +119,9 @@ export class ScaleSwarm implements AsyncDisposable {
     return { leader, followers, agents }
   }
 
-  /** The longest stall of the event loop of any manager since the last call. */
-  async stallMs(): Promise<number> {
-    return Math.max(...(await Promise.all(this.managers.map((one) => one.call('stallMs')))))
+  /** The longest stall of the event loop, or pause of the garbage collector, of any manager since the last call. */
+  async longestMs(what: 'stallMs' | 'collectionMs'): Promise<number> {
+    return Math.max(...(await Promise.all(this.managers.map((one) => one.call(what)))))
   }
 
   /** Kills the leader. Resolves when another manager leads. */
