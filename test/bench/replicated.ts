@@ -18,6 +18,7 @@ import { summarise } from './statistics.js'
 
 const valueBytes = 512
 const callerCounts = [1, 64, 512] as const
+const warmUpCallers = [64, 64, 8, 8, 1, 1, 1] as const
 const rounds = 3
 const usualDurationMs = 2_000
 /** As skepd is started. */
@@ -36,11 +37,12 @@ export const benchReplicated: Bench = async (context) => {
     const targets = { skep: await startMembers(dir, children), peer: etcd.target }
     const figures: Figure[] = []
     const durationMs = repetitions(context, usualDurationMs, 500)
+    // These writes do not count. A manager has compiled its code long before, which takes some thousand writes.
+    for (const callers of warmUpCallers)
+      for (const target of Object.values(targets)) await write(target, valueBytes, callers, durationMs)
     for (const callers of callerCounts) {
       const subject = `3 members, values of ${valueBytes} B, ${callers} caller${callers === 1 ? '' : 's'}`
       const written: Record<keyof typeof targets, Written[]> = { skep: [], peer: [] }
-      // A round that does not count, in which the code is compiled.
-      for (const target of Object.values(targets)) await write(target, valueBytes, callers, durationMs)
       for (let round = 0; round < rounds; round++)
         for (const name of ['skep', 'peer'] as const)
           written[name].push(await write(targets[name], valueBytes, callers, durationMs))
