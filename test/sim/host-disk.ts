@@ -21,6 +21,7 @@ export function mortalDisk(disk: Disk, life: Life): Disk {
     write: (position, ...parts) => alive(() => file.write(position, ...parts)),
     truncate: (length) => alive(() => file.truncate(length)),
     sync: () => alive(() => file.sync()),
+    writeSynced: (position, ...parts) => alive(() => file.writeSynced(position, ...parts)),
     close: () => alive(() => file.close()),
   })
   return {

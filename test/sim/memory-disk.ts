@@ -1,4 +1,5 @@
 import type { Disk, DiskFile } from '#manager/raft/wal/disk.js'
+import { totalBytes } from '#manager/raft/wal/parts.js'
 import type { Rng } from '#base/rng.js'
 
 interface Inode {
@@ -49,7 +50,7 @@ export class MemoryDisk implements Disk {
   }
 
   private fileOf(inode: Inode, path: string): DiskFile {
-    return {
+    const file: DiskFile = {
       size: async () => inode.live.length,
       read: async (position, length) => inode.live.slice(position, position + length),
       write: async (position, ...parts) => {
@@ -77,8 +78,27 @@ export class MemoryDisk implements Disk {
         this.syncCount++
         inode.durable = withoutLost(inode, live)
       },
+      // As O_DSYNC: only the pages that are written to reach the disk.
+      writeSynced: async (position, ...parts) => {
+        await file.write(position, ...parts)
+        const { live } = inode
+        const end = position + totalBytes(parts)
+        const first = Math.floor(position / pageBytes)
+        try {
+          await this.before('sync', path)
+        } catch (thrown) {
+          losePages(inode)
+          throw thrown
+        }
+        this.syncCount++
+        const durable = new Uint8Array(Math.max(inode.durable.length, end))
+        durable.set(inode.durable)
+        durable.set(live.subarray(first * pageBytes, end), first * pageBytes)
+        inode.durable = durable
+      },
       close: async () => undefined,
     }
+    return file
   }
 
   async rename(from: string, to: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { constants } from 'node:fs'
+import { constants, writev } from 'node:fs'
 import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { syncFolder } from '#sys/atomic-file.js'
@@ -33,7 +33,7 @@ export interface DiskFile {
    * Writes as `write` does. These parts then survive a crash, but earlier ones may not. Takes two thirds of the time of
    * `write` and `sync`.
    */
-  writeSynced?(position: number, ...parts: Uint8Array[]): Promise<void>
+  writeSynced(position: number, ...parts: Uint8Array[]): Promise<void>
   close(): Promise<void>
 }
 
@@ -88,10 +88,17 @@ class RealFile implements DiskFile {
 async function writeAll(handle: FileHandle, position: number, parts: readonly Uint8Array[]): Promise<void> {
   let at = position
   for (let left = joinShort(parts); left.length > 0; ) {
-    const { bytesWritten } = await handle.writev(left, at)
+    const bytesWritten = await writeSome(handle, at, left)
     at += bytesWritten
     left = skipBytes(left, bytesWritten)
   }
+}
+
+/** `FileHandle.writev` takes twice as much processor time for a short write. */
+function writeSome({ fd }: FileHandle, position: number, parts: readonly Uint8Array[]): Promise<number> {
+  return new Promise((resolve, reject) =>
+    writev(fd, parts, position, (failure, bytesWritten) => (failure ? reject(failure) : resolve(bytesWritten))),
+  )
 }
 
 const flags = { read: 'r', write: 'r+', create: 'w+' } as const

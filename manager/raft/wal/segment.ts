@@ -54,8 +54,10 @@ export const damaged = (what: string, cause?: unknown): StatusError =>
 export interface SegmentContent {
   /** The part with intact records. */
   readonly data: Buffer
-  /** The file's length, which includes a torn end. */
+  /** The file's length, which includes a torn end and zeros. */
   readonly size: number
+  /** More than zeros follows the intact records. */
+  readonly isTorn: boolean
   /** How much of it was certainly synced when it was written. */
   readonly synced: number
   /** The first record in which a flipped bit was repaired, in `data` only. */
@@ -109,7 +111,13 @@ export async function readSegment(
   }
   // A crash may cut only the zeros that end a record. The next one still starts behind them.
   const intact = position <= data.length ? data.subarray(0, position) : Buffer.concat([data], position)
-  return { data: intact, size: data.length, synced, repairedFrom }
+  return {
+    data: intact,
+    size: data.length,
+    isTorn: data.subarray(position).some((byte) => byte !== 0),
+    synced,
+    repairedFrom,
+  }
 }
 
 /**

@@ -31,7 +31,9 @@ const formatVersion = 1
 /** The size of chunks. Reading holds one in memory at a time. */
 const snapshotChunkBytes = 256 * 1024
 /** Writing pauses for the disk and other work after this much. */
-const writeBytes = 1024 * 1024
+const writeBytes = 256 * 1024
+/** Synced in steps of this size. On ext4, the syncs of the log can wait for one that takes seconds. */
+const syncBytes = 16 * 1024 * 1024
 
 const hex16 = (value: number): string => value.toString(16).padStart(16, '0')
 const pattern = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/
@@ -111,12 +113,16 @@ export class SnapshotStore {
     let total = 0
     let waiting: Uint8Array[] = []
     let waitingBytes = 0
+    let synced = 0
     const flush = async (): Promise<void> => {
       const parts = waiting
       const from = position - waitingBytes
       waiting = []
       waitingBytes = 0
       await handle.write(from, ...parts)
+      if (position - synced < syncBytes) return
+      synced = position
+      await handle.sync()
     }
     const put = (kind: RecordKind, ...payload: Uint8Array[]): void => {
       const record = recordParts(kind, payload, { file: name, position, synced: 0 }, key)

@@ -72,6 +72,11 @@ const formatVersion = 1
 const segmentBytesDefault = 64 * 1024 * 1024
 /** A larger batch is written in several steps. */
 const writeBytesMax = 1024 * 1024
+/**
+ * A short write at the end of the file is followed by this many zeros. Later ones replace those, and syncing them is
+ * quicker, because the file's length and blocks stay as they are.
+ */
+const zerosAheadBytes = 64 * 1024
 
 /**
  * The write-ahead log: hard states, entries and snapshot marks in segments. Appends during a write share the next write
@@ -84,6 +89,8 @@ export class Wal {
   private file: DiskFile | undefined
   private length = 0
   private synced = 0
+  /** The length of the file, if zeros follow the records. */
+  private zerosTo = 0
   private hardState: HardState | undefined
   /** A hard state that waits for the next write. */
   private deferred: HardState | undefined
@@ -149,7 +156,7 @@ export class Wal {
   private async continueAt(last: SegmentName, tail: SegmentContent): Promise<void> {
     const { disk, folder, log } = this.options
     const { length } = tail.data
-    if (tail.size > length)
+    if (tail.isTorn)
       log.warn('cut the torn tail of the Raft log', { file: last.file, offset: length, bytes: tail.size - length })
     const path = `${folder}/${last.file}`
     await rewriteSegment(disk, path, tail, Math.min(tail.synced, tail.repairedFrom ?? length))
@@ -212,7 +219,8 @@ export class Wal {
     const full = this.length >= (this.options.segmentBytes ?? segmentBytesDefault)
     if (!this.file || full || this.segments.at(-1)?.keyId !== this.options.sealer?.current.id) await this.startSegment()
     let parts: Uint8Array[] = []
-    let position = this.length
+    const start = this.length
+    let position = start
     const writeParts = async (): Promise<void> => {
       await this.handle.write(position, ...parts)
       parts = []
@@ -238,7 +246,8 @@ export class Wal {
       if (batch.hardState) addHardState(batch.hardState)
     }
     const mustSync = group.some((batch) => batch.sync)
-    if (mustSync && this.synced === position && this.handle.writeSynced) {
+    parts.push(...this.zerosAfter(this.length - start))
+    if (mustSync && this.synced === position) {
       const { length } = this
       await this.handle.writeSynced(position, ...parts)
       this.synced = length
@@ -246,6 +255,21 @@ export class Wal {
     }
     await writeParts()
     if (mustSync) await this.sync()
+  }
+
+  private zerosAfter(writtenBytes: number): Uint8Array[] {
+    const { segmentBytes = segmentBytesDefault } = this.options
+    const bytes = Math.min(zerosAheadBytes, segmentBytes - this.length)
+    if (this.length <= this.zerosTo || writtenBytes * 8 > bytes) return []
+    this.zerosTo = this.length + bytes
+    return [new Uint8Array(bytes)]
+  }
+
+  /** Syncs the segment without its zeros, which only the last one may have. */
+  private async finishSegment(): Promise<void> {
+    if (this.zerosTo > this.length) await this.handle.truncate(this.length)
+    this.zerosTo = 0
+    await this.sync()
   }
 
   private get handle(): DiskFile {
@@ -270,7 +294,7 @@ export class Wal {
   private async startSegment(): Promise<void> {
     const { disk, folder } = this.options
     if (this.file) {
-      await this.sync()
+      await this.finishSegment()
       await this.file.close()
     }
     const next = segmentName((this.segments.at(-1)?.sequence ?? 0) + 1, this.lastIndex + 1)
@@ -340,7 +364,7 @@ export class Wal {
     this.closed = true
     await this.flushing
     if (!this.file) return
-    if (!this.failure) await this.sync()
+    if (!this.failure) await this.finishSegment()
     await this.file.close()
   }
 }

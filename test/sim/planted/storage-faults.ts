@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { RaftNode } from '#manager/raft/node.js'
-import { Wal } from '#manager/raft/wal/wal.js'
+import { Wal, type WalBatch } from '#manager/raft/wal/wal.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { service } from '#test/support/objects.js'
@@ -49,7 +49,16 @@ export const storageFaults: readonly PlantedFault[] = [
   },
   {
     name: 'the log is not synced',
-    plant: () => replaced(Wal.prototype, 'sync', () => () => Promise.resolve()),
+    plant: () =>
+      replaced(
+        Wal.prototype,
+        'append',
+        (original) =>
+          function (this: Wal, batch: WalBatch) {
+            // A new member's first batch is synced, or it could not start at all.
+            return original.call(this, batch, batch.snapshot !== undefined)
+          },
+      ),
     check: losesPower,
   },
   {

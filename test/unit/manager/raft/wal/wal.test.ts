@@ -101,6 +101,22 @@ describe('the Raft write-ahead log', () => {
     }
   })
 
+  it('writes short batches over zeros, which a crash leaves and closing removes', async () => {
+    const disk = new MemoryDisk()
+    const { wal } = await openOn(disk)
+    await wal.append({ entries: [entry(1)] }, true)
+    const file = `${folder}/${(await disk.list(folder))[0] as string}`
+    const size = disk.sizeOf(file)
+    for (let i = 2; i <= 20; i++) await wal.append({ entries: [entry(i)] }, true)
+    assert.equal(disk.sizeOf(file), size)
+    const warnings: string[] = []
+    const log = { ...nullLogger, warn: (message: string) => void warnings.push(message) }
+    assert.deepEqual((await Wal.open({ disk: disk.clone(), folder, log })).content.entries, range(1, 20))
+    assert.deepEqual(warnings, [])
+    await wal.close()
+    assert.ok(disk.sizeOf(file) < 2_000)
+  })
+
   it('keeps all acknowledged entries after a crash at any moment', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), fc.nat(60), fc.nat(400), async (seed, crashAfter, bytes) => {
