@@ -3,7 +3,6 @@ import { StatusError, unavailable } from '#base/errors.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
 import { NotAppliedError } from '#wire/error-status.js'
 import { Applier } from './applier.js'
-import { CommitNotices } from './commit-notices.js'
 import { ConfChangeKind, type ConfChange } from './core/confchange.js'
 import { EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'
 import { LostEntriesError } from './core/raft-log.js'
@@ -11,6 +10,7 @@ import { Raft, type Refusal } from './core/raft.js'
 import type { Ready } from './core/ready.js'
 import { raftDefaults } from './core/state.js'
 import { IncomingSnapshots } from './incoming-snapshots.js'
+import { LateAppends } from './late-appends.js'
 import { LeadershipWatch } from './leadership-watch.js'
 import type { Loaded, LogStorage, SnapshotExtra } from './log-storage.js'
 import { MemberChanges } from './member-changes.js'
@@ -44,7 +44,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private readonly leadership: LeadershipWatch
   private readonly reachability: Reachability
   private readonly changes: MemberChanges
-  private readonly commitNotices: CommitNotices
+  private readonly lateAppends: LateAppends
   private readonly settings: () => RaftSettings
   private readonly turns = new Turns()
   private readonly memberListeners = new Set<() => void>()
@@ -73,7 +73,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     this.membership = membership
     this.settings = settings
     this.reads = new Reads(rng.below(2 ** 32) * 2 ** 16, (context) => raft.readIndex(context))
-    this.commitNotices = new CommitNotices(raft, clock, (index) => this.guarded(() => raft.sendCommit(index)))
+    this.lateAppends = new LateAppends(raft, clock, (index) => this.guarded(() => raft.sendHeldBack(index)))
     this.transport = new Transport({
       self: loaded.raftId,
       dialer: options.dialer(self),
@@ -362,7 +362,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     }
     this.transport.send(this.raft.takeMessages())
     this.answerReads()
-    this.commitNotices.check()
+    this.lateAppends.check()
     this.turns.wake()
   }
 
@@ -388,7 +388,9 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
 
   private async turn(ready: Ready): Promise<void> {
     this.transport.send(ready.messages)
+    this.lateAppends.check()
     const { hardState, entries, snapshot } = ready
+    if (entries.length > 0 && ready.messages.length > 0) await messagesSent()
     if (snapshot) await this.incoming.commit(snapshot)
     if (hardState && onlyCommitsChanges(ready)) this.storage.wal.defer(hardState)
     else if (hardState || entries.length > 0 || snapshot) {
@@ -397,13 +399,15 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     }
     if (this.ending) return
     this.transport.send(ready.messagesAfterPersist)
+    if (ready.committedEntries.length > 0 && ready.messagesAfterPersist.length > 0) await messagesSent()
+    if (this.ending) return
     if (snapshot) await this.applier.restore(snapshot)
     await this.applier.apply(ready.committedEntries)
     if (this.ending) return
     for (const read of ready.readStates) this.reads.answered(read, this.ticks)
     this.raft.advance()
     this.answerReads()
-    this.commitNotices.check()
+    this.lateAppends.check()
     this.leadership.update()
     this.snapshotter.maybeStart(this.options.stateMachine)
     this.turns.passed()
@@ -454,7 +458,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     if (this.ending) return
     this.ending = stopped
     this.ticker?.cancel()
-    this.commitNotices.end()
+    this.lateAppends.end()
     const failure = this.endedError()
     this.proposals.failAll(failure)
     this.reads.failAll(failure)
@@ -485,6 +489,9 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     return this.stop()
   }
 }
+
+/** Lets the streams write first, because other members wait for that, and encrypting or applying may take long. */
+const messagesSent = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
 /**
  * Whether all that the turn has to save is that some changes of the store are committed. That a change of the members

@@ -80,7 +80,7 @@ export class CoreGroup {
     const dice = rng.below(1000)
     if (dice < 420) this.deliver()
     else if (dice < 620) this.advance(member)
-    else if (dice < 660) member.raft?.sendCommit(member.raft.committed)
+    else if (dice < 660) member.raft?.sendHeldBack(member.raft.committed)
     else if (dice < 900) member.raft?.tick()
     else if (dice < 950) this.propose(member)
     else if (dice < 975) this.read(member)

@@ -15,6 +15,8 @@ export class Progress {
   next: number
   /** The commit index in the last append. */
   sentCommit = 0
+  /** The last commit did not need this follower, so the next one will hardly wait for it. */
+  spare = false
   /** The index of the snapshot being sent, in state `snapshot`. */
   pendingSnapshot = 0
   /** Heard from since the last quorum check. */
@@ -96,6 +98,7 @@ export class Progress {
   private enter(state: ProgressState): void {
     this.state = state
     this.paused = false
+    this.spare = false
     this.pendingSnapshot = 0
     this.inflights.reset()
   }

@@ -27,6 +27,7 @@ import {
   maybeCommit,
   releaseUncommitted,
   sendAppend,
+  sendEntries,
   startRead,
 } from './replication.js'
 import { assertTicks, RaftState, type RaftConfig, type StoredState } from './state.js'
@@ -361,21 +362,23 @@ export class Raft {
     return { ok: true }
   }
 
-  /** Whether this member leads, and a follower that can take an append was not sent the commit index. */
-  get hasUnsentCommit(): boolean {
+  /** Whether `sendHeldBack` has anything to send. */
+  get holdsBack(): boolean {
     const { r } = this
     if (r.role !== Role.leader) return false
-    for (const [id, progress] of r.progress)
-      if (id !== r.id && progress.state === 'replicate' && !progress.blocked && progress.sentCommit < r.log.committed)
-        return true
+    for (const [id, progress] of r.progress) {
+      if (id === r.id || progress.state !== 'replicate' || progress.blocked) continue
+      if (progress.sentCommit < r.log.committed || (progress.spare && progress.next <= r.log.lastIndex)) return true
+    }
     return false
   }
 
   /**
-   * Sends the commit index to followers that were not sent `index` or a later one. Without this call, they learn it with
-   * the next entries or heartbeat.
+   * A leader holds back a commit index until it has entries to send with it, and a few entries for followers that the
+   * last commit did not need. This sends those entries, and the commit index to followers that were not sent `index` or a
+   * later one. Without this call, they get both after the next heartbeat.
    */
-  sendCommit(index: number): void {
+  sendHeldBack(index: number): void {
     if (this.r.role === Role.leader) broadcastAppend(this.r, index)
   }
 
@@ -456,7 +459,7 @@ export class Raft {
     const { r } = this
     if (this.broadcastDue) {
       this.broadcastDue = false
-      if (r.role === Role.leader) broadcastAppend(r, 0)
+      if (r.role === Role.leader) for (const [id, progress] of r.progress) if (id !== r.id) sendEntries(r, id, progress)
     }
     const hardState = this.hardChanged() ? r.hardState : undefined
     const entries = [...r.log.unstableEntries]

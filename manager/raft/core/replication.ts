@@ -34,6 +34,23 @@ export function broadcastAppend(r: RaftState, commit = r.log.committed): void {
   for (const [id, progress] of r.progress) if (id !== r.id) sendAppend(r, id, progress, progress.sentCommit < commit)
 }
 
+/** A spare follower gets its entries at once when they have this size. More would not make an append cheaper. */
+const heldBytesMax = 64 * 1024
+
+/** Sends a follower the entries that it lacks, unless it is spare and they are few. */
+export function sendEntries(r: RaftState, to: PeerId, progress: Progress): void {
+  if (progress.blocked) return
+  if (progress.spare && r.transferee !== to && hasFewFrom(r, progress.next)) return
+  while (sendAppend(r, to, progress, false));
+}
+
+function hasFewFrom({ log }: RaftState, index: number): boolean {
+  if (index < log.firstIndex) return false
+  let bytes = 0
+  for (const entry of log.slice(index, log.lastIndex + 1, Number.MAX_SAFE_INTEGER)) bytes += entryBytes(entry)
+  return bytes < heldBytesMax
+}
+
 /**
  * Sends one append, or a snapshot if the needed entries were compacted. An append without entries is sent only if
  * `evenEmpty`, to pass on the commit index. False if nothing was sent.
@@ -88,6 +105,7 @@ export function maybeCommit(r: RaftState): boolean {
   if (index <= r.log.committed || !r.log.matches(index, r.term)) return false
   const wasReadable = committedInTerm(r)
   r.log.commitTo(index)
+  for (const progress of r.progress.values()) progress.spare = progress.state === 'replicate' && progress.match < index
   if (!wasReadable) for (const read of r.reads.takePostponed()) startRead(r, read.from, read.context)
   return true
 }
@@ -143,12 +161,12 @@ export function handleAppendReply(r: RaftState, m: AppendReply): void {
     progress.becomeReplicate()
   } else if (progress.state === 'replicate') progress.inflights.freeTo(m.index)
 
-  // Most commits travel with the next entries: see `Raft.sendCommit`. Elections depend on those of membership changes.
+  // Most commits travel with the next entries: see `Raft.sendHeldBack`. Elections depend on those of membership changes.
   const isUrgent = r.pendingConfIndex > r.log.committed || !committedInTerm(r)
   if (maybeCommit(r) && isUrgent) broadcastAppend(r)
   if (m.from === r.id) return
   if (wasBlocked) sendAppend(r, m.from, progress, progress.sentCommit < r.log.committed)
-  while (sendAppend(r, m.from, progress, false));
+  sendEntries(r, m.from, progress)
   if (r.transferee === m.from && progress.match === r.log.lastIndex) r.send({ kind: 'timeoutNow', to: m.from })
 }
 

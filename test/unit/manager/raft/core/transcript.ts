@@ -42,7 +42,7 @@ export class Group {
   private readonly members = new Map<number, Member>()
   private network: Message[] = []
   private readonly cuts = new Set<string>()
-  private holdsCommits = false
+  private holdsBack = false
   private lines: string[] = []
   private config: Partial<Record<keyof typeof raftDefaults | 'heartbeatTicks' | 'electionTicks', number>> = {}
 
@@ -98,7 +98,7 @@ export class Group {
       for (const m of lost) this.print(`lost ${describe(m)}`)
     },
     cut: (ids) => ids.forEach((id) => this.cuts.add(id)),
-    commits: ([how]) => void (this.holdsCommits = how === 'wait'),
+    hold: ([how]) => void (this.holdsBack = how === 'on'),
     heal: () => this.cuts.clear(),
     stabilize: ([mode]) => {
       const kept = [...this.lines]
@@ -175,8 +175,8 @@ export class Group {
   /** Runs one turn of a member: persist, send, apply, advance. Returns false if there was nothing to do. */
   private turn(id: number): boolean {
     const { raft, disk } = this.member(id)
-    // The time for which a commit index waits for entries is over.
-    if (raft.hasUnsentCommit && !this.holdsCommits) raft.sendCommit(raft.committed)
+    // The wait of what the leader holds back is over.
+    if (raft.holdsBack && !this.holdsBack) raft.sendHeldBack(raft.committed)
     if (!raft.hasReady) return false
     const ready = raft.ready()
     this.print(`${id}:`)
