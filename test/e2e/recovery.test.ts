@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -138,12 +138,14 @@ describe('a manager whose log is damaged', function () {
     const folder = join(victim.dataRoot, 'swarm/raft/wal')
     return join(folder, readdirSync(folder).sort().at(-1) as string)
   }
+  /** Zeros follow the records of a segment that was not closed. */
+  const recordBytes = (path: string): number => readFileSync(path).findLastIndex((byte) => byte !== 0) + 1
   const names = (host: LabHost) => host.docker('service', 'ls', '--format', '{{.Name}}')
 
   it('starts with the rest of a truncated log, and catches up', async () => {
     await victim.kill9()
     const path = lastSegment()
-    truncateSync(path, statSync(path).size - 1_000)
+    truncateSync(path, recordBytes(path) - 1_000)
     await lab.host(1).docker('service', 'create', '-d', '--name', 'during', '--replicas', '0', 'web:1')
     await victim.startDaemon()
     await allWell(victim)
@@ -158,7 +160,8 @@ describe('a manager whose log is damaged', function () {
     await victim.kill9()
     const path = lastSegment()
     const data = readFileSync(path)
-    data.fill(0x5a, data.length >> 1, (data.length >> 1) + 64)
+    const middle = recordBytes(path) >> 1
+    data.fill(0x5a, middle, middle + 64)
     writeFileSync(path, data)
     await victim.startDaemon()
     const error = await victim.docker('info', '--format', '{{.Swarm.Error}}')
