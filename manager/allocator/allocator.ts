@@ -27,6 +27,9 @@ export interface AllocatorDeps extends LoopDeps {
 /** Tasks per transaction. */
 const batchMax = 200
 
+/** New networks per transaction. The search for a subnet looks at all others, and at all nodes. */
+const searchesMax = 32
+
 /** A failed allocation is retried after this time, and whenever something becomes free. */
 const retryPeriodMs = 5_000
 
@@ -154,14 +157,20 @@ class Allocator implements LoopHandler {
   }
 
   private round(tx: WriteTx): void {
-    for (const id of take(this.networks, this.budget)) this.allocateNetwork(tx, id)
+    let searches = 0
+    for (const id of take(this.networks, this.budget)) {
+      const network = tx.get('network', id)
+      if (!network) continue
+      this.allocateNetwork(tx, network)
+      // Services and tasks wait too, because they may need the networks that are left.
+      if (!isReady(network) && ++searches >= searchesMax) return
+    }
     for (const id of take(this.services, this.budget)) this.allocateService(tx, id)
     for (const id of take(this.tasks, this.budget)) this.allocateTask(tx, id)
   }
 
-  private allocateNetwork(tx: WriteTx, id: string): void {
-    const network = tx.get('network', id)
-    if (!network) return
+  private allocateNetwork(tx: WriteTx, network: Network): void {
+    const { id } = network
     try {
       // A network that has pools of a plugin is removed when these are back.
       const hasPools = this.leases.tend(network)

@@ -163,7 +163,10 @@ export class Ipam {
     const subnets: Subnet[] = []
     for (const config of configs) {
       const block = parseSubnet(config.subnet)
-      const clash = this.overlapping(block) ?? subnets.find((subnet) => overlaps(subnet.block, block))?.block
+      const isChosen = !wanted.includes(config)
+      const clash =
+        (isChosen ? undefined : this.overlapping(block)) ??
+        subnets.find((subnet) => overlaps(subnet.block, block))?.block
       if (clash)
         throw conflict(
           `the subnet ${config.subnet} of network ${name} overlaps with ${prefixText(clash)}, which is in use: choose another one`,
@@ -277,7 +280,8 @@ export class Ipam {
 
   /** The lowest free subnet of `length` bits in `pool`. */
   private firstFree(pool: Prefix, length: number, hosts: readonly HostSubnet[]): Prefix | undefined {
-    const taken = [...[...this.networks.values()].flat(), ...hosts].map(({ block }) => block)
+    const taken = hosts.map(({ block }) => block)
+    for (const subnets of this.networks.values()) for (const { block } of subnets) taken.push(block)
     return firstFree([{ base: pool, length }], taken)
   }
 }

@@ -142,6 +142,7 @@ function validateIpam({ subnet, range, gateway, auxAddresses }: IpamConfig): voi
  */
 export function checkSubnets(spec: NetworkSpec, networks: readonly Network[]): void {
   const wanted = (spec.ipam?.configs ?? []).filter(({ subnet }) => subnet !== '')
+  if (wanted.length === 0) return
   for (const network of networks) {
     if (network.pendingDelete) continue
     const taken = [...(network.ipam?.configs ?? []), ...(network.spec.ipam?.configs ?? [])]
@@ -160,10 +161,12 @@ export function checkSubnets(spec: NetworkSpec, networks: readonly Network[]): v
  * `forbidden`.
  */
 export function checkNodeAddresses(spec: NetworkSpec, nodes: readonly Node[]): void {
+  const subnets = subnetsOf(spec).map((text) => ({ text, block: parseSubnet(text) }))
+  if (subnets.length === 0) return
   for (const node of nodes) {
     for (const address of [node.status.address, node.description?.dataPathAddress ?? '']) {
       if (!isAddress(address)) continue
-      const clash = subnetsOf(spec).find((subnet) => containsAddress(parseSubnet(subnet), address))
+      const clash = subnets.find(({ block }) => containsAddress(block, address))?.text
       if (clash) throw overlapping(`${clash} has the address ${address} of node ${nodeName(node)}`)
     }
   }
@@ -174,9 +177,13 @@ export function checkNodeAddresses(spec: NetworkSpec, nodes: readonly Node[]): v
  * Nodes that are down do not count: they may never come back.
  */
 export function checkHostNetworks(spec: NetworkSpec, nodes: readonly Node[]): void {
+  const checked = new Set<string>()
   for (const node of nodes) {
     if (node.status.state === NodeState.down) continue
     for (const own of node.description?.hostNetworks?.subnets ?? []) {
+      // Thousands of hosts may be on the same network.
+      if (checked.has(own)) continue
+      checked.add(own)
       const clash = subnetsOf(spec).find((subnet) => overlap(subnet, own))
       if (clash) throw overlapping(`${clash} overlaps with ${own}, which the host of node ${nodeName(node)} is on`)
     }

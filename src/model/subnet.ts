@@ -44,8 +44,15 @@ function hostBits(family: 4 | 6, length: number): bigint {
   return BigInt(bitsOf(family) - length)
 }
 
+const powersOfTwo = Array.from({ length: 129 }, (_, bits) => 1n << BigInt(bits))
+
+/** The number of addresses in a prefix. */
+function sizeOf(family: 4 | 6, length: number): bigint {
+  return powersOfTwo[bitsOf(family) - length] ?? 0n
+}
+
 export function lastAddress(prefix: Prefix): bigint {
-  return prefix.base + (1n << hostBits(prefix.family, prefix.length)) - 1n
+  return prefix.base + sizeOf(prefix.family, prefix.length) - 1n
 }
 
 /** Throws `TypeError` for an invalid address. */
@@ -65,24 +72,26 @@ export function overlaps(a: Prefix, b: Prefix): boolean {
 
 /**
  * The first subnet of `length` bits in `bases`, in order, that overlaps nothing in `taken`. Undefined if there is none.
- * It checks at most one candidate for each taken prefix, whatever the size of a base.
+ * It goes through the taken prefixes once, whatever the size of a base.
  */
 export function firstFree(
   bases: readonly { base: Prefix; length: number }[],
   taken: readonly Prefix[],
 ): Prefix | undefined {
+  const ascending = taken.toSorted((a, b) => (a.base < b.base ? -1 : a.base > b.base ? 1 : 0))
   for (const { base, length } of bases) {
-    const size = 1n << hostBits(base.family, length)
-    const end = lastAddress(base)
-    let at = base.base
-    while (at + size - 1n <= end) {
-      const candidate: Prefix = { family: base.family, base: at, length }
-      const inTheWay = taken.find((other) => overlaps(candidate, other))
-      if (!inTheWay) return candidate
+    const size = sizeOf(base.family, length)
+    let [first, after] = [base.base, base.base + size]
+    for (const other of ascending) {
+      if (other.family !== base.family) continue
+      if (other.base >= after) break
+      const afterOther = other.base + sizeOf(other.family, other.length)
+      if (afterOther <= first) continue
       // Continue with the first candidate after it.
-      const after = lastAddress(inTheWay) + 1n
-      at = at + ((after - at + size - 1n) / size) * size
+      first = afterOther <= after ? after : first + ((afterOther - first + size - 1n) / size) * size
+      after = first + size
     }
+    if (after - 1n <= lastAddress(base)) return { family: base.family, base: first, length }
   }
   return undefined
 }

@@ -64,6 +64,16 @@ describe('subnets', () => {
     )
   })
 
+  it('are allocated with a few looks at each taken one', () => {
+    let looks = 0
+    const taken = Array.from({ length: 1_000 }, (_, at): Prefix => {
+      const { base, length } = parseSubnet(`10.${at >> 8}.${at & 255}.0/24`)
+      return Object.defineProperty({ family: 4, base, length }, 'base', { get: () => (looks++, base) })
+    })
+    assert.deepEqual(firstFree([{ base: parseSubnet('10.0.0.0/8'), length: 24 }], taken), parseSubnet('10.3.232.0/24'))
+    assert(looks < 20_000, `${looks} looks`)
+  })
+
   it('are allocated quickly from a huge pool', () => {
     assert.equal(firstFree([{ base: parseSubnet('fd00::/8'), length: 64 }], [parseSubnet('fd00::/9')])?.length, 64)
   })
