@@ -48,7 +48,7 @@ export class MessageWriter extends protobuf.BufferWriter {
   /** A copy of what was written after the mark. Undefined if it is longer than `bytesMax`, or has long values. */
   since(mark: number, bytesMax: number): Uint8Array | undefined {
     const isWhole = this.long.every(({ at }) => at < mark)
-    return isWhole && this.pos - mark <= bytesMax ? new Uint8Array(this.buf.subarray(mark, this.pos)) : undefined
+    return isWhole && this.pos - mark <= bytesMax ? keptCopy(this.buf.subarray(mark, this.pos)) : undefined
   }
 
   override bytes(value: Uint8Array | string): this {
@@ -106,6 +106,21 @@ export class MessageWriter extends protobuf.BufferWriter {
     parts.push(short.subarray(from, this.pos))
     return parts
   }
+}
+
+const slabBytes = 4096
+let slab = new Uint8Array(0)
+
+/**
+ * Short copies share a buffer, because each buffer lengthens the pauses of the garbage collector. Those of Node.js would
+ * stay in memory for one of them, full of messages that are long sent.
+ */
+function keptCopy(bytes: Uint8Array): Uint8Array {
+  if (slab.length < bytes.length) slab = new Uint8Array(Math.max(slabBytes, bytes.length))
+  const copy = slab.subarray(0, bytes.length)
+  slab = slab.subarray(bytes.length)
+  copy.set(bytes)
+  return copy
 }
 
 function varint(value: number): number[] {
