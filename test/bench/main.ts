@@ -2,7 +2,7 @@
  * Runs benches and prints their figures as a table, then as one line of JSON. See `scripts/bench.sh`.
  *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd] [--compose PROGRAM] [--scale 0.2]
  *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
- *       [--tasks 1000,10000] [--replicas 1000] [--without rest,update,drain,death] [--profiles FOLDER]
+ *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--without rest,update,drain,death] [--profiles FOLDER]
  *       [--daemon PATH] [--json FILE]
  */
 import { spawnSync } from 'node:child_process'
@@ -78,6 +78,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
       managers: positive('managers'),
       sizes: sizesOf(values.nodes, values.tasks),
       replicas: positive('replicas'),
+      networks: values.networks,
       without: values.without?.split(',') ?? [],
       ...(values.profiles !== undefined && { profiles: resolve(values.profiles) }),
     }),
@@ -96,6 +97,7 @@ const { values, positionals } = parseArgs({
     nodes: { type: 'string', default: '100,200' },
     tasks: { type: 'string', default: '2000' },
     replicas: { type: 'string', default: '1000' },
+    networks: { type: 'boolean', default: false },
     without: { type: 'string' },
     profiles: { type: 'string' },
     daemon: { type: 'string', default: join(repositoryRoot, 'dist/skepd') },

@@ -14,6 +14,8 @@ export interface ScaleOptions {
   sizes: readonly { nodes: number; tasks: number }[]
   /** The replicas of each service. */
   replicas: number
+  /** Whether each service has an overlay network of its own. */
+  networks: boolean
   /** The phases to leave out. */
   without: readonly string[]
   /** Where to write CPU profiles of the leader and of a follower. */
@@ -24,6 +26,8 @@ const parts = ['leader', 'followers', 'agents'] as const
 const optionalPhases = ['rest', 'update', 'drain', 'death']
 const restMs = 5_000
 const progressMs = 10_000
+/** An update needs two addresses for each. */
+const replicasOnNetworkMax = 100
 const drainedMax = 100
 const timeoutMs = 1_800_000
 
@@ -34,6 +38,8 @@ const timeoutMs = 1_800_000
 export async function benchScale(context: Parameters<Bench>[0], options: ScaleOptions): Promise<Figure[]> {
   const unknown = options.without.find((name) => !optionalPhases.includes(name))
   if (unknown !== undefined) throw new Error(`--without takes ${optionalPhases.join(', ')}, not '${unknown}'`)
+  if (options.networks && options.replicas > replicasOnNetworkMax)
+    throw new Error(`--networks needs --replicas ${replicasOnNetworkMax} or fewer: a network has 256 addresses`)
   const figures: Figure[] = []
   if (options.profiles !== undefined) mkdirSync(options.profiles, { recursive: true })
   for (const { nodes, tasks } of options.sizes) {
@@ -72,7 +78,7 @@ interface Measured {
 }
 
 async function measure(
-  { managers, replicas, without, profiles }: ScaleOptions,
+  { managers, replicas, networks, without, profiles }: ScaleOptions,
   nodes: number,
   tasks: number,
   say: (text: string) => void,
@@ -158,7 +164,7 @@ async function measure(
   const perService = Math.min(replicas, tasks)
   await phase('new tasks', async () => {
     const names = Array.from({ length: services }, (_, at) => `service-${at}`)
-    await swarm.leader.call('createServices', { names, replicas: perService })
+    await swarm.leader.call('createServices', { names, replicas: perService, networks })
     return services * perService
   })
   await atRest('rest with tasks')
@@ -179,7 +185,7 @@ async function measure(
       const until = <T>(what: string, found: () => Promise<T | false>): Promise<T> =>
         eventually(what, found, { timeoutMs, everyMs: 100 })
       await leader.call('counted', { restart: true })
-      await leader.call('createServices', { names: ['after'], replicas: 1 })
+      await leader.call('createServices', { names: ['after'], replicas: 1, networks })
       add("leader's death: until a service is created", 'ms', Date.now() - diedMs)
       const { placedAtMs } = await until('a task is placed', async () => {
         const now = await leader.call('counted', { restart: false })

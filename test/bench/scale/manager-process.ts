@@ -17,7 +17,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { holdYoungGeneration } from '#sys/young-generation.js'
 import { fixedIdentity, type TlsIdentity } from '#wire/tls-identity.js'
-import { containerSpec, serviceSpec, taskSpec } from '../../support/objects.js'
+import { containerSpec, networkSpec, serviceSpec, taskSpec } from '../../support/objects.js'
 import { cpuMs, serve } from './child.js'
 import { identityOf, type NodeInSwarm, type SwarmCa } from './identities.js'
 import { TaskCounts, type Counted } from './task-counts.js'
@@ -83,9 +83,11 @@ const calls = {
   nodesNotReady: (): Promise<number> =>
     manager().store.update((tx) => tx.list('node').filter(({ status }) => status.state !== NodeState.ready).length),
 
-  async createServices({ names, replicas }: { names: string[]; replicas: number }): Promise<void> {
-    await each(names, async (name) => {
-      await manager().control.createService(specOf(name, replicas))
+  async createServices(given: { names: string[]; replicas: number; networks: boolean }): Promise<void> {
+    const { control } = manager()
+    await each(given.names, async (name) => {
+      const network = given.networks ? await control.createNetwork(networkSpec(name)) : undefined
+      await control.createService(specOf(name, given.replicas, network?.id))
     })
   },
 
@@ -174,9 +176,10 @@ async function start(dir: string, identity: TlsIdentity, startAs: ManagerStart):
 
 const manager = (): Manager => must(running, 'the manager runs')
 
-function specOf(name: string, replicas: number): ServiceSpec {
+function specOf(name: string, replicas: number, networkId: string | undefined): ServiceSpec {
+  const networks = networkId === undefined ? [] : [{ target: networkId, aliases: [], addresses: [], driverOptions: {} }]
   return serviceSpec(name, {
-    task: taskSpec({ container: containerSpec({ image: 'busybox:latest', args: ['sleep', '3600'] }) }),
+    task: taskSpec({ container: containerSpec({ image: 'busybox:latest', args: ['sleep', '3600'] }), networks }),
     mode: { kind: 'replicated', replicas },
     update: { parallelism: 0, delayNs: 0, failureAction: 'continue', maxFailureRatio: 0, order: 'stop-first' },
   })
