@@ -17,6 +17,7 @@ import { volumesFilter } from './filters/volumes.js'
 import { NodeSet } from './node-set.js'
 import { defaultFilters } from './pipeline.js'
 import { confirm, fitsWithout, place, type Decision } from './place.js'
+import { ReturningNodes } from './returning-nodes.js'
 import { inTurns } from './turns.js'
 import { VolumeSet } from './volume-set.js'
 
@@ -42,10 +43,23 @@ export class Scheduler implements LoopHandler {
   private filters: readonly Filter[] = []
   /** Counts changes that may make room for tasks that fit on no node. */
   private changes = 0
+  private returning: ReturningNodes
 
-  constructor(private readonly deps: LoopDeps) {}
+  /** `wake` makes the loop run when a timer has fired. */
+  constructor(
+    private readonly deps: LoopDeps,
+    private readonly wake: () => void = () => undefined,
+  ) {
+    this.returning = new ReturningNodes(deps.clock, wake)
+  }
+
+  stop(): void {
+    this.returning.stop()
+  }
 
   reset(): void {
+    this.stop()
+    this.returning = new ReturningNodes(this.deps.clock, this.wake)
     this.nodes = new NodeSet()
     this.volumes = this.newVolumes()
     this.filters = [...defaultFilters, volumesFilter(this.volumes)]
@@ -56,7 +70,7 @@ export class Scheduler implements LoopHandler {
 
   *read(tx: ReadTx): Steps {
     for (const nodes of tx.listInParts('node')) {
-      for (const node of nodes) this.nodes.setNode(node)
+      for (const node of nodes) for (const set of [this.nodes, this.returning]) set.setNode(node)
       yield
     }
     for (const volume of tx.list('volume')) this.volumes.setVolume(volume)
@@ -68,8 +82,10 @@ export class Scheduler implements LoopHandler {
 
   observe(change: StoreChange): void {
     if (change.table === 'node') {
-      if (change.action === 'remove') this.nodes.removeNode(change.object.id)
-      else this.nodes.setNode(change.object)
+      for (const set of [this.nodes, this.returning]) {
+        if (change.action === 'remove') set.removeNode(change.object.id)
+        else set.setNode(change.object)
+      }
       this.retry()
     } else if (change.table === 'task') {
       if (change.action === 'remove') this.dropTask(change.object)
@@ -88,8 +104,7 @@ export class Scheduler implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    while (this.queue.size > 0) {
-      const queued = this.takeQueued()
+    for (let queued = this.takeQueued(); queued.length > 0; queued = this.takeQueued()) {
       const early = new Set(queued.filter((task) => this.startsLater(task) !== undefined))
       for (const batch of chunks([...early]))
         await this.decide(batch, (tasks) => tasks.map((task) => this.postpone(task)))
@@ -119,9 +134,11 @@ export class Scheduler implements LoopHandler {
 
   private takeQueued(): Task[] {
     const queued: Task[] = []
+    const countMax = Math.min(roundMax, this.returning.allowed(this.queue.size))
     for (const task of this.queue.values()) {
+      if (queued.length >= countMax) break
       this.queue.delete(task.id)
-      if (queued.push(task) >= roundMax) break
+      queued.push(task)
     }
     return queued
   }
@@ -200,6 +217,8 @@ export class Scheduler implements LoopHandler {
   private async apply(decisions: Decision[], seen: number): Promise<void> {
     for (const { task, nodeId } of decisions) if (nodeId !== undefined) this.decided.add(task.id)
     const refused = await this.deps.store.update((tx) => decisions.filter((decision) => !this.write(tx, decision)))
+    const hasNode = ({ nodeId }: Decision): boolean => nodeId !== undefined
+    this.returning.notePlaced(decisions.filter(hasNode).length - refused.filter(hasNode).length)
     for (const { task, nodeId } of refused) {
       if (nodeId !== undefined) this.nodes.get(nodeId)?.remove(task.id)
       this.volumes.removeTask(task.id)
@@ -292,5 +311,6 @@ function* chunks<T>(items: readonly T[]): Generator<T[]> {
 
 /** The scheduling loop. Start it while leading. */
 export function schedulerLoop(deps: LoopDeps): StoreLoop {
-  return new StoreLoop(deps, new Scheduler(deps))
+  const loop: StoreLoop = new StoreLoop(deps, new Scheduler(deps, () => loop.wake()))
+  return loop
 }

@@ -7,6 +7,7 @@ import { seededRng } from '#base/rng.js'
 import { Forecast } from '#manager/forecast.js'
 import { batch } from '#manager/store/batch.js'
 import { Scheduler, schedulerLoop } from '#manager/scheduler/scheduler.js'
+import { settle } from '#test/support/manual-clock.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { TestManager, testNode } from '#test/support/manager-loops.js'
 import { service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
@@ -109,6 +110,33 @@ describe('the scheduler', () => {
     await manager.agent.end(manager.running('web')[0]!.id, TaskState.failed)
     await manager.quiet()
     assert.deepEqual([...chosen], ['n2'])
+  })
+
+  it('keeps tasks for the nodes of a large swarm that are still coming back, for a limited time', async () => {
+    const { store, clock, ids } = createTestStore()
+    const numbers = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, at) => from + at)
+    await batch(store, numbers(0, 400), (tx, at) => {
+      const node = testNode(`n${at}`)
+      tx.create('node', { ...node, status: { ...node.status, state: 'unknown' } })
+    })
+    await using loop = schedulerLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+    loop.start()
+    await batch(store, numbers(0, 1_200), (tx, at) => tx.create('task', task(`t${at}`, { status: pending })))
+    const bringBack = (from: number, to: number): Promise<void> =>
+      batch(store, numbers(from, to), (tx, at) => {
+        const node = tx.get('node', `n${at}`)
+        if (node) tx.update('node', { ...node, status: { ...node.status, state: 'ready' } })
+      })
+    const loads = async (count: number): Promise<number[]> => {
+      for (let turn = 0; turn < 20; turn++) await settle()
+      return [...new Set(numbers(0, count).map((at) => store.view().tasksByNode(`n${at}`).length))]
+    }
+    await bringBack(0, 10)
+    assert.deepEqual(await loads(10), [3])
+    await bringBack(10, 200)
+    assert.deepEqual(await loads(200), [3])
+    await clock.advance(8_000)
+    assert.deepEqual(await loads(200), [6])
   })
 
   /** Places tasks of services in turns. Returns how many of them each transaction placed, and of how many services. */
