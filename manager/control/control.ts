@@ -37,7 +37,7 @@ export function createControl(deps: ControlDeps): Control {
     createService: async (spec) => services.create(spec),
     updateService: async (id, version, spec, rollback) => services.update(id, version, spec, rollback),
     removeService: async (ref) => services.remove(ref),
-    serviceStatuses: async (ids) => services.statuses(ids),
+    serviceStatuses: (ids) => services.statuses(ids),
 
     askNode: async (ref, kind, body, signal) => deps.askNode(nodes.get(ref).id, kind, body, signal),
 

@@ -5,6 +5,8 @@ import type { ServiceId } from '#model/ids.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { madeFrom, missingReference, resolve } from '../store/resolve.js'
+import { stepForAWhile, type Steps } from '../store/steps.js'
+import { nextTurn } from '../store/store-loop.js'
 import type { ReadTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
 import { checkFilesExist, checkIngress, checkPorts, checkStartOrder, withNetworks } from './service-conflicts.js'
@@ -68,13 +70,20 @@ export class ServiceControl {
     await this.deps.store.update((tx) => tx.remove('service', resolve(tx, 'service', ref).id))
   }
 
-  statuses(references: readonly string[]): Record<string, ServiceTaskCounts> {
-    const view = this.deps.store.view()
-    const counts = references.flatMap((ref) => {
-      const service = view.get('service', ref)
-      return service ? [[service.id, countTasks(view, service)] as const] : []
-    })
-    return Object.fromEntries(counts)
+  /** In steps, because it looks at every task of the services. */
+  async statuses(references: readonly string[]): Promise<Record<string, ServiceTaskCounts>> {
+    const { store, clock } = this.deps
+    const view = store.view()
+    const counts: Record<string, ServiceTaskCounts> = {}
+    const steps = (function* (): Steps {
+      for (const ref of references) {
+        const service = view.get('service', ref)
+        if (service) counts[service.id] = countTasks(view, service)
+        yield
+      }
+    })()
+    while (!stepForAWhile(steps, clock)) await nextTurn()
+    return counts
   }
 
   private updated(tx: ReadTx, service: Service, spec: ServiceSpec): Service {

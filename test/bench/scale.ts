@@ -168,6 +168,11 @@ async function measure(
     return services * perService
   })
   await atRest('rest with tasks')
+  await profile('list of services', async () => {
+    const startMs = Date.now()
+    await swarm.leader.call('listServices')
+    add('list of services', 'ms', Date.now() - startMs)
+  })
   if (!without.includes('update'))
     await phase('update of all', async () => {
       await swarm.leader.call('updateServices')

@@ -91,6 +91,12 @@ const calls = {
     })
   },
 
+  /** As `service ls` does. */
+  async listServices(): Promise<void> {
+    const { control } = manager()
+    await control.serviceStatuses((await control.listServices()).map(({ id }) => id))
+  },
+
   /** Replaces every task, all of a service at once. */
   async updateServices(): Promise<void> {
     const { control } = manager()
