@@ -278,16 +278,18 @@ class RecordReader {
 
   async next(): Promise<FileRecord> {
     const header = await this.fetch(recordHeaderBytes)
-    const length = recordLength(header)
-    if (length === undefined) throw this.damaged('a bad record')
-    const data = await this.fetch(length)
+    const data = await this.fetch(recordLength(header) ?? 0)
     // The encryption is tied to the position in the file, so decode the record as if the whole file were in memory.
-    const record =
-      decodeRecord(data, 0, this.name, this.sealer, this.position) ??
-      repairRecord(data, 0, this.name, this.sealer, () => this.damaged('a bad record'), this.position)
+    const record = decodeRecord(data, 0, this.name, this.sealer, this.position) ?? (await this.repaired(data.length))
     if (!record) throw this.damaged('a bad record')
     this.position += record.end
     return record
+  }
+
+  /** The flipped bit may be in the record's length, so this reads more than a chunk needs. */
+  private async repaired(announcedBytes: number): Promise<FileRecord | undefined> {
+    const data = await this.fetch(Math.max(announcedBytes, 2 * snapshotChunkBytes))
+    return repairRecord(data, 0, this.name, this.sealer, () => this.damaged('a bad record'), this.position)
   }
 
   private async fetch(length: number): Promise<Buffer> {

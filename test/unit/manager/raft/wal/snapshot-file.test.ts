@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { KeyRing } from '#manager/raft/wal/encryption.js'
+import { recordLength } from '#manager/raft/wal/record.js'
 import { SnapshotStore } from '#manager/raft/wal/snapshot-file.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
@@ -63,6 +64,21 @@ describe('a Raft snapshot file', () => {
       [30, 20],
     )
     assert.ok((await contentOf(store, 30)).equals(big))
+  })
+
+  it('survives any flipped bit in the header of a record, if it is encrypted', async () => {
+    const disk = new MemoryDisk()
+    const store = await storeOn(disk, 9)
+    const content = big.subarray(0, 300_000)
+    await store.commit(await store.write({ meta: meta(10), extra: null }, [content]))
+    const file = `/snap/${(await disk.list('/snap'))[0] as string}`
+    const firstChunk = recordLength(Buffer.from(await (await disk.open(file, 'read')).read(0, 16))) as number
+    for (let bit = 0; bit < 128; bit++) {
+      const flip = (): void => disk.damage(file, firstChunk + (bit >> 3), 1 << (bit & 7))
+      flip()
+      assert.ok(content.equals(await contentOf(store, 10)), `bit ${bit}`)
+      flip()
+    }
   })
 
   it('is refused with its name and offset if damaged or truncated', async () => {
