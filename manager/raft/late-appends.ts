@@ -15,7 +15,7 @@ export class LateAppends {
 
   /** `send` calls `Raft.sendHeldBack`. */
   constructor(
-    private readonly raft: Raft,
+    private readonly raft: Pick<Raft, 'holdsBack' | 'committed'>,
     private readonly clock: Clock,
     private readonly send: (commit: number) => void,
   ) {}

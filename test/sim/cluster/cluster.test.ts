@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
 import { live, shortLife, shortSeeds } from './life.js'
+import { readsAtReplacedLeader } from './replaced-leader.js'
 
 describe('a simulated swarm', () => {
   for (const seed of shortSeeds)
@@ -11,6 +12,8 @@ describe('a simulated swarm', () => {
   it('keeps every promise with three managers', async () => {
     await live(1002, { turns: 10, managers: 3 })
   })
+
+  it('shows an acknowledged change on every manager, or fails on a leader that was replaced', readsAtReplacedLeader)
 
   it('admits a host although the leader is killed before it answers', async () => {
     const cluster = new SimCluster(1)

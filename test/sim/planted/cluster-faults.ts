@@ -22,6 +22,7 @@ import { readyFilter } from '#manager/scheduler/filters/ready.js'
 import { GenericPool } from '#manager/scheduler/generic.js'
 import { NodeInfo } from '#manager/scheduler/node-info.js'
 import { Transaction } from '#manager/store/transaction.js'
+import { RaftNode } from '#manager/raft/node.js'
 import { AddressRange } from '#model/address-range.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { NodeId } from '#model/ids.js'
@@ -31,6 +32,7 @@ import { createTestStore } from '#test/support/memory-cluster.js'
 import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/dispatcher-service.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
+import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
 import { replaced, type PlantedFault } from './fault.js'
 
 /**
@@ -245,6 +247,11 @@ export const clusterFaults: readonly PlantedFault[] = [
           },
       ),
     check: life(18),
+  },
+  {
+    name: 'a leader answers reads without asking whether it still leads',
+    plant: () => replaced(RaftNode.prototype, 'confirmRead', () => () => Promise.resolve()),
+    check: readsAtReplacedLeader,
   },
   {
     name: 'a change overwrites another one that it did not see',

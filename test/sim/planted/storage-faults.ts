@@ -1,9 +1,14 @@
 import { strict as assert } from 'node:assert'
+import { nullLogger } from '#base/log.js'
+import { seededRng } from '#base/rng.js'
+import { EntryKind, type Entry } from '#manager/raft/core/message.js'
 import { RaftNode } from '#manager/raft/node.js'
+import type { SegmentContent, SegmentName } from '#manager/raft/wal/segment.js'
 import { Wal, type WalBatch } from '#manager/raft/wal/wal.js'
 import { MemoryStore } from '#manager/store/memory-store.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { service } from '#test/support/objects.js'
+import { MemoryDisk } from '../memory-disk.js'
 import { SimGroup } from '../sim-group.js'
 import { replaced, type PlantedFault } from './fault.js'
 
@@ -18,6 +23,23 @@ async function losesPower(): Promise<void> {
   }
   group.crash('n1')
   await group.converge()
+}
+
+/** A sync fails, the manager starts again and finds the entry in memory. Then it has to survive a power failure. */
+async function syncFails(): Promise<void> {
+  const disk = new MemoryDisk()
+  const open = (): ReturnType<typeof Wal.open> => Wal.open({ disk, folder: '/wal', log: nullLogger })
+  const entries = (index: number): Entry[] => [{ index, term: 1, kind: EntryKind.normal, data: Buffer.alloc(3_000, 1) }]
+  const { wal } = await open()
+  await wal.append({ entries: entries(1) }, true)
+  disk.before = (operation) => {
+    if (operation === 'sync') throw new Error('EIO')
+  }
+  await wal.append({ entries: entries(2) }, true).catch(() => undefined)
+  disk.before = () => undefined
+  const found = (await open()).content.entries.length
+  disk.crash(seededRng(1))
+  assert.equal((await open()).content.entries.length, found, 'an entry that the manager counted on is lost')
 }
 
 /** A manager starts with the snapshot of another one, and must have the same state. */
@@ -60,6 +82,19 @@ export const storageFaults: readonly PlantedFault[] = [
           },
       ),
     check: losesPower,
+  },
+  {
+    name: 'what a failed sync left in memory is trusted',
+    plant: () =>
+      replaced(
+        Wal.prototype,
+        'continueAt',
+        (original) =>
+          function (this: Wal, last: SegmentName, tail: SegmentContent) {
+            return original.call(this, last, { ...tail, synced: tail.data.length })
+          },
+      ),
+    check: syncFails,
   },
   {
     name: 'a snapshot is cut early',

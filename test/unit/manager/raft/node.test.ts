@@ -33,6 +33,19 @@ const allHave = (members: Iterable<LoopbackMember>, values: string[]): Promise<u
   })
 
 describe('a Raft member', () => {
+  it('needs no heartbeat to spread a commit, or to go on without either follower', async () => {
+    for (const lost of ['m2', 'm3']) {
+      const { group, members } = await startGroup(3, { tickMs: 3_600_000 })
+      await using _ = group
+      const { node } = await leaderOf(group)
+      for (const value of ['a', 'b', 'c']) await node.propose(bytes(value))
+      await allHave(members, ['a', 'b', 'c'])
+      await group.stop(lost)
+      await node.propose(bytes('d'))
+      await allHave(group.members.values(), ['a', 'b', 'c', 'd'])
+    }
+  })
+
   it('leads alone, keeps its entries over a restart, and refuses to remove itself', async () => {
     const group = await LoopbackGroup.create(fast)
     await using _ = group
