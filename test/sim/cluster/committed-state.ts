@@ -44,7 +44,7 @@ export class CommittedState {
     this.index = view.index
     this.source = undefined
     this.owners.clear()
-    for (const task of view.list('task')) this.claimFor(task)
+    for (const task of view.list('task')) if (task.status.state <= TaskState.running) this.claimFor(task)
     for (const service of view.list('service')) this.claimForService(service)
   }
 

@@ -1,0 +1,33 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import type { Network } from '#model/network.js'
+import { TaskState } from '#model/task-state.js'
+import { createTestStore } from '#test/support/memory-cluster.js'
+import { network, service, task } from '#test/support/objects.js'
+import { CommittedState } from './committed-state.js'
+
+describe('the check of a simulated swarm’s state', () => {
+  it('does not take the address of an ended task for a new one when a manager starts again', async () => {
+    const violations: string[] = []
+    const state = new CommittedState({
+      nowMs: () => 0,
+      log: () => undefined,
+      violation: (what) => violations.push(what),
+    })
+    const { store } = createTestStore()
+    let isAlive = true
+    state.follow('n1', store, () => isAlive)
+    const networks = [
+      { network: network('net') as Network, addresses: ['10.0.0.2/24'], aliases: [], driverOptions: {} },
+    ]
+    await store.update((tx) => tx.create('task', task('t', { networks })))
+    await store.update((tx) => {
+      const old = must(tx.get('task', 't'), 'the task is there')
+      tx.update('task', { ...old, status: { ...old.status, state: TaskState.shutdown } })
+    })
+    isAlive = false
+    await store.update((tx) => tx.create('service', service('web')))
+    state.follow('n1', store, () => true)
+    assert.deepEqual(violations, [])
+  })
+})
