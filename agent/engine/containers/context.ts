@@ -72,7 +72,7 @@ export const defaultEngineSettings: EngineSettings = {
   logDriver: 'json-file',
   logOptions: {},
   cdiFolders: [],
-  manyContainers: 24,
+  manyContainers: 32,
 }
 
 /** The properties of this host. */

@@ -65,6 +65,13 @@ describe('authorization plugins', () => {
     assert.equal((answer?.['ResponseHeaders'] as Record<string, string>)['Api-Version'], '1.55')
   })
 
+  it('decide about pings too', async () => {
+    refuse('AuthZPlugin.AuthZReq')
+    const socket = connect(daemon.socketPath)
+    socket.write('GET /_ping HTTP/1.1\r\nHost: skep\r\nConnection: close\r\n\r\n')
+    assert.match(await text(socket), /^HTTP\/1.1 403 /)
+  })
+
   it('refuse a request before anything happens', async () => {
     refuse('AuthZPlugin.AuthZReq')
     await assert.rejects(api.containers.create({ Image: 'busybox' }), {

@@ -6,6 +6,8 @@ import { signalNumber } from '../signals.js'
 
 /** How often supervisors are checked, in milliseconds. */
 const roundMs = 5_000
+/** The most containers that are checked without a break, which takes some milliseconds. */
+const checkedAtOnce = 100
 /** The shell's exit code for a process that SIGKILL ended. */
 const exitCodeKilled = 137
 
@@ -16,15 +18,17 @@ const exitCodeKilled = 137
 export function superviseContainers(context: EngineContext): () => void {
   let stopped = false
   let timer = context.clock.setTimer(roundMs, round)
+  let due: Container[] = []
   function round(): void {
-    for (const container of context.store.all()) {
+    if (due.length === 0) due = context.store.all().filter(({ isUp }) => isUp)
+    for (const container of due.splice(0, checkedAtOnce)) {
       try {
         if (container.isUp) supervise(context, container)
       } catch (err) {
         context.log.error('cannot check a container: retrying', { container: container.id, err })
       }
     }
-    if (!stopped) timer = context.clock.setTimer(roundMs, round)
+    if (!stopped) timer = context.clock.setTimer(due.length > 0 ? 0 : roundMs, round)
   }
   return () => {
     stopped = true
