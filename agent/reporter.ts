@@ -1,17 +1,16 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
-import { deepEqual } from '#model/equality.js'
+import { deepEqual, reportsEqual } from '#model/equality.js'
 import { TaskState } from '#model/task-state.js'
-import type { TaskStatus } from '#model/task.js'
+import type { Task, TaskStatus } from '#model/task.js'
 import type { TaskStatusUpdate } from '#wire/dispatcher-service.js'
 
 /** The most statuses in one report. */
 const batchMax = 200
 
 /**
- * Reports tasks to the managers: the latest status of each task is sent until it has arrived, and again in each new
- * session, because a failed leader may have lost it. The number of tasks limits the size. Call `forget` when a task is
- * removed.
+ * Reports tasks to the managers: the latest status of each task is sent until it has arrived, and again if the managers
+ * turn out not to have it. The number of tasks limits the size. Call `forget` when a task is removed.
  */
 export class Reporter {
   private readonly latest = new Map<string, TaskStatus>()
@@ -46,6 +45,15 @@ export class Reporter {
     this.holding = delayMs > 0 ? { delayMs, clock } : undefined
   }
 
+  /** These are the tasks as the managers have them. Those that were restored from a backup may lack reports. */
+  compareWith(tasks: readonly Pick<Task, 'id' | 'status'>[]): void {
+    for (const { id, status } of tasks) {
+      const latest = this.latest.get(id)
+      if (latest && !this.heldBack.has(id) && !reportsEqual(latest, status)) this.unsent.add(id)
+    }
+    this.wake?.()
+  }
+
   /** The task was removed from this node. */
   forget(taskId: string): void {
     this.latest.delete(taskId)
@@ -53,13 +61,8 @@ export class Reporter {
     this.heldBack.delete(taskId)
   }
 
-  /**
-   * Sends through one session until the signal is aborted: first everything, then changes. Rejects if `send` does, and
-   * loses nothing.
-   */
+  /** Sends through one session until the signal is aborted. Rejects if `send` does, and loses nothing. */
   async run(send: (updates: TaskStatusUpdate[]) => Promise<void>, signal: AbortSignal): Promise<void> {
-    this.releaseAll()
-    for (const taskId of this.latest.keys()) this.unsent.add(taskId)
     using _listener = onAbort(signal, () => this.wake?.())
     while (!signal.aborted) {
       if (this.unsent.size === 0) {

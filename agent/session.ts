@@ -327,6 +327,7 @@ export class Session {
           log.info('an assignment is missing: requesting all of them')
           break
         }
+        if (assignments.kind === 'complete') this.deps.reporter.compareWith(assignments.tasks)
         try {
           // Keep the order across sessions too, without delaying heartbeats or the next session.
           await unlessAborted(

@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import { deepEqual } from '#model/equality.js'
+import { reportsEqual } from '#model/equality.js'
 import type { TaskStatus } from '#model/task.js'
 import type { Store, WriteTx } from '../store/store.js'
 import { BatchWriter } from './batch-writer.js'
@@ -40,7 +40,7 @@ export class StatusBatcher {
           owner: task.nodeId,
         })
       }
-      // A node repeats all of its reports in a new session.
+      // A node of an earlier release repeats all of its reports in a new session.
       return task?.nodeId === nodeId && isNews(status, task.status)
     })
     await Promise.all(news.map(({ taskId, status }) => this.writer.add(taskId, status)))
@@ -59,14 +59,9 @@ export class StatusBatcher {
 
 /** A task only moves forward: a late report of an earlier state changes nothing. */
 function isNews(reported: TaskStatus, stored: TaskStatus): boolean {
-  if (reported.state !== stored.state) return reported.state > stored.state
-  return !deepEqual(withoutStamp(stored), withoutStamp(reported))
+  return reported.state >= stored.state && !reportsEqual(reported, stored)
 }
 
 function newest(waiting: TaskStatus, status: TaskStatus): TaskStatus {
   return status.state >= waiting.state ? status : waiting
-}
-
-function withoutStamp({ appliedBy: _by, appliedAtMs: _at, ...reported }: TaskStatus): Partial<TaskStatus> {
-  return reported
 }

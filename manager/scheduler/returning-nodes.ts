@@ -3,8 +3,6 @@ import { NodeState, type Node } from '#model/node.js'
 
 /** Up to so many missing nodes hold nothing up: a small swarm's are back at once. */
 const missingMax = 100
-/** Twice the time over which nodes spread their new sessions. Those that are missing then may never come. */
-const waitMsPerNode = 20
 
 /**
  * Limits placements while the nodes of a large swarm come back to a new leader. The first few would otherwise get all
@@ -17,9 +15,10 @@ export class ReturningNodes {
   private placed = 0
   private timer: Timer | undefined
 
-  /** `wake` is called when the wait is over. */
+  /** Nodes that are missing after `waitMs` may never come. `wake` is called then. */
   constructor(
     private readonly clock: Clock,
+    private readonly waitMs: () => number,
     private readonly wake: () => void,
   ) {
     this.sinceMs = clock.monotonicMs()
@@ -43,7 +42,7 @@ export class ReturningNodes {
   /** How many of the waiting tasks may be placed now. */
   allowed(waiting: number): number {
     const all = this.ready.size + this.missing.size
-    const leftMs = this.sinceMs + all * waitMsPerNode - this.clock.monotonicMs()
+    const leftMs = this.sinceMs + this.waitMs() - this.clock.monotonicMs()
     if (this.missing.size <= missingMax || leftMs <= 0) return waiting
     this.timer ??= this.clock.setTimer(leftMs, () => {
       this.timer = undefined

@@ -9,6 +9,7 @@ import {
   type TaskStatus,
 } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
+import { reconnectSpreadMsOf } from '../dispatcher/cluster-info.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
@@ -50,7 +51,7 @@ export class Scheduler implements LoopHandler {
     private readonly deps: LoopDeps,
     private readonly wake: () => void = () => undefined,
   ) {
-    this.returning = new ReturningNodes(deps.clock, wake)
+    this.returning = this.newReturning()
   }
 
   stop(): void {
@@ -59,7 +60,7 @@ export class Scheduler implements LoopHandler {
 
   reset(): void {
     this.stop()
-    this.returning = new ReturningNodes(this.deps.clock, this.wake)
+    this.returning = this.newReturning()
     this.nodes = new NodeSet()
     this.volumes = this.newVolumes()
     this.filters = [...defaultFilters, volumesFilter(this.volumes)]
@@ -293,6 +294,11 @@ export class Scheduler implements LoopHandler {
       if (!node || old.id === task.id) return false
       return this.volumes.without(old, () => fitsWithout(task, old, node, this.filters))
     })
+  }
+
+  private newReturning(): ReturningNodes {
+    const { clock, store } = this.deps
+    return new ReturningNodes(clock, () => 2 * reconnectSpreadMsOf(store.view()), this.wake)
   }
 
   private newVolumes(): VolumeSet {

@@ -1,5 +1,5 @@
 import type { TaskSpec } from './service.js'
-import type { Task } from './task.js'
+import type { Task, TaskStatus } from './task.js'
 
 /**
  * Structural equality of model values. Undefined equals absent, and the order of properties does not matter. So a spec
@@ -61,4 +61,10 @@ export function tasksEqualStable(a: Task, b: Task): boolean {
     if (key !== 'meta' && key !== 'status' && !deepEqual(a[key as keyof Task], b[key as keyof Task])) return false
   for (const key in b) if (b[key as keyof Task] !== undefined && a[key as keyof Task] === undefined) return false
   return true
+}
+
+/** Whether a node reported the same, whichever manager has recorded it and when. */
+export function reportsEqual(a: TaskStatus, b: TaskStatus): boolean {
+  const reported = ({ appliedBy: _by, appliedAtMs: _at, ...rest }: TaskStatus): Partial<TaskStatus> => rest
+  return a.state === b.state && deepEqual(reported(a), reported(b))
 }

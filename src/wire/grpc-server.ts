@@ -53,6 +53,9 @@ interface Peer {
 const callIsOver = new StatusError('cancelled', 'the call is over')
 const callerWentAway = new StatusError('cancelled', 'the caller went away')
 
+/** A heartbeat or an acknowledgement. */
+const shortRequestBytesMax = 48
+
 /** The most multiplexed streams of a connection. A manager forwards four for each of its nodes. */
 const multiplexedMax = { worker: 64, manager: 200_000 } as const
 
@@ -212,7 +215,8 @@ export class GrpcServer implements AsyncDisposable {
     // All calls of the stream share it.
     setMaxListeners(0, signal)
     const answer = async ({ path, request = noBytes, onBehalfOf }: BatchedCall): Promise<Uint8Array> => {
-      await this.slices.turn()
+      // A late heartbeat would end a session, whose successor brings more work.
+      if (request.length > shortRequestBytesMax) await this.slices.turn()
       try {
         const served = this.methods.get(path)
         if (!served?.answer) throw new StatusError('unsupported', `${path} cannot be called in a batch`)

@@ -173,24 +173,20 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a report that was lost with its session is not repeated',
-    plant: () =>
-      replaced(
-        Reporter.prototype,
-        'run',
-        (original) =>
-          function (
-            this: { latest: Map<string, unknown> },
-            send: (updates: unknown[]) => Promise<void>,
-            signal: AbortSignal,
-          ) {
-            const { latest } = this
-            const onlyOnce = (updates: unknown[]): Promise<void> => send(updates).catch(() => undefined)
-            this.latest = new Map()
-            const running = original.call(this, onlyOnce, signal)
-            this.latest = latest
-            return running
-          },
-      ),
+    plant: () => {
+      const removals = [
+        replaced(Reporter.prototype, 'compareWith', nothing),
+        replaced(
+          Reporter.prototype,
+          'run',
+          (original) =>
+            function (this: Reporter, send: (updates: unknown[]) => Promise<void>, signal: AbortSignal) {
+              return original.call(this, (updates: unknown[]) => send(updates).catch(() => undefined), signal)
+            },
+        ),
+      ]
+      return () => removals.forEach((remove) => remove())
+    },
     check: life(32),
   },
   {

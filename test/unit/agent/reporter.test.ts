@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { Reporter } from '#agent/reporter.js'
+import type { TaskId } from '#model/ids.js'
 import type { TaskStatus } from '#model/task.js'
 import type { TaskStatusUpdate } from '#wire/dispatcher-service.js'
 import { ManualClock, settle } from '../../support/manual-clock.js'
@@ -69,7 +70,7 @@ describe('the reporter', () => {
     assert.equal(reporter.pending, 50)
   })
 
-  it('sends every status again in a new session, except forgotten ones', async () => {
+  it('sends those statuses again that the managers turn out to lack, except forgotten ones', async () => {
     const reporter = new Reporter()
     const session = async () => {
       const ended = new AbortController()
@@ -83,7 +84,15 @@ describe('the reporter', () => {
     reporter.report('t1', status(512))
     reporter.report('t2', status(576))
     assert.deepEqual(await session(), ['t1=512', 't2=576'])
+    assert.deepEqual(await session(), [])
+    const stored = (id: string, over: TaskStatus) => ({
+      id: id as TaskId,
+      status: { ...over, appliedBy: 'm', appliedAtMs: 7 },
+    })
+    reporter.compareWith([stored('t1', status(512)), stored('t2', status(512)), stored('t3', status(192))])
+    assert.deepEqual(await session(), ['t2=576'])
     reporter.forget('t2')
+    reporter.compareWith([stored('t1', { ...status(512), err: 'old' }), stored('t2', status(512))])
     assert.deepEqual(await session(), ['t1=512'])
   })
 })

@@ -463,6 +463,16 @@ describe('the session of a node', () => {
     assert.equal(reporter.pending, 0)
   })
 
+  it('reports a task again if a complete set shows that the managers lack its status', async () => {
+    const dispatcher = await start()
+    for (const id of ['t1', 't2']) reporter.report(id, status(512))
+    await eventually('a report', () => dispatcher.updates.length === 1)
+    const changes = [512, 192].map((state, at) => update({ ...task(`t${at + 1}`), status: status(state) }))
+    dispatcher.assignments.push({ type: 'complete', appliesTo: '', resultsIn: '1', changes, more: false })
+    await eventually('another report', () => dispatcher.updates.length === 2)
+    assert.deepEqual(dispatcher.updates[1], [{ taskId: 't2', status: status(512) }])
+  })
+
   it('renews the certificate on request, and connects again after a change of role', async () => {
     const dispatcher = await start()
     assert.equal(identity.renewals, 0)

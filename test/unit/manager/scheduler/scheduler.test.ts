@@ -135,7 +135,7 @@ describe('the scheduler', () => {
     assert.deepEqual(await loads(10), [3])
     await bringBack(10, 200)
     assert.deepEqual(await loads(200), [3])
-    await clock.advance(8_000)
+    await clock.advance(6_000)
     assert.deepEqual(await loads(200), [6])
   })
 
