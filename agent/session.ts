@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import { onAbort, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
@@ -196,6 +197,8 @@ export class Session {
     const ended = new AbortController()
     this.restart = new AbortController()
     const signal = AbortSignal.any([outer, ended.signal, this.restart.signal])
+    // Every call of the session listens, and many acknowledgements may wait for a leader.
+    setMaxListeners(0, signal)
     const dispatcher = clientOf(dispatcherService, this.deps.connections.to(address))
     try {
       const stream = await this.begin(dispatcher, signal)
