@@ -22,7 +22,7 @@ if (file !== undefined && isMainThread) {
   const none = { wallMs: 0, wallRanMs: 0, ownMs: 0, ranMs: 0 }
   let longest = none
   let last = { atMs: performance.now(), ...times() }
-  setInterval(() => {
+  const look = () => {
     const now = { atMs: performance.now(), ...times() }
     const wallMs = now.atMs - last.atMs - periodMs
     const ranMs = now.ranMs - last.ranMs
@@ -30,7 +30,14 @@ if (file !== undefined && isMainThread) {
     if (wallMs > longest.wallMs) longest = { ...longest, wallMs, wallRanMs: ranMs }
     longest = { ...longest, ownMs: Math.max(longest.ownMs, ownMs), ranMs: Math.max(longest.ranMs, ranMs) }
     last = now
-  }, periodMs).unref()
+  }
+  let timer = setInterval(look, periodMs).unref()
+  // The probe would be a third of the processor time of a daemon at rest.
+  process.on('pauseLoopProbe', (isPaused) => {
+    clearInterval(timer)
+    last = { atMs: performance.now(), ...times() }
+    if (!isPaused) timer = setInterval(look, periodMs).unref()
+  })
   process.on('SIGUSR2', () => {
     writeFileSync(`${file}.part`, JSON.stringify(longest))
     renameSync(`${file}.part`, file)

@@ -149,8 +149,8 @@ async function measure(
     if (!without.includes('rest')) {
       // Long enough for a heartbeat of every node.
       const lastsMs = Math.max(restMs, nodes * 5)
-      await wait(restMs)
-      await profile(name, async () => {
+      await profile(name, () => wait(lastsMs))
+      await swarm.withoutProbe(async () => {
         const beforeMs = await swarm.cpuMs()
         await wait(lastsMs)
         await addCpu(`${name}: CPU`, '%', beforeMs, lastsMs / 100)

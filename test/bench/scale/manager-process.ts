@@ -140,6 +140,8 @@ const calls = {
     return probe.ownMs
   },
 
+  pauseProbe: (isPaused: boolean): void => void (process as NodeJS.EventEmitter).emit('pauseLoopProbe', isPaused),
+
   /** The longest pause of the garbage collector since the last call, with waiting for a processor. */
   collectionMs: (): number => {
     const longestMs = collectionMs

@@ -124,6 +124,13 @@ export class ScaleSwarm implements AsyncDisposable {
     return Math.max(...(await Promise.all(this.managers.map((one) => one.call(what)))))
   }
 
+  /** Runs the work while stalls are not measured, which takes processor time. */
+  async withoutProbe(work: () => Promise<void>): Promise<void> {
+    for (const manager of this.managers) await manager.call('pauseProbe', true)
+    await work()
+    for (const manager of this.managers) await manager.call('pauseProbe', false)
+  }
+
   /** Kills the leader. Resolves when another manager leads. */
   async killLeader(): Promise<void> {
     const dead = this.leader
