@@ -17,6 +17,8 @@ const manyContainers = 50
 const kinds = ['residentMb', 'proportionalMb', 'anonymousMb'] as const
 /** The time after which garbage collectors and caches have settled. */
 const settleMs = 5_000
+/** After work, V8 collects a few more times in the next half minute. */
+const untilRestMs = 30_000
 /** The time over which the processor time at rest is measured. It has two of each periodic check. */
 const restMs = 10_000
 
@@ -56,7 +58,7 @@ async function measure(context: BenchContext, engine: MeasuredEngine): Promise<M
   }
   const percents = new Map<string, number>()
   const atRest = async (subject: string): Promise<void> => {
-    await settled()
+    await new Promise((resolve) => setTimeout(resolve, untilRestMs))
     const pids = engine.daemonPids()
     const beforeMs = cpuMs(pids)
     await new Promise((resolve) => setTimeout(resolve, restMs))
