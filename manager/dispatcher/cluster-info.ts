@@ -40,7 +40,7 @@ export function reconnectSpreadMsOf(tx: ReadTx): number {
 }
 
 /** The managers get at most this many heartbeats per second. */
-const heartbeatsPerSecondMax = 200
+const heartbeatsPerSecondMax = 150
 
 /** The least time between two heartbeats of a node. */
 export function heartbeatSpacingMsOf(tx: ReadTx): number {

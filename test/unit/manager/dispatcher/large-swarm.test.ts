@@ -90,7 +90,7 @@ describe('the dispatcher of a large swarm', () => {
     })
     await fixture.clock.advance(17)
     const { periodMs, waitMs, reconnectSpreadMs } = await agent.heartbeat()
-    assert(waitMs >= 13_500 && waitMs <= 16_750, String(waitMs))
+    assert(waitMs >= 18_000 && waitMs <= 22_250, String(waitMs))
     assert.equal((fixture.clock.monotonicMs() + waitMs) % 250, 0)
     const state = (): unknown => fixture.store.view().get('node', 'n000')?.status.state
     await fixture.clock.advance(waitMs + 2 * periodMs + 1.25 * reconnectSpreadMs - 100)
