@@ -11,6 +11,12 @@ export interface TaskReport {
   status: TaskStatus
 }
 
+/**
+ * Reports have to be written faster than the scheduler places tasks, which it does with one transaction at a time. Those
+ * that waited for half a minute would end their sessions.
+ */
+const writersMax = 3
+
 /** Writes the agents' task reports, many in one transaction, the newest for each task. */
 export class StatusBatcher {
   private readonly writer: BatchWriter<TaskStatus>
@@ -22,7 +28,7 @@ export class StatusBatcher {
     private readonly managerId: string,
     private readonly log: Logger,
   ) {
-    this.writer = new BatchWriter(store, newest, (tx, taskId, status) => this.decide(tx, taskId, status))
+    this.writer = new BatchWriter(store, newest, (tx, taskId, status) => this.decide(tx, taskId, status), writersMax)
   }
 
   /**

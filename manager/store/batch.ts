@@ -3,7 +3,7 @@ import { nextTurn } from './store-loop.js'
 import type { Store, WriteTx } from './store.js'
 
 /** The most items per transaction. Others get their turn between two of them. */
-const batchItemsMax = 200
+export const batchItemsMax = 200
 
 /**
  * Runs `decide` for every item in order, in as few transactions as their limits allow. `decide` must read what it
