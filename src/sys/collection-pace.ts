@@ -1,11 +1,30 @@
-import { setFlagsFromString } from 'node:v8'
+import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import type { Clock, Timer } from '#base/clock.js'
 
 /** Shorter buffers are too small to matter. */
 const longBufferBytes = 64 * 1024
-/** How far the heap may grow between two collections while long buffers arrive, in percent of what is alive. */
-const growthPercent = 200
 const quietMs = 30_000
+/**
+ * Without it, V8 also collects the whole heap after every 64 MB of buffers, which takes seconds with a million tasks.
+ * Node.js 24 has the flag, and those before do not (`node --v8-options`).
+ */
+const countBuffersFlag = 'external-memory-accounted-in-global-limit'
+
+/** The JavaScript engine of this process. */
+export interface Engine {
+  readonly majorVersion: number
+  heapBytes(): number
+  setFlags(flags: string): void
+}
+
+const v8: Engine = {
+  majorVersion: Number.parseInt(process.versions.v8),
+  heapBytes: () => getHeapStatistics().used_heap_size,
+  setFlags: setFlagsFromString,
+}
+
+/** How far a heap may grow between two collections while long buffers arrive, in percent of what is alive. */
+const growthPercentOf = (heapBytes: number): number => (heapBytes < 500e6 ? 200 : heapBytes < 1e9 ? 100 : 40)
 
 /**
  * Keeps V8 from collecting the whole heap after every few long buffers. Their bytes count as growth of the heap, but V8
@@ -16,19 +35,19 @@ const quietMs = 30_000
 export class CollectionPace implements Disposable {
   private timer: Timer | undefined
   private lastMs = 0
+  private growthPercent = 0
 
   constructor(
     private readonly clock: Clock,
-    private readonly setFlags: (flags: string) => void = setFlagsFromString,
+    private readonly engine: Engine = v8,
   ) {}
 
   /** Call it for each buffer that is received and kept. */
   keeps({ length }: Uint8Array): void {
     if (length < longBufferBytes) return
     this.lastMs = this.clock.monotonicMs()
-    if (this.timer) return
-    this.setFlags(`--heap-growing-percent=${growthPercent}`)
-    this.endAfter(quietMs)
+    this.allow(growthPercentOf(this.engine.heapBytes()))
+    if (!this.timer) this.endAfter(quietMs)
   }
 
   /** Returns to V8's own pace. */
@@ -36,7 +55,15 @@ export class CollectionPace implements Disposable {
     if (!this.timer) return
     this.timer.cancel()
     this.timer = undefined
-    this.setFlags('--heap-growing-percent=0')
+    this.allow(0)
+  }
+
+  /** 0 leaves it to V8. */
+  private allow(growthPercent: number): void {
+    if (growthPercent === this.growthPercent) return
+    this.growthPercent = growthPercent
+    this.engine.setFlags(`--heap-growing-percent=${growthPercent}`)
+    if (this.engine.majorVersion === 13) this.engine.setFlags(`--${growthPercent > 0 ? '' : 'no-'}${countBuffersFlag}`)
   }
 
   private endAfter(delayMs: number): void {

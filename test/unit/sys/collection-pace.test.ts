@@ -6,7 +6,11 @@ describe('the pace of garbage collections', () => {
   it('is slower while long buffers arrive, and V8’s own after that', async () => {
     const clock = new SimClock()
     const flags: string[] = []
-    const pace = new CollectionPace(clock, (set) => flags.push(set))
+    const pace = new CollectionPace(clock, {
+      majorVersion: 11,
+      heapBytes: () => 1e8,
+      setFlags: (set) => flags.push(set),
+    })
     const run = (forMs: number): Promise<boolean> => clock.run(forMs, () => undefined)
     pace.keeps(new Uint8Array(1_000))
     assert.deepEqual(flags, [])
@@ -21,5 +25,19 @@ describe('the pace of garbage collections', () => {
     assert.equal(flags.length, 3)
     pace[Symbol.dispose]()
     assert.equal(flags.at(-1), '--heap-growing-percent=0')
+  })
+
+  it('lets a large heap grow less, and counts buffers with the heap where V8 can', () => {
+    const flags: string[] = []
+    let heapBytes = 0
+    const engine = { majorVersion: 13, heapBytes: () => heapBytes, setFlags: (set: string) => flags.push(set) }
+    const pace = new CollectionPace(new SimClock(), engine)
+    for (heapBytes of [1e8, 2e8, 2e9]) pace.keeps(new Uint8Array(100_000))
+    pace[Symbol.dispose]()
+    const counted = 'external-memory-accounted-in-global-limit'
+    assert.deepEqual(flags, [
+      ...['--heap-growing-percent=200', `--${counted}`, '--heap-growing-percent=40', `--${counted}`],
+      ...['--heap-growing-percent=0', `--no-${counted}`],
+    ])
   })
 })
