@@ -4,7 +4,7 @@ import type { Clock } from '#base/clock.js'
 export type Steps = Generator<void, void, undefined>
 
 /** Several loops may work in one turn of the event loop, which Raft's heartbeats have to share. */
-const sliceMs = 4
+const sliceMs = 8
 
 /** Does steps for a few milliseconds. True if none are left. */
 export function stepForAWhile(steps: Steps, clock: Clock): boolean {
