@@ -18,7 +18,7 @@ import {
 } from '#wire/dispatcher-service.js'
 import type { ConnectionPool } from '#wire/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
-import { clientOf, type Transport } from '#wire/transport.js'
+import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
@@ -56,11 +56,6 @@ export interface SessionIdentity {
   onRole(listener: (role: NodeRole) => void): () => void
   renewSoon(role: NodeRole): void
   trustRoots(rootsPem: string): Promise<void>
-}
-
-export interface ManagerConnection {
-  transport: Transport
-  left: AbortSignal
 }
 
 /** Used until the manager sets another. */

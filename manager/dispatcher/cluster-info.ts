@@ -1,4 +1,5 @@
 import type { Node } from '#model/node.js'
+import { reconnectingAtOnce } from '#model/reconnect-spread.js'
 import type { WeightedPeer } from '#wire/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'
 
@@ -20,23 +21,6 @@ function peerOf({ id, managerStatus }: Node): WeightedPeer {
 export function rootCaOf(tx: ReadTx): string {
   const rootCa = tx.list('cluster')[0]?.rootCa
   return [rootCa?.certPem, rootCa?.rotation?.certPem].filter((pem) => pem !== undefined && pem !== '').join('\n')
-}
-
-/** So many nodes can start their sessions at once, with so many tasks. */
-const reconnectingAtOnce = 100
-const tasksAtOnce = 20_000
-/** About what the managers need for the handshake and the streams of one node. */
-const reconnectMsPerNode = 10
-/** And for sending a task to its node again. */
-const reconnectTasksPerMs = 20
-
-/**
- * The time over which nodes spread their new sessions after they lost their manager. If thousands came at once, the
- * managers would miss each other's heartbeats, elect another leader, and so end all sessions again.
- */
-export function reconnectSpreadMsOf(tx: ReadTx): number {
-  const nodesMs = Math.max(0, tx.count('node') - reconnectingAtOnce) * reconnectMsPerNode
-  return nodesMs + Math.floor(Math.max(0, tx.count('task') - tasksAtOnce) / reconnectTasksPerMs)
 }
 
 /** The managers get at most this many heartbeats per second. */

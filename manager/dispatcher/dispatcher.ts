@@ -5,6 +5,7 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
 import { defaults } from '#model/defaults.js'
+import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
 import { NotAppliedError } from '#wire/error-status.js'
 import type {
   AcknowledgeNetworksRequest,
@@ -29,14 +30,7 @@ import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { AssignmentSequence } from './assignment-messages.js'
 import { AssignmentSet } from './assignment-set.js'
 import { Attachments } from './attachments.js'
-import {
-  heartbeatPeriodMsOf,
-  heartbeatSpacingMsOf,
-  managersOf,
-  reconnectSpreadMsOf,
-  reportDelayMsOf,
-  rootCaOf,
-} from './cluster-info.js'
+import { heartbeatPeriodMsOf, heartbeatSpacingMsOf, managersOf, reportDelayMsOf, rootCaOf } from './cluster-info.js'
 import { DataPaths } from './data-paths.js'
 import { Heartbeats } from './heartbeats.js'
 import { NetworkDispatch } from './network-dispatch.js'

@@ -1,3 +1,4 @@
+import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
 import { mayStart } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import {
@@ -9,7 +10,6 @@ import {
   type TaskStatus,
 } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
-import { reconnectSpreadMsOf } from '../dispatcher/cluster-info.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'

@@ -1,6 +1,6 @@
 import type { Node, NodeDescription } from '#model/node.js'
 import type { ReportDataPathRequest } from '#wire/dispatcher-service.js'
-import type { ManagerConnection } from '#agent/session.js'
+import type { ManagerConnection } from '#wire/transport.js'
 import type { AssignmentConsumer } from '#agent/assignments.js'
 import type { NetworkConsumer } from '#agent/network-stream.js'
 import type { AttachmentManagers } from '#agent/executor/attached-networks.js'

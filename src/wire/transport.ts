@@ -36,6 +36,13 @@ export interface Transport {
   ask?(path: string, request: Uint8Array, options: TransportOptions): Promise<Uint8Array>
 }
 
+/** A node's connection to the manager of its session. */
+export interface ManagerConnection {
+  transport: Transport
+  /** Aborted when the node has a session with another manager. */
+  left: AbortSignal
+}
+
 /** Any method, if its types do not matter. */
 export type AnyMethod = Method<unknown, unknown, CallKind>
 export type AnyHandler = (request: unknown, call: CallContext) => Promise<unknown> | AsyncIterable<unknown>
