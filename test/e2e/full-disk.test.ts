@@ -83,13 +83,13 @@ describe('a disk that becomes full', function () {
     truncateSync(ballast, statSync(ballast).size - 64 * 1024)
     await host.tryDocker(...create, '--name', 'tight', 'busybox', 'sleep', '1000')
     fill()
-    // This is more than the space that is left in the last page of the manager's log.
+    // This is more than the space that the manager's log has reserved.
     const refused = await host.tryDocker(
       ...create,
       '--name',
       'during',
       '--label',
-      `big=${'x'.repeat(10_000)}`,
+      `big=${'x'.repeat(100_000)}`,
       'busybox',
       'sleep',
       '1000',
