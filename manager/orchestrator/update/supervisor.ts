@@ -94,6 +94,7 @@ export class UpdateSupervisor {
         continue
       }
       const { rollout } = entry
+      this.restoreStatus(tx, service, rollout.service)
       const actions = rollout.step(this.view(tx, cluster, rollout.service), this.clock.monotonicMs(), left)
       for (const action of actions) this.act(tx, serviceId, action)
       left -= actions.length
@@ -101,6 +102,18 @@ export class UpdateSupervisor {
       if (rollout.done) this.cancel(serviceId)
       else this.schedule(serviceId, entry)
     }
+  }
+
+  /**
+   * Each update by a user clears the status, also one that changes nothing. The rollout goes on then, and could neither
+   * pause nor roll back without it.
+   */
+  private restoreStatus(tx: WriteTx, service: Service, rolledOut: Service): void {
+    if (service.updateStatus || service === rolledOut || !deepEqual(service.spec, rolledOut.spec)) return
+    const begun = { state: UpdateState.updating, startedAtMs: this.clock.nowMs(), message: 'update in progress' }
+    const updateStatus = rolledOut.updateStatus ?? begun
+    if (updateStatus.state === UpdateState.updating || updateStatus.state === UpdateState.rollbackStarted)
+      tx.update('service', { ...service, updateStatus })
   }
 
   private schedule(serviceId: ServiceId, entry: { rollout: Rollout; timer?: Timer }): void {

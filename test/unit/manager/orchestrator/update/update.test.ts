@@ -317,6 +317,16 @@ describe('a rolling update', () => {
     assert.equal(status(manager), 'rollback_completed: rollback completed')
   })
 
+  it('is paused at a failure although the same spec was sent again since it began', async () => {
+    await using manager = await web(3, config({ delayNs: 5e9 }))
+    await manager.updateSpec('web', toImage('b'))
+    await manager.updateSpec('web', (spec) => spec)
+    assert.equal(status(manager), 'updating: update in progress')
+    manager.agent.behave = () => 'reject'
+    await manager.pass(5_100)
+    assert.equal(status(manager), 'paused: update paused due to failure or early termination of task X')
+  })
+
   it('is paused when the previous spec needs a network that was removed', async () => {
     await using manager = await web(3, config({ failureAction: 'rollback' }), config())
     const attachment = { target: 'gone', aliases: [], addresses: [], driverOptions: {} }
