@@ -9,6 +9,7 @@ export class ManagerList {
   private peers: readonly WeightedPeer[]
   private readonly failures = new Map<string, number>()
   private lastAnswered: string | undefined
+  private own: { address: string; ended: AbortSignal } | undefined
 
   constructor(
     private readonly rng: Rng,
@@ -30,6 +31,11 @@ export class ManagerList {
     }
   }
 
+  /** This node is a manager until the signal is aborted. All that it has heard of may have been demoted since. */
+  addOwn(address: string, ended: AbortSignal): void {
+    this.own = { address, ended }
+  }
+
   /** host:port of all managers, the one that answered last first, and then those that failed least. */
   get bestFirst(): string[] {
     const rank = ({ address }: WeightedPeer): number =>
@@ -39,7 +45,10 @@ export class ManagerList {
 
   /** host:port of a manager. Undefined if none is known. */
   choose(): string | undefined {
-    const weights = this.peers.map(({ address, weight }) => {
+    const { own } = this
+    const lacksOwn = own && !own.ended.aborted && !this.peers.some(({ address }) => address === own.address)
+    const peers = lacksOwn ? [...this.peers, { address: own.address, weight: 1 }] : this.peers
+    const weights = peers.map(({ address, weight }) => {
       const failures = this.failures.get(address) ?? 0
       return Math.max(1, Math.round((Math.max(1, weight) * 1000) / 10 ** Math.min(failures, 3)))
     })
@@ -48,7 +57,7 @@ export class ManagerList {
     let at = this.rng.below(total)
     for (const [i, weight] of weights.entries()) {
       at -= weight
-      if (at < 0) return this.peers[i]?.address
+      if (at < 0) return peers[i]?.address
     }
     return undefined
   }

@@ -88,7 +88,10 @@ export class SwarmMembership {
       identity,
       otherManagers,
       signal: this.scope.signal,
-      ...(deps.onManager && { onManager: deps.onManager }),
+      onManager: (manager, ended) => {
+        this.managers.addOwn(state.advertiseAddress, ended)
+        deps.onManager?.(manager, ended)
+      },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
       clock,
       rng,

@@ -240,7 +240,10 @@ export class SimHost {
       identity,
       otherManagers: () => managers.bestFirst.filter((address) => address !== this.address),
       signal: this.ending.signal,
-      onManager: (manager) => this.watchManager(process, manager),
+      onManager: (manager, ended) => {
+        managers.addOwn(this.address, ended)
+        this.watchManager(process, manager)
+      },
       host: { network: wire.networkOf(process), storage: { disk, segmentBytes: 32 * 1024 } },
       clock: processClock(this.world.clock, process, () => this.skewMs),
       rng: seededRng(rng.below(2 ** 31)),
@@ -288,7 +291,8 @@ export class SimHost {
 
   /** Gives the host up if none of these managers is known to it. Its operator would let it join again as a new node. */
   abandonUnlessKnown(managers: ReadonlySet<string>): void {
-    if (this.gone || this.lost || this.managers.some(({ nodeId }) => managers.has(nodeId))) return
+    if (this.gone || this.lost || managers.has(this.name)) return
+    if (this.managers.some(({ nodeId }) => managers.has(nodeId))) return
     this.world.log(`${this.name}: knows no manager any more, and is given up`)
     this.kill(true)
     this.stranded = true
