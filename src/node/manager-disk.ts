@@ -1,10 +1,11 @@
-import { rm } from 'node:fs/promises'
-import { join } from 'node:path'
+import { rename, rm } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { type TlsIdentity, fixedIdentity } from '#wire/tls-identity.js'
 import type { IdentityFiles } from '#agent/identity/identity-files.js'
 import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { syncFolder } from '#sys/atomic-file.js'
 import { caService } from '#wire/ca-service.js'
 import { ConnectionPool } from '#wire/grpc-client.js'
 import { clientOf } from '#wire/transport.js'
@@ -37,8 +38,20 @@ export class ManagerDisk {
     await this.lock.begin(key, version)
   }
 
-  forgetLog(): Promise<void> {
-    return rm(this.raftFolder, { recursive: true, force: true })
+  /** Moves the log away first, because a part of it that a crash has left would look like a damaged log. */
+  async forgetLog(): Promise<void> {
+    const forgotten = `${this.raftFolder}.forgotten`
+    await rm(forgotten, { recursive: true, force: true })
+    try {
+      await rename(this.raftFolder, forgotten)
+    } catch (thrown) {
+      const { code } = thrown as NodeJS.ErrnoException
+      // The folder is a mount point, or in a lower layer of an overlay.
+      if (code !== 'ENOENT') await rm(this.raftFolder, { recursive: true, force: true })
+      return
+    }
+    await syncFolder(dirname(this.raftFolder))
+    await rm(forgotten, { recursive: true, force: true })
   }
 
   /**

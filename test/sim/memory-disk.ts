@@ -115,6 +115,12 @@ export class MemoryDisk implements Disk {
     this.names.delete(path)
   }
 
+  /** Removes all files in a folder in one durable step, as renaming the folder does. */
+  removeFolder(folder: string): void {
+    for (const names of [this.names, this.durableNames])
+      for (const path of names.keys()) if (path.startsWith(`${folder}/`)) names.delete(path)
+  }
+
   async syncFolder(): Promise<void> {
     await this.before('name', '')
     this.durableNames = new Map(this.names)

@@ -225,7 +225,9 @@ export class SimHost {
     const { wire, rng } = this.world
     const disk = mortalDisk(this.disk, process)
     const forgetLog = async (): Promise<void> => {
-      for (const name of await disk.list(raftFolder)) await disk.remove(`${raftFolder}/${name}`)
+      // A process that has died does not get past this.
+      await disk.list(raftFolder)
+      this.disk.removeFolder(raftFolder)
     }
     const managerDisk: Pick<ManagerDisk, 'raftFolder' | 'seal' | 'forgetLog' | 'forgetAll'> & { lock: object } = {
       raftFolder,
