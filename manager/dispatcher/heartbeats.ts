@@ -3,9 +3,9 @@ import { jittered, type Rng } from '#base/rng.js'
 
 /** Heartbeat periods vary a little, so that nodes do not report all at once. */
 const jitterFraction = 0.1
-/** In a large swarm, heartbeats arrive together at this interval. Each then costs a third as much. */
+/** In a large swarm, heartbeats arrive together at this interval, so that a manager wakes once for many. */
 const roundMs = 250
-/** A swarm with a short period keeps it up to 100 nodes. */
+/** A shorter spacing is ignored, so that a small swarm keeps even a very short period. */
 const spacingMsMin = 500
 const sweepMsMin = 50
 const sweepMsMax = 1_000

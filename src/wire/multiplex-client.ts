@@ -33,7 +33,7 @@ interface OpenStream {
   readonly id: number
   /** Messages that the reader has not taken yet. */
   readonly messages: Uint8Array[]
-  /** What the manager has sent beyond the last report. */
+  /** The bytes that were received, and not yet reported to the manager as read. */
   unreportedBytes: number
   /** `alone`: it has to be opened by itself. */
   outcome: 'complete' | 'alone' | Error | undefined

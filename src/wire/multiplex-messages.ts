@@ -28,5 +28,5 @@ export const carriedBytesAim = 1024 * 1024
 /** A stream waits while this much of it is unread, as a stream of HTTP/2 does. */
 export const windowBytes = 64 * 1024
 
-/** What a message takes of the window. Empty ones count too. */
+/** The bytes that a message counts for in its stream's window. The 64 limit the number of empty messages too. */
 export const windowBytesOf = (message: Uint8Array): number => message.length + 64

@@ -4,7 +4,7 @@ import { MountNamespace } from '../kernel/mount-namespace.js'
 import { listMounts, unmount } from '../kernel/mount.js'
 import { cgroupRoot } from './cgroup/root.js'
 
-/** What conmon and crun use on any host: their libraries, the kernel's files, and the sockets of systemd. */
+/** The paths that conmon and crun need on any host: their libraries, the kernel's files, and systemd's sockets. */
 const systemPaths: readonly string[] = [
   ...['/etc', '/lib', '/lib64', '/usr/lib', '/usr/lib64', '/usr/local/lib', '/run', '/dev/pts', '/proc'],
   ...['/sys/kernel/security', '/sys/fs/selinux', cgroupRoot],
