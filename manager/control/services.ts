@@ -134,8 +134,10 @@ export class ServiceControl {
  * Only the managers' own changes (addresses, the progress of an update) came after the version that the client knows,
  * so the update loses nothing. After a rollback, versions cannot tell.
  */
-function hasSeenSpec({ specVersion, previousSpecVersion = 0 }: Service, version: number): boolean {
-  return version > specVersion && previousSpecVersion <= specVersion
+function hasSeenSpec({ specVersion, previousSpecVersion = 0, updateStatus }: Service, version: number): boolean {
+  // The rollback of a rollback puts the two spec versions in order again. Only the status tells of it.
+  const isRolledBack = previousSpecVersion > specVersion || updateStatus?.state.startsWith('rollback') === true
+  return version > specVersion && !isRolledBack
 }
 
 /** The counts that `service ls` prints. Tasks on nodes that are down do not count as running. */

@@ -274,6 +274,19 @@ describe('the control API for services', () => {
     await control.updateService('web', updated.meta.version, web.spec, false)
   })
 
+  it('refuses an update from before a rollback, also if that undid another rollback', async () => {
+    const { control } = controlFixture()
+    let web = await control.createService(serviceSpec('web'))
+    web = await control.updateService('web', web.meta.version, { ...web.spec, labels: { release: '2' } }, false)
+    for (let rollbacks = 0; rollbacks < 2; rollbacks++) {
+      const before = web
+      web = await control.updateService('web', before.meta.version, before.spec, true)
+      const late = control.updateService('web', before.meta.version, before.spec, false)
+      await refused('outOfSequence', 'update out of sequence', late)
+    }
+    await control.updateService('web', web.meta.version, web.spec, false)
+  })
+
   it('removes services', async () => {
     const { control } = controlFixture()
     await control.createService(serviceSpec('web'))
