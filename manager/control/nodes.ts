@@ -73,9 +73,14 @@ export class NodeControl {
     const others = tx.list('node').filter((other) => other.spec.role === NodeRole.manager && other.id !== node.id)
     if (others.length === 0) throw invalid('attempting to demote the last manager of the swarm')
     const { membership } = this.deps
-    if (membership.isMember(node.id) && !membership.canRemove(node.id)) {
+    if (!membership.isMember(node.id)) return
+    if (!membership.canRemove(node.id))
       throw invalid("can't remove member from the raft: this would result in a loss of quorum")
-    }
+    // A promoted node may never join: it looks for the managers that it knows, and these may be workers by then.
+    if (!others.some(({ id }) => membership.isMember(id)))
+      throw invalid(
+        'attempting to demote the last manager of the swarm: wait until a promoted node has become a manager',
+      )
   }
 
   /** Nobody will report on these tasks any more, so their slots can be filled on other nodes. */

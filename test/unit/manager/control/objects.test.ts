@@ -56,6 +56,18 @@ describe('the control API for nodes', () => {
     )
   })
 
+  it('refuses to demote the last member of the Raft group while a promoted node has yet to join', async () => {
+    const { control, members, removable } = await threeNodes()
+    const give = async (id: string, role: 'manager' | 'worker') =>
+      control.updateNode(id, (await control.getNode(id)).meta.version, spec({ role }))
+    removable.add('m1').add('m2')
+    await give('w1', 'manager')
+    await give('m1', 'worker')
+    await refused('invalid', 'wait until a promoted node has become a manager', give('m2', 'worker'))
+    members.add('w1')
+    await give('m2', 'worker')
+  })
+
   it('keeps one of two managers that are demoted at the same time', async () => {
     const { control, removable, cluster } = await threeNodes()
     removable.add('m1').add('m2')
