@@ -22,7 +22,7 @@ interface ChangedGroup {
    * is proposed, and throws if it is no longer right.
    */
   propose(change: ConfChange, check: () => void): Promise<number>
-  /** Resolves after the next turn or tick. */
+  /** Resolves after the next turn or tick. Rejects if the member has stopped, so that none will come. */
   nextTurn(): Promise<void>
 }
 

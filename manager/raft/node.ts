@@ -124,7 +124,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
         leadership,
         reachability,
         propose: (change, check) => this.proposeConfChange(change, check),
-        nextTurn: () => this.turns.next(),
+        nextTurn: () => (this.ending ? Promise.reject(this.endedError()) : this.turns.next()),
       },
       options,
     )

@@ -264,6 +264,15 @@ describe('a Raft member', () => {
     await assert.rejects(leader.node.transferLeadership(), /does not lead the cluster/)
   })
 
+  it('gives up the transfer of its leadership when it stops', async () => {
+    const { group } = await startGroup(3)
+    await using _ = group
+    const { node } = await leaderOf(group)
+    const refused = assert.rejects(node.transferLeadership(), /this manager's Raft member was stopped/)
+    await node.stop()
+    await refused
+  })
+
   it('continues as the only member after the quorum was lost', async () => {
     const { group, members } = await startGroup(3)
     await using _ = group
