@@ -49,6 +49,11 @@ export class NetworkFeed {
   /** The node's tasks on each network. */
   private readonly users = new Map<string, Set<string>>()
   private readonly known = new Set<string>()
+  /**
+   * Networks that the node's last task has left. The feed follows them until the node is told: if another task comes
+   * before that, the node keeps its rows, and needs every change of them.
+   */
+  private readonly unused = new Set<string>()
   /** The ids of the nodes that it has, or only `everyPeer`. */
   private readonly peers = new Set<string>()
   private readonly pending = new Map<string, NetworkChange>()
@@ -73,12 +78,13 @@ export class NetworkFeed {
   }
 
   get isEmpty(): boolean {
-    return this.pending.size === 0 && !this.complete
+    return this.pending.size === 0 && this.unused.size === 0 && !this.complete
   }
 
   /** Starts over with everything pending. */
   reset(tx: ReadTx): void {
     this.users.clear()
+    this.unused.clear()
     this.forgetAll()
     this.pending.clear()
     this.complete = true
@@ -95,6 +101,7 @@ export class NetworkFeed {
     for (const networkId of overlaysOf(task)) {
       const users = this.users.get(networkId) ?? new Set()
       this.users.set(networkId, users.add(task.id))
+      this.unused.delete(networkId)
       this.show(networkId)
       if (this.tables.networks.get(networkId)?.network.spec.ingress) this.showAllPeers()
     }
@@ -105,7 +112,7 @@ export class NetworkFeed {
       const users = this.users.get(networkId)
       if (!users?.delete(task.id) || users.size > 0) continue
       this.users.delete(networkId)
-      this.hide(networkId)
+      if (this.tables.networks.get(networkId)?.network.spec.ingress === false) this.unused.add(networkId)
     }
   }
 
@@ -120,6 +127,8 @@ export class NetworkFeed {
 
   /** The messages with everything that is pending. */
   take(): SetMessage<NetworkChange>[] {
+    for (const networkId of this.unused) this.hide(networkId)
+    this.unused.clear()
     const changes = [...this.pending.values()]
     this.pending.clear()
     const type = this.complete ? 'complete' : 'incremental'
@@ -180,7 +189,7 @@ export class NetworkFeed {
 
   private hide(networkId: string): void {
     const table = this.tables.networks.get(networkId)
-    if (!table || table.network.spec.ingress || !this.forget(networkId)) return
+    if (!table || !this.forget(networkId)) return
     for (const [key, change] of this.pending) if (networkIdOf(change) === networkId) this.pending.delete(key)
     this.put({ action: 'remove', network: table.network })
   }

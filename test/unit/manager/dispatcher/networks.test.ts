@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
-import type { ServiceId } from '#model/ids.js'
+import { must } from '#base/assert.js'
+import type { ServiceId, TaskId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { NetworksMessage } from '#wire/dispatcher-service.js'
@@ -94,6 +95,20 @@ describe('the network tables of a node', () => {
     assert.deepEqual(rows(await reader.takeAll()), ['incremental +back +web +t2 +t1'])
     await state('t1', TaskState.failed)
     assert.deepEqual(rows(await reader.takeAll()), ['incremental -back'])
+  })
+
+  it('lose no change of a network that the node leaves and joins again before it is told', async () => {
+    await fixture.assign('t1', 'n1', on('back', '10.0.1.3'))
+    await fixture.assign('t2', 'n2', on('back', '10.0.1.4'))
+    const { reader } = await follow('n1')
+    await reader.takeAll()
+    await fixture.store.update((tx) => {
+      const first = must(tx.get('task', 't1'), 'the node has a task')
+      tx.remove('task', 't1')
+      tx.remove('task', 't2')
+      tx.create('task', { ...first, ...on('back', '10.0.1.5'), id: 't3' as TaskId })
+    })
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental -t1 -t2 +t3'])
   })
 
   it('do not change with the addresses that a network has from an IPAM plugin', async () => {
