@@ -57,6 +57,9 @@ export interface DispatcherDeps {
 const reconnectGracePeriods = 2
 const reconnectGraceMsMax = 5_000
 
+/** The time that a new node has for its first session. It needs its certificate first, perhaps from an external CA. */
+const firstSessionMs = 120_000
+
 /** The names of the fields that a session message may update. */
 type News = { node: boolean; managers: boolean; root: boolean }
 
@@ -321,6 +324,11 @@ export class Dispatcher {
     }
   }
 
+  /** Without a deadline, a node that dies while it joins would stay unknown until the leader changes. */
+  private awaitFirstSession(nodeId: string): void {
+    if (!this.sessions.has(nodeId)) this.heartbeats.expect(nodeId, firstSessionMs)
+  }
+
   private expire(nodeId: string): void {
     const state = this.deps.store.view().get('node', nodeId)?.status.state
     if (state === undefined || !this.running) return
@@ -439,7 +447,8 @@ export class Dispatcher {
       this.forgetReports(object.id)
       this.sessions.end(object.id, new StatusError('forbidden', `node ${object.id} was removed from the swarm`))
       this.news.delete(object.id)
-    } else this.tell(object.id, { node: true })
+    } else if (action === 'create') this.awaitFirstSession(object.id)
+    else this.tell(object.id, { node: true })
     const before = (action === 'remove' ? object : old)?.managerStatus
     const after = action === 'remove' ? undefined : object.managerStatus
     if (before?.address === after?.address && before?.reachability === after?.reachability) return

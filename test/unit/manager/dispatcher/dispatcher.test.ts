@@ -168,6 +168,16 @@ describe('Dispatcher', () => {
       assert.equal(stateOf('n1'), 'ready')
     })
 
+    it('are expected of a new node, which is down if its first session never comes', async () => {
+      const status = { state: 'unknown' as const, message: '', address: '' }
+      await fixture.store.update((tx) => tx.create('node', node('n3', { status })))
+      await settle()
+      await fixture.clock.advance(100_000)
+      assert.equal(stateOf('n3'), 'unknown')
+      await fixture.clock.advance(25_000)
+      assert.equal(stateOf('n3'), 'down')
+    })
+
     it('follow the period of the cluster', async () => {
       await fixture.store.update((tx) => {
         const [cluster] = tx.list('cluster')
