@@ -329,10 +329,13 @@ class Allocator implements LoopHandler {
     this.stuckTasks.delete(task.id)
     // It may have waited for addresses on any network.
     if (task.networks.length === 0) this.leases.sweepSoon()
-    for (const { network } of task.networks) {
-      this.leases.sweepSoon(network.id)
-      if (this.deps.store.view().get('network', network.id)?.pendingDelete) this.networks.add(network.id)
-    }
+    for (const { network } of task.networks) this.leases.sweepSoon(network.id)
+    // A task that never got its addresses keeps a network from being removed too.
+    for (const id of [
+      ...task.networks.map(({ network }) => network.id),
+      ...task.spec.networks.map(({ target }) => target),
+    ])
+      if (this.deps.store.view().get('network', id)?.pendingDelete) this.networks.add(id)
     if (!task.networks.some(({ network }) => isAllocated(network))) return
     this.state.detach(task.id, task.networks, nowMs)
     // A fixed address is free for the next task at once.

@@ -6,7 +6,7 @@ import type { PortConfig, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { testNode, TestManager } from '#test/support/manager-loops.js'
 import { testCodec } from '#test/support/memory-cluster.js'
-import { cluster, network, networkSpec, taskSpec } from '#test/support/objects.js'
+import { cluster, network, networkSpec, task, taskSpec } from '#test/support/objects.js'
 
 const port = (over: Partial<PortConfig> = {}): PortConfig => ({
   name: '',
@@ -293,6 +293,20 @@ describe('the allocator', () => {
     await manager.agent.poke()
     await manager.pass(6000, 500)
     assert.equal(manager.store.view().get('network', 'new')?.ipam?.configs[0]?.subnet, '10.8.0.0/24')
+  })
+
+  it('removes a network whose last task never got an address', async () => {
+    await using manager = await TestManager.lead(1)
+    await addNetwork(manager, 'old', withSubnet('10.8.0.0/24'))
+    await manager.store.update((tx) => {
+      tx.create('task', task('late', { spec: on('old'), desiredState: TaskState.shutdown }))
+      tx.update('network', { ...tx.get('network', 'old')!, pendingDelete: true })
+    })
+    await manager.quiet()
+    assert.ok(manager.store.view().get('network', 'old'))
+    await manager.store.update((tx) => tx.remove('task', 'late'))
+    await manager.quiet()
+    assert.equal(manager.store.view().get('network', 'old'), undefined)
   })
 
   it('makes a network wait for the subnet of one that is being removed, and says so in its tasks', async () => {
