@@ -2,6 +2,7 @@ import { Availability } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import type { LoopDeps, StoreLoop } from '../../store/store-loop.js'
 import { orchestratorLoop } from '../orchestrator-loop.js'
+import { mayOverlap } from '../overlap.js'
 import type { ServiceKind } from '../service-loop.js'
 import { reconcileGlobal, exclusionReason } from './reconcile.js'
 
@@ -12,6 +13,7 @@ const globalKind: ServiceKind = {
   reconcile: reconcileGlobal,
   verdict(service, task, node) {
     if (exclusionReason({ service }, node) !== undefined) return 'shutdown'
+    if (task.status.state === TaskState.running && mayOverlap(service)) return 'reconcile'
     if (task.status.state <= TaskState.running) return 'keep'
     // A paused node gets no new tasks, and a replacement is a new task.
     return node?.spec.availability === Availability.pause ? 'shutdown' : 'restart'

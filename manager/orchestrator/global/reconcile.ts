@@ -1,6 +1,7 @@
 import { Availability, NodeState, type Node } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { endOverlap } from '../overlap.js'
 import { matchesPlacement } from '../placement.js'
 import type { Plan, ServiceView } from '../plan.js'
 import { updatableTasks } from '../restart/policy.js'
@@ -30,10 +31,12 @@ export function reconcileGlobal(view: ServiceView): Plan {
       shutDown(plan, tasks, cause)
       continue
     }
-    if (node.spec.availability === Availability.pause || node.status.state === NodeState.unknown) continue
-    const updatable = updatableTasks(tasks, view.service, view.restarts(node.id))
+    const updatable = updatableTasks(endOverlap(view, tasks, plan.steps), view.service, view.restarts(node.id))
+    if (node.spec.availability === Availability.pause) continue
+    // To a new leader every node is unknown. An update that left these out would be complete at once.
     if (updatable) plan.update.push({ key: node.id, tasks: updatable })
-    else plan.steps.push({ kind: 'create', place: { nodeId: node.id }, cause: 'node has no task of the service' })
+    else if (node.status.state !== NodeState.unknown)
+      plan.steps.push({ kind: 'create', place: { nodeId: node.id }, cause: 'node has no task of the service' })
   }
   for (const tasks of byNode.values()) shutDown(plan, tasks, 'node removed')
   return plan

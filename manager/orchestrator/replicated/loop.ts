@@ -1,6 +1,7 @@
 import { TaskState } from '#model/task-state.js'
 import type { LoopDeps, StoreLoop } from '../../store/store-loop.js'
 import { orchestratorLoop } from '../orchestrator-loop.js'
+import { mayOverlap } from '../overlap.js'
 import type { ServiceKind } from '../service-loop.js'
 import { isDraining, isInvalidNode } from '../slots.js'
 import { reconcileReplicated, startsFirst } from './reconcile.js'
@@ -15,8 +16,8 @@ const replicatedKind: ServiceKind = {
     const running = task.status.state === TaskState.running
     if (task.nodeId !== '' && isInvalidNode(node))
       return running && startsFirst(service) && isDraining(node) ? 'reconcile' : 'restart'
-    // A task on a drained node may be waiting for this replacement to run.
-    return running && startsFirst(service) ? 'reconcile' : 'keep'
+    // Another task of the slot may be waiting for this one to run.
+    return running && mayOverlap(service) ? 'reconcile' : 'keep'
   },
   followsNodes: false,
   updates: true,

@@ -1,6 +1,7 @@
 import { assert } from '#base/assert.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { endOverlap } from '../overlap.js'
 import type { Plan, ServiceView, Step } from '../plan.js'
 import { updatableTasks } from '../restart/policy.js'
 import { groupBySlot, isDraining, isOver, type Slot } from '../slots.js'
@@ -54,7 +55,7 @@ export function reconcileReplicated(view: ServiceView): Plan {
   const update: Plan['update'] = []
   for (const { slot, tasks } of kept.slice(0, replicas)) {
     const rest = startsFirst(service) ? handOver(view, slot, tasks, steps) : tasks
-    if (rest.length > 0) update.push({ key: String(slot), tasks: rest })
+    if (rest.length > 0) update.push({ key: String(slot), tasks: endOverlap(view, rest, steps) })
   }
   return { steps, update }
 }

@@ -209,9 +209,9 @@ export class Rollout {
         made.startedAtMs ??= nowMs
         continue
       }
-      // A task that was stopped on purpose has not failed.
+      // A task that was stopped on purpose has not failed, and neither has one whose node was removed.
       const early = made.startedAtMs === undefined || nowMs - made.startedAtMs <= this.monitorMs
-      if (!early || task.status.state === TaskState.shutdown) continue
+      if (!early || task.status.state === TaskState.shutdown || task.status.state === TaskState.orphaned) continue
       const reason = task.status.err === '' ? '' : `: ${oneLine(task.status.err)}`
       const action = this.countFailure(
         taskId,

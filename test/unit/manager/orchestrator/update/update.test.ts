@@ -97,6 +97,56 @@ describe('a rolling update', () => {
     assert.equal(images(manager), 'b b')
   })
 
+  it('does not count a task as failed whose node was removed', async () => {
+    await using manager = await web(1, config())
+    manager.agent.behave = (task) => (task.spec.container?.image === 'b' ? 'hang' : 'run')
+    await manager.updateSpec('web', toImage('b'))
+    manager.agent.behave = () => 'run'
+    await manager.store.update((tx) => {
+      for (const task of tx.list('task').filter(({ spec }) => spec.container?.image === 'b'))
+        tx.update('task', { ...task, status: { ...task.status, state: TaskState.orphaned } })
+    })
+    await manager.pass(2200)
+    assert.deepEqual([status(manager), images(manager)], ['completed: update completed', 'b'])
+  })
+
+  for (const mode of [{ kind: 'replicated', replicas: 1 }, { kind: 'global' }] as const) {
+    it(`with start-first leaves one task in a slot of a ${mode.kind} service whose two tasks were both restarted`, async () => {
+      await using manager = await TestManager.lead(1)
+      await manager.create('web', { mode, task: image('a'), update: config({ order: 'start-first' }) })
+      manager.agent.behave = (task) => (task.spec.container?.image === 'b' ? 'hang' : 'run')
+      await manager.updateSpec('web', toImage('b'))
+      manager.agent.behave = () => 'run'
+      // The host has lost power.
+      await manager.store.update((tx) => {
+        for (const task of tx.list('task'))
+          tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed } })
+      })
+      await manager.pass(3000)
+      assert.equal(manager.service('web').updateStatus?.state, 'paused')
+      assert.equal(manager.running('web').length, 1)
+    })
+  }
+
+  it('of a global service goes on under a new leader, to whom all nodes are unknown', async () => {
+    await using manager = await TestManager.lead(2)
+    await manager.create('web', { mode: { kind: 'global' }, task: image('a'), update: config({ delayNs: 60e9 }) })
+    await manager.updateSpec('web', toImage('b'))
+    assert.equal(images(manager), 'a b')
+    await manager.stop()
+    const setNodes = async (state: 'unknown' | 'ready'): Promise<void> => {
+      for (const id of ['n1', 'n2'])
+        await manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state } }))
+    }
+    await setNodes('unknown')
+    manager.start()
+    await manager.pass(2000)
+    assert.equal(status(manager), 'updating: update in progress')
+    await setNodes('ready')
+    await manager.pass(1200)
+    assert.deepEqual([status(manager), images(manager)], ['completed: update completed', 'b b'])
+  })
+
   it('with start-first never runs fewer tasks than desired', async () => {
     await using manager = await web(3, config({ order: 'start-first' }))
     const events = manager.store.watch((event) => event.table === 'task')
