@@ -1,5 +1,5 @@
 import { delay } from '#base/clock.js'
-import { notFound, unavailable } from '#base/errors.js'
+import { kindOf, notFound, unavailable } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import { CertificateState, type NodeCertificate, type NodeRole } from '#model/node.js'
 import type { Manager } from '#manager/manager.js'
@@ -29,7 +29,8 @@ export class SimAuthority {
       ...certificate,
       state: CertificateState.pending,
     }))
-    this.sign(nodeId)
+      // A request that failed may have been committed all the same.
+      .finally(() => this.sign(nodeId))
     for (;;) {
       await delay(this.clock, 20 + this.rng.below(200))
       const certificate = this.leaderOf(nodeId)?.store.view().get('node', nodeId)?.certificate
@@ -47,7 +48,9 @@ export class SimAuthority {
         certificate.state === CertificateState.pending
           ? { ...certificate, state: CertificateState.issued, certificatePem: certificate.role }
           : certificate,
-      ).catch(() => this.sign(nodeId))
+      ).catch((thrown: unknown) => {
+        if (kindOf(thrown) !== 'notFound') this.sign(nodeId)
+      })
     })
   }
 }

@@ -13,6 +13,7 @@ import { hostResources, SimHost, type HostWorld } from './host.js'
 import { updateAt } from './leader-update.js'
 import { RunningContainers } from './running-containers.js'
 import { isInZoneA } from './specs.js'
+import { stateReport } from './state-report.js'
 import { SimWire } from './wire.js'
 
 /** A promise that was broken, with the seed and the last events. */
@@ -51,7 +52,8 @@ export class SimCluster {
       violation,
       isReachable: (name) => this.isReachable(name),
     })
-    this.state = new CommittedState({ nowMs: () => this.clock.nowMs(), log, violation })
+    const note = (line: string): void => this.log.note(line)
+    this.state = new CommittedState({ nowMs: () => this.clock.nowMs(), log, note, violation })
     this.world = {
       clock: this.clock,
       rng: this.rng,
@@ -64,7 +66,7 @@ export class SimCluster {
         () => this.leader,
       ),
       log,
-      note: (line) => this.log.note(line),
+      note,
       violation,
       follow: (host, manager, process) => this.state.follow(host.name, manager.store, () => !process.dead),
     }
@@ -182,6 +184,8 @@ export class SimCluster {
 
   private check(): void {
     if (this.violations.length === 0) return
+    const view = this.leader?.store.view()
+    for (const line of view ? stateReport(view) : []) this.log.note(line)
     throw new Violation(`seed ${this.seed}: ${this.violations.join('; ')}\n${this.log.tail(60)}`)
   }
 

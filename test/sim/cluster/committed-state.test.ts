@@ -12,6 +12,7 @@ describe('the check of a simulated swarm’s state', () => {
     const state = new CommittedState({
       nowMs: () => 0,
       log: () => undefined,
+      note: () => undefined,
       violation: (what) => violations.push(what),
     })
     const { store } = createTestStore()

@@ -25,6 +25,7 @@ export class CommittedState {
     private readonly parts: {
       nowMs: () => number
       log: (line: string) => void
+      note: (line: string) => void
       violation: (what: string) => void
     },
   ) {}
@@ -62,11 +63,16 @@ export class CommittedState {
     } else if (event.table === 'service') {
       this.changes++
       if (event.action === 'remove') this.release(event.object.id)
-      else this.claimForService(event.object)
+      else this.serviceChanged(event.object, event.old)
     } else if (event.table === 'network' && event.action !== 'remove')
       this.networkChanged(store.view(), event.object.id)
     else if ((event.table === 'secret' || event.table === 'config') && event.action === 'remove')
       this.fileRemoved(store.view(), event.table, event.object)
+  }
+
+  private serviceChanged(service: Service, old: Service | undefined): void {
+    if (!old || describeService(old) !== describeService(service)) this.parts.note(describeService(service))
+    this.claimForService(service)
   }
 
   /** Users do not see earlier versions, so they cannot know that one is needed. */
@@ -178,6 +184,19 @@ export class CommittedState {
           this.parts.violation(`networks ${network.spec.name} and ${other.spec.name} have the subnet ${subnet}`)
     }
   }
+}
+
+/** What decides about the service's tasks. */
+export function describeService({ spec, specVersion, updateStatus }: Service): string {
+  const { mode, task } = spec
+  return [
+    `service ${spec.name}: spec ${specVersion}`,
+    mode.kind === 'replicated' ? `${mode.replicas} replicas` : mode.kind,
+    task.container?.image,
+    `restart ${String(task.restart?.condition)}`,
+    spec.update?.order,
+    updateStatus?.state ?? 'no update',
+  ].join(', ')
 }
 
 /** `web.2.x7f3k` */

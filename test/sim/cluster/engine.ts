@@ -50,6 +50,8 @@ export class SimEngine {
   readonly containers = new Map<string, SimContainer>()
   private readonly images = new Set<string>()
   private count = 0
+  /** The events of the newest daemon, which watches the containers of earlier ones too. */
+  private daemon: { process: Process; events: WatchQueue<EventMessage> } | undefined
 
   constructor(
     private readonly host: string,
@@ -66,6 +68,7 @@ export class SimEngine {
   /** The engine as one run of the daemon uses it. */
   viewOf(process: Process): { engine: TaskEngine; events: TaskEvents; images: TaskImages; puller: ImagePuller } {
     const events = new WatchQueue<EventMessage>()
+    this.daemon = { process, events }
     const work = (): Promise<void> => this.work(process)
     const engine: TaskEngine = {
       list: async ({ filters }) => {
@@ -89,7 +92,7 @@ export class SimEngine {
       },
       start: async (ref) => {
         await work()
-        this.start(this.find(ref), events)
+        this.start(this.find(ref))
         await work()
       },
       retire: async (ref, _reason, { timeoutSeconds = 10 }) => {
@@ -144,7 +147,7 @@ export class SimEngine {
     return found
   }
 
-  private start(container: SimContainer, events: WatchQueue<EventMessage>): void {
+  private start(container: SimContainer): void {
     if (container.state.Running) throw new StatusError('notModified', 'it is running already')
     if (container.retired) throw conflict(`container ${container.name} cannot be started`)
     if (this.chance(this.luck.startFails)) {
@@ -154,11 +157,11 @@ export class SimEngine {
     const startedAt = new Date(Date.UTC(2026, 0, 1) + this.clock.nowMs()).toISOString()
     container.state = { ...container.state, Status: 'running', Running: true, Pid: ++this.count, StartedAt: startedAt }
     this.watcher.started(this.host, container)
-    this.live(container, events)
+    this.live(container)
   }
 
   /** Lets a started container exit or become healthy, as its image says. */
-  private live(container: SimContainer, events: WatchQueue<EventMessage>): void {
+  private live(container: SimContainer): void {
     const { state, body } = container
     const kind = (body.Image ?? '').split(':', 1)[0]
     const exitLater = (code: number, afterMs: number, when: () => boolean = () => true): void => {
@@ -177,13 +180,19 @@ export class SimEngine {
       if (!container.state.Running) return
       const status = kind === 'sick' ? 'unhealthy' : 'healthy'
       container.state = { ...container.state, Health: { Status: status } }
-      events.publish({ Type: 'container', Action: `health_status: ${status}`, Actor: { ID: container.id } })
+      this.publish(container, `health_status: ${status}`)
     })
+  }
+
+  private publish({ id }: SimContainer, action: string): void {
+    const { daemon } = this
+    if (daemon && !daemon.process.dead) daemon.events.publish({ Type: 'container', Action: action, Actor: { ID: id } })
   }
 
   private exit(container: SimContainer, exitCode: number): void {
     container.state = { ...container.state, Status: 'exited', Running: false, Pid: 0, ExitCode: exitCode }
     this.watcher.ended(this.host, container)
+    this.publish(container, 'die')
     for (const wake of container.waiters) wake()
   }
 

@@ -120,7 +120,7 @@ export class SimHost {
   /** Starts the daemon: the agent, and on a manager its manager. */
   start(start?: ManagerStart): void {
     const caller = { nodeId: this.name, role: this.role, clusterId: 'cluster' }
-    const process: Process = { host: this.name, caller, dead: false, frozenUntilMs: 0 }
+    const process: Process = { host: this.name, caller, dead: false, frozenUntilMs: 0, waiting: [] }
     this.process = process
     this.ending = new AbortController()
     this.world.log(`${this.name}: the daemon starts`)

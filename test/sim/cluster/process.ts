@@ -8,8 +8,10 @@ export interface Process extends Life {
   readonly host: string
   /** The node and role in its certificate, which others see. */
   caller: Caller
-  /** Until then the process gets no CPU time. Timers and messages wait. */
+  /** Until then the process gets no CPU time. */
   frozenUntilMs: number
+  /** The timers and messages that wait for that, in their order. */
+  readonly waiting: (() => void)[]
 }
 
 /** The wall clock of a simulated host at the start. */
@@ -40,7 +42,17 @@ export function processClock(clock: SimClock, process: Process, skewMs: () => nu
 /** Calls `then` now, or when the process is no longer frozen. Never if it is dead. */
 export function whenAwake(clock: SimClock, process: Process, then: () => void): void {
   if (process.dead) return
-  const leftMs = process.frozenUntilMs - clock.nowMs()
-  if (leftMs > 0) clock.setTimer(leftMs, () => whenAwake(clock, process, then))
+  if (process.frozenUntilMs > clock.nowMs() || process.waiting.length > 0) process.waiting.push(then)
   else then()
+}
+
+/** The process gets no CPU time from now on for `forMs`, whatever was said before. */
+export function freeze(clock: SimClock, process: Process, forMs: number): void {
+  process.frozenUntilMs = clock.nowMs() + forMs
+  const catchUp = (): void => {
+    if (process.dead || process.frozenUntilMs > clock.nowMs()) return
+    process.waiting.shift()?.()
+    if (process.waiting.length > 0) clock.setTimer(0, catchUp)
+  }
+  clock.setTimer(forMs, catchUp)
 }

@@ -1,6 +1,7 @@
 import { must } from '#base/assert.js'
 import { networkSpec } from '#test/support/objects.js'
 import { SimCluster } from './cluster.js'
+import { freeze } from './process.js'
 
 /**
  * A leader's timers and messages stand still, so it does not notice that another one has taken over and acknowledged a
@@ -14,7 +15,7 @@ export async function readsAtReplacedLeader(): Promise<void> {
       cluster.hosts.find(({ manager }) => manager === cluster.leader),
       'there is a leader',
     )
-    must(old.process, 'the leader runs').frozenUntilMs = cluster.clock.nowMs() + 20_000
+    freeze(cluster.clock, must(old.process, 'the leader runs'), 20_000)
     await cluster.until('another leader', 10_000, () => cluster.leader !== undefined && cluster.leader !== old.manager)
     let isCreated = false
     void cluster.leader?.control.createNetwork(networkSpec('new')).then(() => (isCreated = true))

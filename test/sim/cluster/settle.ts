@@ -6,6 +6,7 @@ import type { ReadTx } from '#manager/store/store.js'
 import type { SimCluster } from './cluster.js'
 import { goodLuck } from './engine.js'
 import { nameOf } from './committed-state.js'
+import { freeze } from './process.js'
 import { unsettledReason, wrongRole } from './unsettled.js'
 import { withImage, type Users } from './users.js'
 
@@ -29,6 +30,7 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
       const spec = feasible(
         service,
         cluster.hosts.some(({ lost, stranded }) => lost || stranded),
+        cluster.members.filter(({ lost }) => !lost).length,
       )
       if (spec) await control.updateService(service.id, service.meta.version, spec, false)
     }
@@ -67,7 +69,7 @@ async function endTroubles(cluster: SimCluster): Promise<void> {
   for (const host of cluster.hosts) {
     host.engine.luck = goodLuck
     host.skewMs = 0
-    if (host.process) host.process.frozenUntilMs = 0
+    if (host.process) freeze(cluster.clock, host.process, 0)
     if (!host.process && host.admitted && !host.gone && !host.lost) host.start()
   }
   await cluster.until(
@@ -82,8 +84,8 @@ async function settleRoles(cluster: SimCluster): Promise<void> {
   const reason = (): string | undefined => {
     const view = cluster.leader?.store.view()
     if (!view) return 'there is no leader'
-    const managers = view.list('node').filter(({ managerStatus }) => managerStatus !== undefined)
-    for (const host of cluster.members) host.abandonUnlessKnown(new Set(managers.map(({ id }) => id)))
+    const managers = new Set(cluster.leader?.raft.members().map(({ nodeId }) => nodeId))
+    for (const host of cluster.members) host.abandonUnlessKnown(managers)
     return wrongRole(cluster, view)
   }
   await cluster.until(
@@ -128,7 +130,7 @@ async function removeNode(control: Control, name: string): Promise<void> {
  * The spec that a sensible user gives a service that cannot run as it is: an image that works, and no more than there is
  * room for. Undefined if nothing has to change. A paused update and a slot that was given up need a user too.
  */
-function feasible({ spec, updateStatus }: Service, lacksNode: boolean): ServiceSpec | undefined {
+function feasible({ spec, updateStatus }: Service, lacksNode: boolean, hosts: number): ServiceSpec | undefined {
   const isJob = spec.mode.kind === 'replicatedJob' || spec.mode.kind === 'globalJob'
   const image = spec.task.container?.image ?? ''
   const works = image.startsWith(isJob ? 'once' : 'app') || (image.startsWith('stubborn') && !isJob)
@@ -138,9 +140,9 @@ function feasible({ spec, updateStatus }: Service, lacksNode: boolean): ServiceS
   const isHungry =
     (resources?.reservations?.nanoCpus ?? 0) > 0 || spec.endpoint?.ports.some((port) => port.publishMode === 'host')
   const replicas = spec.mode.kind === 'replicated' ? spec.mode.replicas : 0
-  // A constraint may leave a single node, and hosts have room for two hungry tasks.
+  // A constraint may leave a single node, and hosts have room for two hungry tasks. Three services may be hungry.
   const isBound = (spec.task.placement?.constraints.length ?? 0) > 0
-  const replicasMax = isBound ? 1 : 2
+  const replicasMax = Math.min(isBound ? 1 : 2, Math.floor((2 * hosts) / 3))
   const isTooBig = replicas > replicasMax && (isHungry === true || (spec.task.placement?.maxReplicas ?? 0) > 0)
   if (works && !isPaused && !givesUp && !isTooBig && !(isBound && (lacksNode || isHungry === true))) return undefined
   const task = {

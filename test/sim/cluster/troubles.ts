@@ -1,5 +1,6 @@
 import { goodLuck } from './engine.js'
 import type { SimCluster } from './cluster.js'
+import { freeze } from './process.js'
 
 /** What goes wrong in a swarm, by itself or by its operators' hands. */
 export function trouble(cluster: SimCluster): void {
@@ -16,7 +17,7 @@ export function trouble(cluster: SimCluster): void {
   else if (dice < 42 && host.process) {
     const forMs = 500 + rng.below(rng.below(3) === 0 ? 20_000 : 3_000)
     log.add(`${host.name}: freezes for ${forMs} ms`)
-    host.process.frozenUntilMs = cluster.clock.nowMs() + forMs
+    freeze(cluster.clock, host.process, forMs)
   } else if (dice < 50) {
     const isOneWay = rng.below(2) === 0
     log.add(`${host.name}: ${isOneWay ? 'is not heard by' : 'is cut off from'} the others`)
