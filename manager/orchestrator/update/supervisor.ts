@@ -15,6 +15,9 @@ import { groupBySlot, isGlobal, isWanted, slotKey } from '../slots.js'
 import { isTaskDirty, newTask, type TaskFactory } from '../task-factory.js'
 import { isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 
+/** Reading this many tasks takes about as long as one action. A new leader begins all rollouts again at once. */
+const tasksPerAction = 10
+
 /** Runs the rollouts of services, at most one for each. A newer spec replaces the rollout of an older one. */
 export class UpdateSupervisor {
   private readonly rollouts = new Map<ServiceId, { rollout: Rollout; timer?: Timer }>()
@@ -95,7 +98,8 @@ export class UpdateSupervisor {
       }
       const { rollout } = entry
       this.restoreStatus(tx, service, rollout.service)
-      const actions = rollout.step(this.view(tx, cluster, rollout.service), this.clock.monotonicMs(), left)
+      const view = this.view(tx, cluster, rollout.service, (count) => (left -= Math.floor(count / tasksPerAction)))
+      const actions = rollout.step(view, this.clock.monotonicMs(), left)
       for (const action of actions) this.act(tx, serviceId, action)
       left -= actions.length
       if (rollout.hasMore) this.ready.add(serviceId)
@@ -130,9 +134,20 @@ export class UpdateSupervisor {
     return isTaskDirty(service, task, task.nodeId === '' ? undefined : tx.get('node', task.nodeId))
   }
 
-  private view(tx: WriteTx, cluster: Cluster | undefined, service: Service): RolloutView {
+  /** `lookedAt` is called when the rollout has read all tasks of its service, with their number. */
+  private view(
+    tx: WriteTx,
+    cluster: Cluster | undefined,
+    service: Service,
+    lookedAt: (count: number) => void,
+  ): RolloutView {
     const global = isGlobal(service)
     let withoutNode: number | undefined
+    const countWithoutNode = (): number => {
+      const tasks = tx.tasksByService(service.id)
+      lookedAt(tasks.length)
+      return [...groupBySlot(service, tasks.filter(isWanted)).values()].filter((slot) => slot.every(isUnplaced)).length
+    }
     return {
       slot: (key) =>
         global
@@ -140,10 +155,7 @@ export class UpdateSupervisor {
           : tx.tasksBySlot(service.id, Number(key)),
       task: (id) => tx.get('task', id),
       isDirty: (task) => this.isDirty(tx, service, task),
-      withoutNode: () =>
-        (withoutNode ??= [...groupBySlot(service, tx.tasksByService(service.id).filter(isWanted)).values()].filter(
-          (slot) => slot.every(isUnplaced),
-        ).length),
+      withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
       make: (_, like) =>
         newTask(

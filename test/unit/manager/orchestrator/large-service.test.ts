@@ -128,6 +128,30 @@ describe('a service with very many replicas', () => {
     assert.deepEqual(await afterNodeIs('down'), ['t1'])
   })
 
+  it('is not read together with all others whose updates a new leader continues', async () => {
+    const { store, clock, ids } = createTestStore()
+    const names = ['a', 'b', 'c', 'd']
+    const updateStatus = { state: 'updating', startedAtMs: 0, message: '' } as const
+    for (const name of names)
+      await store.update((tx) => {
+        tx.create('service', service(name, { updateStatus }))
+        for (let slot = 1; slot <= 1_000; slot++)
+          tx.create('task', task(`${name}${slot}`, { serviceId: name as ServiceId, slot }))
+      }, Infinity)
+    const { updates } = new ServiceLoop(
+      { store, clock, ids, rng: seededRng(1), log: nullLogger },
+      kindWith({}),
+      () => undefined,
+    )
+    const statesAfterStep = async (): Promise<unknown[]> => {
+      await store.update((tx) => updates.step(tx, undefined, 200))
+      return names.map((name) => store.view().get('service', name)?.updateStatus?.state)
+    }
+    await store.update((tx) => tx.list('service').forEach((one) => updates.update(tx, one, [])))
+    assert.deepEqual(await statesAfterStep(), ['completed', 'completed', 'updating', 'updating'])
+    assert.deepEqual(await statesAfterStep(), ['completed', 'completed', 'completed', 'completed'])
+  })
+
   it('is updated all at once, in as many transactions as it takes', async () => {
     await using manager = await TestManager.lead(3)
     // A long name makes few tasks as large as many usual ones.
