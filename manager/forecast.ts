@@ -16,7 +16,6 @@ import { defaultFilters } from './scheduler/pipeline.js'
 import { confirm, place } from './scheduler/place.js'
 import { specDifferences } from './spec-differences.js'
 import type { ReadTx } from './store/store.js'
-import { nextTurn } from './store/store-loop.js'
 
 /** Tasks that are placed before others get their turn. */
 const placedMax = 50
@@ -141,7 +140,7 @@ export class Forecast {
   }
 
   private async place(service: Service, where: Place): Promise<string> {
-    if (++this.placed % placedMax === 0) await nextTurn()
+    if (++this.placed % placedMax === 0) await new Promise<void>((resolve) => setImmediate(resolve))
     const factory = { ids: this.deps.ids, nowMs: () => this.deps.clock.nowMs() }
     const made = newTask(factory, undefined, service, where)
     const endpoint = service.spec.endpoint ?? { mode: 'vip', ports: [] }

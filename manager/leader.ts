@@ -1,5 +1,4 @@
 import { Sequencer } from '#base/sequencer.js'
-import { nextTurn } from './store/store-loop.js'
 
 /** Something that runs only while this manager leads. Each term gets new ones. */
 export interface LeaderLoop extends AsyncDisposable {
@@ -46,7 +45,7 @@ export class Leader implements AsyncDisposable {
         for (const loop of this.running) {
           await loop.start()
           // Each reads the whole store. The other managers must hear from their leader in between.
-          await nextTurn()
+          await new Promise<void>((resolve) => setImmediate(resolve))
         }
       } else if (!this.leading) {
         const stopping = this.running.reverse()

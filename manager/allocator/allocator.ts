@@ -10,7 +10,7 @@ import { pendingScheduling, type NetworkAttachment, type Task, type TaskStatus }
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { Allocations } from './allocations.js'
 import { hostSubnetsOf } from './ipam.js'
 import { findNetwork, ingressNetwork, isUnused } from './network-lookup.js'
@@ -137,7 +137,7 @@ class Allocator implements LoopHandler {
       try {
         await this.deps.store.update((tx) => this.round(tx))
         this.budget = Math.min(batchMax, this.budget * 2)
-        await nextTurn()
+        await this.deps.store.nextTurn()
       } catch (thrown) {
         if (thrown instanceof TransactionTooLargeError) this.budget = Math.max(1, Math.floor(this.budget / 4))
         throw thrown

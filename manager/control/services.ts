@@ -6,7 +6,6 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { madeFrom, missingReference, resolve } from '../store/resolve.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
-import { nextTurn } from '../store/store-loop.js'
 import type { ReadTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
 import { checkFilesExist, checkIngress, checkPorts, checkStartOrder, withNetworks } from './service-conflicts.js'
@@ -82,7 +81,7 @@ export class ServiceControl {
         yield
       }
     })()
-    while (!stepForAWhile(steps, clock)) await nextTurn()
+    while (!stepForAWhile(steps, clock)) await store.nextTurn()
     return counts
   }
 

@@ -1,5 +1,4 @@
 import { batch, batchItemsMax } from '../store/batch.js'
-import { nextTurn } from '../store/store-loop.js'
 import type { Store, WriteTx } from '../store/store.js'
 
 /** The items of one transaction, by key. */
@@ -50,7 +49,7 @@ export class BatchWriter<T> {
     this.writers++
     while (this.parts.length >= this.writers) {
       // Everything added in this turn of the event loop is written together.
-      await nextTurn()
+      await this.store.nextTurn()
       const part = this.parts.shift()
       if (!part) break
       for (const key of part.items.keys()) this.partOf.delete(key)

@@ -3,6 +3,7 @@ import { ErrorKind, kindOf, notFound, StatusError, unavailable } from '#base/err
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import { TurnBudget } from '#base/turn-budget.js'
 import type { Subscription } from '#base/watch-queue.js'
 import { defaults } from '#model/defaults.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
@@ -25,7 +26,6 @@ import type {
 } from '#wire/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
 import { finishSteps, stepForAWhile } from '../store/steps.js'
-import { nextTurn } from '../store/store-loop.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { AssignmentSequence } from './assignment-messages.js'
 import { AssignmentSet } from './assignment-set.js'
@@ -83,6 +83,8 @@ export class Dispatcher {
   private readonly attachments: Attachments
   private readonly dataPaths: DataPaths
   private readonly questions: NodeQuestions
+  /** After an election every node needs all of its tasks. The store's turns stay with the loops, which are reading. */
+  private readonly completeSets: TurnBudget
   /** Nodes that are down, with the time when their tasks are given up. */
   private readonly downUntil = new Map<string, number>()
   private readonly news = new Map<string, News>()
@@ -108,6 +110,7 @@ export class Dispatcher {
     this.attachments = new Attachments({ store, clock, ids })
     this.dataPaths = new DataPaths()
     this.questions = new NodeQuestions(clock, ids)
+    this.completeSets = new TurnBudget(clock)
   }
 
   /** The methods that agents call. They answer `unavailable` unless this manager leads. */
@@ -143,7 +146,7 @@ export class Dispatcher {
     const { tx, events } = this.deps.store.viewAndWatch(concernsDispatcher)
     this.periodMs = heartbeatPeriodMsOf(tx) ?? this.periodMs
     const reading = this.networkTables.read(tx)
-    while (!stepForAWhile(reading, this.deps.clock)) await nextTurn()
+    while (!stepForAWhile(reading, this.deps.clock)) await this.deps.store.nextTurn()
     const stop = new AbortController()
     this.running = { stop, events, ended: this.pump(events, stop.signal) }
     this.awaitNodes(tx)
@@ -241,6 +244,7 @@ export class Dispatcher {
       wakeup.notify()
       while (await wakeup.wait()) {
         if (stream.set.isEmpty && !stream.complete) continue
+        if (stream.complete) await this.completeSets.nextTurn()
         const { complete } = stream
         stream.complete = false
         const changes = stream.set.take()

@@ -5,7 +5,7 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { batch } from '../store/batch.js'
 import type { ReadTx } from '../store/store.js'
-import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { taskSpecsEqual } from '#model/equality.js'
 import { fitsSameTasks, matchesPlacement } from './placement.js'
 import { byCreation } from './slots.js'
@@ -93,7 +93,7 @@ class ConstraintEnforcer implements LoopHandler {
   async run(): Promise<void> {
     while (this.nodes.size > 0) {
       await this.checkSome()
-      if (this.nodes.size > 0) await nextTurn()
+      if (this.nodes.size > 0) await this.deps.store.nextTurn()
     }
   }
 

@@ -6,7 +6,7 @@ import type { Task } from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { nextTurn, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import { type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { inFlight } from './init-tasks.js'
 import { fitsSameTasks } from './placement.js'
 import { act, describeStep, raiseDesired, type ActContext, type Plan, type ServiceView, type Step } from './plan.js'
@@ -129,7 +129,7 @@ export class ServiceLoop implements LoopHandler {
       try {
         await this.deps.store.update((tx) => this.round(tx))
         this.budget = Math.min(stepsMax, this.budget * 2)
-        if (this.hasWork()) await nextTurn()
+        if (this.hasWork()) await this.deps.store.nextTurn()
       } catch (thrown) {
         // Large specs need smaller transactions, from a new snapshot.
         if (thrown instanceof TransactionTooLargeError) this.budget = Math.max(1, Math.floor(this.budget / 4))

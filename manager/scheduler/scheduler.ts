@@ -12,7 +12,7 @@ import {
 import type { Volume } from '#model/volume.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { nextTurn, StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { Filter } from './filters/filter.js'
 import { volumesFilter } from './filters/volumes.js'
 import { NodeSet } from './node-set.js'
@@ -236,7 +236,7 @@ export class Scheduler implements LoopHandler {
       if (this.changes === seen) this.stuck.set(task.id, current)
       else this.queue.set(task.id, current)
     }
-    await nextTurn()
+    await this.deps.store.nextTurn()
   }
 
   /** False if the decision no longer holds. */

@@ -1,5 +1,4 @@
 import { TransactionTooLargeError } from './memory-store.js'
-import { nextTurn } from './store-loop.js'
 import type { Store, WriteTx } from './store.js'
 
 /** The most items per transaction. Others get their turn between two of them. */
@@ -27,6 +26,6 @@ export async function batch<T>(
     }
     at += part.length
     // A transaction without changes does not wait for anything.
-    if (at < items.length) await nextTurn()
+    if (at < items.length) await store.nextTurn()
   }
 }

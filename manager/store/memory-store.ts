@@ -1,6 +1,7 @@
 import { assert } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { ErrorKind, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { TurnBudget } from '#base/turn-budget.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
@@ -67,6 +68,7 @@ export class MemoryStore implements Store, StoreMachine {
   private lastVersion = 0
   private deciding = false
   private readonly watchers: WatchQueue<StoreEvent>
+  private readonly turns: TurnBudget
 
   constructor(
     private readonly proposer: Proposer,
@@ -75,6 +77,7 @@ export class MemoryStore implements Store, StoreMachine {
     options: { watchQueueLengthMax?: number } = {},
   ) {
     this.watchers = new WatchQueue<StoreEvent>(options.watchQueueLengthMax)
+    this.turns = new TurnBudget(clock)
   }
 
   view(): ReadTx {
@@ -107,6 +110,10 @@ export class MemoryStore implements Store, StoreMachine {
     pending.outcome = this.commit(pending)
     await pending.outcome
     return result
+  }
+
+  nextTurn(): Promise<void> {
+    return this.turns.nextTurn()
   }
 
   watch(accept?: (event: StoreEvent) => boolean): Subscription<StoreEvent> {

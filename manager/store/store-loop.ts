@@ -36,11 +36,6 @@ export interface LoopHandler {
   stop?(): void
 }
 
-/** Gives everything else a turn. Long work calls it between its parts. */
-export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve))
-}
-
 /**
  * Runs a handler on the store while this manager leads. Changes that arrive while a run waits for its commit are
  * handled together by the next one, so bursts are combined without a delay.
@@ -157,7 +152,7 @@ export class StoreLoop implements AsyncDisposable {
       if (!this.wanted) await new Promise<void>((resolve) => (this.wakeRunner = resolve))
       if (this.stopped) return
       // Wait one turn of the event loop, to include everything that was committed at the same time.
-      await nextTurn()
+      await this.deps.store.nextTurn()
       if (this.stopped) return
       try {
         if (this.reading) {

@@ -1,0 +1,33 @@
+import type { Clock } from './clock.js'
+
+/** Leaves room within 50 ms for the last job, for messages and for the garbage collector. */
+const budgetMs = 8
+
+/**
+ * Shares the turns of the event loop among long jobs. Each of them pauses after some milliseconds, but with a plain
+ * `setImmediate` all would continue in the same turn, and a dozen together would block it.
+ */
+export class TurnBudget {
+  private readonly waiting: (() => void)[] = []
+  /** When the first job of this turn continued. */
+  private startMs: number | undefined
+
+  constructor(private readonly clock: Clock) {}
+
+  /** Resolves in the next turn of the event loop that has time left, in the order of the calls. */
+  nextTurn(): Promise<void> {
+    setImmediate(this.continueOne)
+    return new Promise((resolve) => this.waiting.push(resolve))
+  }
+
+  /** Node runs promises between two such callbacks, so the job before has reached its next pause. */
+  private readonly continueOne = (): void => {
+    const nowMs = this.clock.monotonicMs()
+    if (this.startMs === undefined) {
+      this.startMs = nowMs
+      setImmediate(() => (this.startMs = undefined))
+    }
+    if (nowMs - this.startMs < budgetMs) this.waiting.shift()?.()
+    else setImmediate(this.continueOne)
+  }
+}
