@@ -21,6 +21,10 @@ interface DirtySlot {
   nodeId: string
 }
 
+function retentionOf(tx: ReadTx): number {
+  return tx.list('cluster')[0]?.spec.orchestration.taskHistoryRetentionLimit ?? defaults.taskHistoryRetentionLimit
+}
+
 /** The number of tasks that a slot keeps. Undefined keeps all. Restart limits need one more than their attempts. */
 function historyLimit(service: Service, retentionLimit: number): number | undefined {
   const attempts = service.spec.task.restart?.maxAttempts ?? 0
@@ -79,13 +83,26 @@ class TaskReaper implements LoopHandler {
   }
 
   *read(tx: ReadTx): Steps {
+    const retention = retentionOf(tx)
+    // Counting is several times as fast as looking up each slot, and few have too long a history.
+    const services = new Map(
+      tx.list('service').map((service) => {
+        const limit = historyLimit(service, retention) ?? Infinity
+        return [service.id as string, { limit, counts: new Map<number | string, number>() }]
+      }),
+    )
     for (const tasks of tx.listInParts('task')) {
       for (const task of tasks) {
         this.noteTask(task)
-        if (task.serviceId === '') continue
-        const isAlone = isWanted(task) && task.slot > 0 && tx.tasksBySlot(task.serviceId, task.slot).length === 1
-        if (!isAlone) this.noteSlot(task)
-        if (!tx.get('service', task.serviceId)) this.orphanedServices.add(task.serviceId)
+        const service = services.get(task.serviceId)
+        if (!service) {
+          if (task.serviceId !== '') this.orphanedServices.add(task.serviceId)
+          continue
+        }
+        const slot = task.slot > 0 ? task.slot : task.nodeId
+        const count = (service.counts.get(slot) ?? 0) + 1
+        service.counts.set(slot, count)
+        if (count > service.limit && (count > 1 || !isWanted(task))) this.noteSlot(task)
       }
       yield
     }
@@ -210,8 +227,7 @@ class TaskReaper implements LoopHandler {
   /** Continues the check of slots. */
   private takeExcess(): string[] {
     const view = this.deps.store.view()
-    const retention =
-      view.list('cluster')[0]?.spec.orchestration.taskHistoryRetentionLimit ?? defaults.taskHistoryRetentionLimit
+    const retention = retentionOf(view)
     const excess: string[] = []
     for (let count = 0; this.checking && count < dirtySlotsMax; count++) {
       const next = this.checking.next()
