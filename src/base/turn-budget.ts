@@ -1,7 +1,7 @@
 import type { Clock } from './clock.js'
 
-/** Leaves room within 50 ms for the last job, for messages and for the garbage collector. */
-const budgetMs = 8
+/** With much less, messages crowd the jobs out: at 8 ms, a new leader of 5,000 nodes took twice as long to place tasks. */
+const budgetMs = 24
 
 /**
  * Shares the turns of the event loop among long jobs. Each of them pauses after some milliseconds, but with a plain

@@ -32,6 +32,6 @@ describe('the time of a turn of the event loop', () => {
   })
 
   it('is shared by long jobs in their order', async () => {
-    assert.deepEqual(await turnsOf({ a: 20, b: 5, c: 5 }), ['a', 'bc', 'a', 'bc'])
+    assert.deepEqual(await turnsOf({ a: 30, b: 15, c: 15 }), ['a', 'bc', 'a', 'bc'])
   })
 })
