@@ -4,7 +4,7 @@ import type { NamedKey } from '#sys/aes-gcm.js'
 import { NotAppliedError } from '#wire/error-status.js'
 import { Applier } from './applier.js'
 import { ConfChangeKind, type ConfChange } from './core/confchange.js'
-import { EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'
+import { noPeer, EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'
 import { LostEntriesError } from './core/raft-log.js'
 import { Raft, type Refusal } from './core/raft.js'
 import type { Ready } from './core/ready.js'
@@ -346,9 +346,16 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
         this.raft.tick()
         this.reads.tick(this.ticks, settings.electionTicks)
         this.changes.tick()
+        if (this.ticks % settings.electionTicks === 0) this.askIfRemoved()
       })
       this.turns.passed()
     })
+  }
+
+  /** A voter that missed its removal learns of it when it campaigns. A learner never does, and would wait for ever. */
+  private askIfRemoved(): void {
+    const { raft } = this
+    if (raft.leader === noPeer && !raft.conf.voters.includes(raft.id)) this.transport.greet()
   }
 
   /** Calls the core and wakes the loop. A bug there stops this node, not the process. */

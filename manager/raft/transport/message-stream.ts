@@ -28,6 +28,7 @@ export class MessageStream {
   private readonly backoff: Backoff
   private draining = false
   private lost = false
+  private wantsBatch = false
 
   constructor(
     private readonly sendBatches: SendBatches,
@@ -49,6 +50,16 @@ export class MessageStream {
     if (this.queue.length >= queueLengthMax) this.queue.splice(0, queueLengthMax / 4)
     this.queue.push(message)
     this.wakeUp()
+  }
+
+  /** Sends a batch, even if there is no message for it. */
+  greet(): void {
+    this.wantsBatch = true
+    this.wakeUp()
+  }
+
+  private get isIdle(): boolean {
+    return this.queue.length === 0 && !this.wantsBatch
   }
 
   /** Drops what waits. */
@@ -74,7 +85,7 @@ export class MessageStream {
     while (!signal.aborted && !this.draining) {
       await this.waitForMessages()
       // Nothing is left to send to a removed member. It may have been gone for years.
-      if (signal.aborted || this.queue.length === 0) return
+      if (signal.aborted || this.isIdle) return
       try {
         const { removed } = await this.sendBatches(this.batches(), signal)
         if (removed) this.events.removed()
@@ -96,7 +107,7 @@ export class MessageStream {
     let sent = 0
     for (;;) {
       await this.waitForMessages()
-      if (this.stopping.aborted || this.queue.length === 0) return
+      if (this.stopping.aborted || this.isIdle) return
       // The stream asks for more, so a live connection took the last batch.
       if (sent++ > 2) {
         this.lost = false
@@ -107,6 +118,7 @@ export class MessageStream {
   }
 
   private takeBatch(): Message[] {
+    this.wantsBatch = false
     let bytes = 0
     let count = 0
     for (const message of this.queue) {
@@ -118,7 +130,7 @@ export class MessageStream {
   }
 
   private async waitForMessages(): Promise<void> {
-    while (this.queue.length === 0 && !this.stopping.aborted && !this.draining) {
+    while (this.isIdle && !this.stopping.aborted && !this.draining) {
       await new Promise<void>((resolve) => (this.wake = resolve))
     }
   }

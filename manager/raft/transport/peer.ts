@@ -90,6 +90,11 @@ export class Peer {
     stream.send(message)
   }
 
+  /** Tells the member of this one, without a message. */
+  greet(): void {
+    this.others.greet()
+  }
+
   private lostConnection(thrown: unknown): void {
     if (thrown === undefined || this.unreachable) return
     const { nodeId, address } = this.member

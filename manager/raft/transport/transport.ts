@@ -42,6 +42,11 @@ export class Transport {
     }
   }
 
+  /** Tells all members of this one. Those that know of its removal answer with that. */
+  greet(): void {
+    for (const peer of this.peers.values()) peer.greet()
+  }
+
   /** The roster changed. Opens channels to members that are new or moved, and closes those to removed ones. */
   update(members: readonly Member[]): void {
     const wanted = new Map(members.map((member) => [member.raftId, member]))

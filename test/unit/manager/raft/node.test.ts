@@ -7,6 +7,7 @@ import { raftSettingsDefault } from '#manager/raft/settings.js'
 import { assertManager } from '#manager/role-manager.js'
 import { NotAppliedError } from '#wire/error-status.js'
 import { eventually } from '#test/support/eventually.js'
+import { freePort } from '#test/support/free-port.js'
 import { node as nodeObject } from '#test/support/objects.js'
 import { LoopbackGroup, type LoopbackMember } from './loopback-group.js'
 
@@ -160,6 +161,16 @@ describe('a Raft member', () => {
     for (let i = 0; i < 200; i++) await node.propose(bytes('x'.repeat(1_000)))
     // 5 kB, 10 kB, 20 kB ... instead of 40 times all of it.
     assert.ok(saved >= 3 && saved <= 8, `${saved} snapshots`)
+  })
+
+  it('stops if it was removed before it heard from any leader', async () => {
+    const { group } = await startGroup(1)
+    await using _ = group
+    const { node } = await leaderOf(group)
+    const joined = await node.join('m2', `127.0.0.1:${await freePort()}`)
+    await node.removeMember(joined.raftId)
+    const late = await group.start('m2', { kind: 'join', joined })
+    assert.deepEqual(await late.node.stopped, { reason: 'removed' })
   })
 
   it('stops when it is removed, and steps down as the leader without a quorum', async () => {
