@@ -7,6 +7,7 @@ import type { SimCluster } from './cluster.js'
 import { goodLuck } from './engine.js'
 import { nameOf } from './committed-state.js'
 import { freeze } from './process.js'
+import { isInZoneOf } from './specs.js'
 import { unsettledReason, wrongRole } from './unsettled.js'
 import { withImage, type Users } from './users.js'
 
@@ -27,11 +28,11 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
       if (spec.availability !== 'active')
         await control.updateNode(id, meta.version, { ...spec, availability: 'active' })
     for (const service of await control.listServices()) {
-      const spec = feasible(
-        service,
-        cluster.hosts.some(({ lost, stranded }) => lost || stranded),
-        cluster.members.filter(({ lost }) => !lost).length,
-      )
+      const hosts = cluster.members.flatMap(({ name, lost }) => (lost ? [] : name))
+      const lacksNode =
+        cluster.hosts.some(({ lost, stranded }) => lost || stranded) ||
+        !hosts.some((name) => isInZoneOf(service.spec, name))
+      const spec = feasible(service, lacksNode, hosts.length)
       if (spec) await control.updateService(service.id, service.meta.version, spec, false)
     }
   })

@@ -9,6 +9,11 @@ export const networkNames = ['front', 'back'] as const
 /** The hosts are in two zones by turns. */
 export const isInZoneA = (host: string): boolean => Number(host.slice(1)) % 2 === 1
 
+/** Whether the host meets the constraint that `randomSpec` may have given the service. */
+export function isInZoneOf({ task }: ServiceSpec, host: string): boolean {
+  return (task.placement?.constraints ?? []).every((text) => text.endsWith(isInZoneA(host) ? '==a' : '==b'))
+}
+
 const one = <T>(rng: Rng, items: readonly T[]): T => items[rng.below(items.length)] as T
 
 function modeOf(rng: Rng, name: string): ServiceMode {
