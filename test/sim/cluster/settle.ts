@@ -2,7 +2,6 @@ import { messageOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { taskStateName } from '#model/task-state.js'
-import type { ReadTx } from '#manager/store/store.js'
 import type { SimCluster } from './cluster.js'
 import { goodLuck } from './engine.js'
 import { nameOf } from './committed-state.js'
@@ -22,38 +21,58 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
   // A late request would change what is put right next. Those to a manager that was killed have no answer.
   await cluster.run(answersMs, () => users.waiting === 0)
   await settleRoles(cluster)
-  await ask(cluster, 'the wishes of the users can be met', async (control) => {
+  const corrected = new Set<string>()
+  await meetWishes(cluster, corrected)
+  const missing = users.lost(cluster.leader?.store.view().list('service') ?? [])
+  if (missing.length > 0) cluster.violate(`acknowledged services are lost: ${missing.join(', ')}`)
+  // A failure from the time of trouble may be reported only now, and end an update that was under way.
+  const needsUser = (): boolean =>
+    (cluster.leader?.store.view().list('service') ?? []).some(
+      (service) => !corrected.has(service.id) && correctionOf(cluster, service) !== undefined,
+    )
+  // Looking at everything takes longer than most events, so it is done only once a second.
+  let nextMs = 0
+  const isOver = (): boolean => {
+    if (cluster.clock.nowMs() < nextMs) return false
+    nextMs = cluster.clock.nowMs() + 1_000
+    return unsettledReason(cluster) === undefined || needsUser()
+  }
+  for (;;) {
+    await cluster.until(
+      'all services as their specs say',
+      settleMs,
+      isOver,
+      () => `: ${String(unsettledReason(cluster))}`,
+    )
+    if (unsettledReason(cluster) === undefined) break
+    await meetWishes(cluster, corrected)
+  }
+  cluster.log.add('everything runs as it should')
+  await removeAll(cluster, settleMs)
+}
+
+/** Does what an operator would, so that everything can run. Adds the ids of the services that it changes. */
+function meetWishes(cluster: SimCluster, corrected: Set<string>): Promise<void> {
+  return ask(cluster, 'the wishes of the users can be met', async (control) => {
     for (const { name } of cluster.hosts.filter(({ gone }) => gone)) await removeNode(control, name)
     for (const { id, meta, spec } of await control.listNodes())
       if (spec.availability !== 'active')
         await control.updateNode(id, meta.version, { ...spec, availability: 'active' })
     for (const service of await control.listServices()) {
-      const hosts = cluster.members.flatMap(({ name, lost }) => (lost ? [] : name))
-      const lacksNode =
-        cluster.hosts.some(({ lost, stranded }) => lost || stranded) ||
-        !hosts.some((name) => isInZoneOf(service.spec, name))
-      const spec = feasible(service, lacksNode, hosts.length)
-      if (spec) await control.updateService(service.id, service.meta.version, spec, false)
+      const spec = corrected.has(service.id) ? undefined : correctionOf(cluster, service)
+      if (!spec) continue
+      await control.updateService(service.id, service.meta.version, spec, false)
+      corrected.add(service.id)
     }
   })
-  const view = (): ReadTx | undefined => cluster.leader?.store.view()
-  const missing = users.lost(view()?.list('service') ?? [])
-  if (missing.length > 0) cluster.violate(`acknowledged services are lost: ${missing.join(', ')}`)
-  // Looking at everything takes longer than most events, so it is done only once a second.
-  let nextMs = 0
-  const isSettled = (): boolean => {
-    if (cluster.clock.nowMs() < nextMs) return false
-    nextMs = cluster.clock.nowMs() + 1_000
-    return unsettledReason(cluster) === undefined
-  }
-  await cluster.until(
-    'all services as their specs say',
-    settleMs,
-    isSettled,
-    () => `: ${String(unsettledReason(cluster))}`,
-  )
-  cluster.log.add('everything runs as it should')
-  await removeAll(cluster, settleMs)
+}
+
+function correctionOf(cluster: SimCluster, service: Service): ServiceSpec | undefined {
+  const hosts = cluster.members.flatMap(({ name, lost }) => (lost ? [] : name))
+  const lacksNode =
+    cluster.hosts.some(({ lost, stranded }) => lost || stranded) ||
+    !hosts.some((name) => isInZoneOf(service.spec, name))
+  return feasible(service, lacksNode, hosts.length)
 }
 
 async function endTroubles(cluster: SimCluster): Promise<void> {
