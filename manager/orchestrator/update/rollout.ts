@@ -357,7 +357,9 @@ export class Rollout {
 
   /** The slot has a task of the new spec already, from a restart or from the last leader. */
   private useExisting(key: SlotKey, existing: Task, wanted: Slot, startFirst: boolean, actions: RolloutAction[]): void {
-    const waitsToRun = startFirst && existing.status.state !== TaskState.running
+    // The scheduler may have said long ago that there is no room for both, and will not say it again.
+    const waitsToRun =
+      startFirst && existing.status.state !== TaskState.running && existing.status.message !== waitsForPredecessor
     const old = waitsToRun ? undefined : this.shutDownOthers(wanted, existing, 'replaced already', actions)
     // A task that has ended is restarted after its delay.
     if (existing.desiredState < TaskState.running && existing.status.state <= TaskState.running) {

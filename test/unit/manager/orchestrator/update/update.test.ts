@@ -1,6 +1,9 @@
 import { strict as assert } from 'node:assert'
 import type { Placement, ServiceSpec, UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { waitsForPredecessor } from '#model/task.js'
+import { newTask } from '#manager/orchestrator/task-factory.js'
+import { schedulerLoop } from '#manager/scheduler/scheduler.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { containerSpec, taskSpec } from '#test/support/objects.js'
 
@@ -127,6 +130,33 @@ describe('a rolling update', () => {
       assert.equal(manager.running('web').length, 1)
     })
   }
+
+  it('with start-first makes room for a new task that was waiting for it before the leader changed', async () => {
+    await using manager = await TestManager.lead(1)
+    const large = (name: string) => ({ ...image(name), resources: { reservations: reservations(5 * 1024 ** 3) } })
+    await manager.create('web', {
+      mode: { kind: 'replicated', replicas: 1 },
+      task: large('a'),
+      update: config({ order: 'start-first' }),
+    })
+    await manager.stop()
+    await manager.updateSpec('web', (spec) => ({ ...spec, task: large('b') }))
+    const updateStatus = { state: 'updating', startedAtMs: 0, message: 'update in progress' } as const
+    await manager.store.update((tx) => tx.update('service', { ...manager.service('web'), updateStatus }))
+    const factory = { ids: manager.ids, nowMs: () => manager.clock.nowMs() }
+    await manager.store.update((tx) =>
+      tx.create('task', newTask(factory, undefined, manager.service('web'), { slot: 1 })),
+    )
+    {
+      await using scheduler = schedulerLoop(manager.deps)
+      scheduler.start()
+      await manager.quiet()
+    }
+    assert.ok(manager.tasks('web').some(({ status: { message } }) => message === waitsForPredecessor))
+    manager.start()
+    await manager.pass(1200)
+    assert.deepEqual([status(manager), images(manager)], ['completed: update completed', 'b'])
+  })
 
   it('of a global service goes on under a new leader, to whom all nodes are unknown', async () => {
     await using manager = await TestManager.lead(2)
