@@ -292,9 +292,12 @@ export class SimHost {
   }
 
   /** Gives the host up if none of these managers is known to it. Its operator would let it join again as a new node. */
-  abandonUnlessKnown(managers: ReadonlySet<string>): void {
-    if (this.gone || this.lost || managers.has(this.name)) return
-    if (this.managers.some(({ nodeId }) => managers.has(nodeId))) return
+  abandonUnlessKnown(managers: readonly { nodeId: string; learner: boolean }[]): void {
+    if (this.gone || this.lost) return
+    // A learner whose manager does not run may have been killed before it wrote the other members to its log.
+    if (managers.some(({ nodeId, learner }) => nodeId === this.name && (!learner || this.manager))) return
+    const others = new Set(managers.flatMap(({ nodeId }) => (nodeId === this.name ? [] : nodeId)))
+    if (this.managers.some(({ nodeId }) => others.has(nodeId))) return
     this.world.log(`${this.name}: knows no manager any more, and is given up`)
     this.kill(true)
     this.stranded = true

@@ -104,8 +104,7 @@ async function settleRoles(cluster: SimCluster): Promise<void> {
   const reason = (): string | undefined => {
     const view = cluster.leader?.store.view()
     if (!view) return 'there is no leader'
-    const managers = new Set(cluster.leader?.raft.members().map(({ nodeId }) => nodeId))
-    for (const host of cluster.members) host.abandonUnlessKnown(managers)
+    for (const host of cluster.members) host.abandonUnlessKnown(cluster.leader?.raft.members() ?? [])
     return wrongRole(cluster, view)
   }
   await cluster.until(
