@@ -74,7 +74,7 @@ describe("the key of a context's content", () => {
     const [file = ''] = readdirSync(join(folder, 'ignored-sent'))
     const path = join(folder, 'ignored-sent', file)
     const data = readFileSync(path)
-    data[data.length - 20] = 7
+    data.writeUInt8(data.readUInt8(data.length - 20) ^ 1, data.length - 20)
     writeFileSync(path, data)
     assert.equal(sent.find('here'), undefined)
     for (let n = 0; n < 25; n++) await sent.save(String(n), listing)
