@@ -83,7 +83,7 @@ export class Dispatcher {
   private readonly attachments: Attachments
   private readonly dataPaths: DataPaths
   private readonly questions: NodeQuestions
-  /** After an election every node needs all of its tasks. The store's turns stay with the loops, which are reading. */
+  /** Paces complete assignment sets after an election. It is not the store's budget, or they would delay the loops. */
   private readonly completeSets: TurnBudget
   /** Nodes that are down, with the time when their tasks are given up. */
   private readonly downUntil = new Map<string, number>()

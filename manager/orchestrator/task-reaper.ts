@@ -84,7 +84,7 @@ class TaskReaper implements LoopHandler {
 
   *read(tx: ReadTx): Steps {
     const retention = retentionOf(tx)
-    // Counting is several times as fast as looking up each slot, and few have too long a history.
+    // Few slots have too long a history. Counting their tasks finds them without a lookup of each slot.
     const services = new Map(
       tx.list('service').map((service) => {
         const limit = historyLimit(service, retention) ?? Infinity

@@ -90,7 +90,7 @@ export class Peer {
     stream.send(message)
   }
 
-  /** Tells the member of this one, without a message. */
+  /** Sends a batch even if no message waits, so that the peer answers if this member was removed. */
   greet(): void {
     this.others.greet()
   }

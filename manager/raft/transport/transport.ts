@@ -42,7 +42,7 @@ export class Transport {
     }
   }
 
-  /** Tells all members of this one. Those that know of its removal answer with that. */
+  /** Contacts every peer without a Raft message. A peer that knows of this member's removal reports it. */
   greet(): void {
     for (const peer of this.peers.values()) peer.greet()
   }

@@ -186,7 +186,7 @@ export class CommittedState {
   }
 }
 
-/** What decides about the service's tasks. */
+/** Summarises a service in one line: `service web: spec 7, 3 replicas, app:1, restart any, stop-first, updating`. */
 export function describeService({ spec, specVersion, updateStatus }: Service): string {
   const { mode, task } = spec
   return [
