@@ -1,5 +1,5 @@
 import { errnoOf, StatusError } from '#base/errors.js'
-import type { Disk } from './disk.js'
+import type { Disk, DiskFile } from './disk.js'
 import type { Sealer } from './encryption.js'
 import { decodeRecord, repairRecord, wasSynced, type FileRecord } from './record.js'
 
@@ -122,29 +122,38 @@ export async function readSegment(
 
 /**
  * Makes a segment durable as it was read. Syncing is not enough: after a failed sync, Linux treats the pages as written
- * (fsync(2)), so what was read from them may not be on disk, and another sync succeeds without writing anything. So
- * everything after `from` is written again, which changes no byte. If the disk refuses that, the whole segment gets a
- * new file, and with it another place on the disk.
+ * (fsync(2)), so what was read from them may not be on disk, and another sync succeeds without writing anything. So the
+ * segment gets a new file, and with it another place on the disk. If there is no room for that, everything from
+ * `uncertainFrom` on is written over itself, so that a manager still starts on a full disk.
  */
-export async function rewriteSegment(disk: Disk, path: string, content: SegmentContent, from: number): Promise<void> {
+export async function rewriteSegment(
+  disk: Disk,
+  path: string,
+  content: SegmentContent,
+  uncertainFrom: number,
+): Promise<void> {
   const { data, size } = content
-  const file = await disk.open(path, 'write')
+  const copyPath = `${path}.new`
   try {
-    if (size > data.length) await file.truncate(data.length)
-    if (from < data.length) await file.write(from, data.subarray(from))
-    await file.sync()
+    await syncAfter(await disk.open(copyPath, 'create'), (copy) => copy.write(0, data))
+    await disk.rename(copyPath, path)
     return
   } catch (thrown) {
-    if (errnoOf(thrown) !== 'EIO') throw thrown
+    await disk.remove(copyPath)
+    if (errnoOf(thrown) !== 'ENOSPC' && errnoOf(thrown) !== 'EDQUOT') throw thrown
+  }
+  await syncAfter(await disk.open(path, 'write'), async (file) => {
+    if (size > data.length) await file.truncate(data.length)
+    await file.write(uncertainFrom, data.subarray(uncertainFrom))
+  })
+}
+
+/** Changes a file, syncs it and closes it. */
+async function syncAfter(file: DiskFile, change: (file: DiskFile) => Promise<void>): Promise<void> {
+  try {
+    await change(file)
+    await file.sync()
   } finally {
     await file.close()
   }
-  const copy = await disk.open(`${path}.new`, 'create')
-  try {
-    await copy.write(0, data)
-    await copy.sync()
-  } finally {
-    await copy.close()
-  }
-  await disk.rename(`${path}.new`, path)
 }

@@ -90,8 +90,10 @@ export const storageFaults: readonly PlantedFault[] = [
         Wal.prototype,
         'continueAt',
         (original) =>
-          function (this: Wal, last: SegmentName, tail: SegmentContent) {
-            return original.call(this, last, { ...tail, synced: tail.data.length })
+          async function (this: Wal, last: SegmentName, tail: SegmentContent) {
+            // The old file stays in place of its copy.
+            const restore = replaced(MemoryDisk.prototype, 'rename', () => () => Promise.resolve())
+            await (original.call(this, last, tail) as Promise<void>).finally(restore)
           },
       ),
     check: syncFails,

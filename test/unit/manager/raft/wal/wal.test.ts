@@ -43,7 +43,7 @@ describe('the Raft write-ahead log', () => {
   it('writes a deferred commit index before the next batch, and when it is closed', async () => {
     const disk = new MemoryDisk()
     const { wal } = await openOn(disk)
-    const commitOnDisk = async (): Promise<unknown> => (await openOn(disk)).content.hardState?.commit
+    const commitOnDisk = async (): Promise<unknown> => (await openOn(disk.clone())).content.hardState?.commit
     await wal.append({ hardState: { term: 1, vote: 1, commit: 0 }, entries: range(1, 5) }, true)
     wal.defer({ term: 1, vote: 1, commit: 2 })
     assert.equal(await commitOnDisk(), 0)
@@ -279,27 +279,51 @@ describe('the Raft write-ahead log', () => {
     await assert.rejects(wal.append({ entries: [entry(3)] }, true), /EIO/)
   })
 
-  it('writes again what a failed sync left in memory only, before it counts', async () => {
-    for (const keepsFailing of [false, true]) {
+  for (const { where, code, refusing, isWritten } of [
+    // A bad place on the disk refuses the same data again.
+    { where: 'to a new file', code: 'EIO', refusing: '.wal', isWritten: '.new' },
+    { where: 'over itself if the disk is full', code: 'ENOSPC', refusing: '.new', isWritten: '.wal' },
+  ])
+    it(`writes what a failed sync left in memory ${where}, before it counts`, async () => {
       const disk = new MemoryDisk()
       const { wal } = await openOn(disk)
       await wal.append({ entries: [entry(1)] }, true)
-      const file = `${folder}/${(await disk.list(folder))[0] as string}`
-      const refuse = (operation: string, path: string): void => {
-        if (operation === 'sync' && path === file) throw Object.assign(new Error('EIO'), { code: 'EIO' })
+      const files = await disk.list(folder)
+      disk.before = (operation) => {
+        if (operation === 'sync') throw Object.assign(new Error('EIO'), { code: 'EIO' })
       }
-      disk.before = refuse
       await assert.rejects(wal.append({ entries: [entry(2, 1, 3_000)] }, true), /EIO/)
-      // A bad place on the disk refuses the same data again. A new file gets another place.
-      if (!keepsFailing) disk.before = () => undefined
+      const written = new Set<string>()
+      disk.before = (operation, path) => {
+        if (operation === 'name') return
+        if (path.endsWith(refusing)) throw Object.assign(new Error(code), { code })
+        written.add(path.slice(-4))
+      }
       const again = await openOn(disk)
       assert.equal(summary(again.content), '1/1 2/1')
+      assert.deepEqual([...written], [isWritten])
+      assert.deepEqual(await disk.list(folder), files)
       disk.before = () => undefined
       await again.wal.append({ entries: [entry(3)] }, true)
       disk.dropCaches()
       assert.equal(summary((await openOn(disk.clone())).content), '1/1 2/1 3/1')
       disk.crash(seededRng(1))
       assert.equal(summary((await openOn(disk)).content), '1/1 2/1 3/1')
+    })
+
+  it('keeps the log and leaves no copy if the power or the disk fails while it is opened', async () => {
+    for (let failsAt = 0; failsAt < 12; failsAt++) {
+      const disk = new MemoryDisk()
+      await (await openOn(disk)).wal.append({ entries: range(1, 3, 1, 700) }, true)
+      const files = await disk.list(folder)
+      let operations = 0
+      disk.before = () => {
+        if (operations++ >= failsAt >> 1) throw new Error('power cut')
+      }
+      await openOn(disk).catch((thrown: unknown) => assert.match(String(thrown), /power cut/))
+      disk.crash(seededRng(failsAt))
+      assert.equal(summary((await openOn(disk)).content), '1/1 2/1 3/1')
+      assert.deepEqual(await disk.list(folder), files)
     }
   })
 
