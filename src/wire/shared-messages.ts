@@ -1,9 +1,11 @@
+import { keptCopy } from './kept-copy.js'
 import { MessageWriter } from './message-writer.js'
 
 /** Longer messages are rarely repeated, and would fill the memory. */
 const bytesMax = 8 * 1024
-/** Contents that are remembered of each type. When there are more, all are forgotten. */
-const contentsMax = 1_000
+/** What is remembered of each type, enough for the services of a large swarm. With more, all is forgotten. */
+const contentsMax = 20_000
+const knownBytesMax = 8 * 1024 * 1024
 
 /** The parts of the library's reader that this file uses. */
 interface Reader {
@@ -60,6 +62,7 @@ function sharedEncoder(encode: Encode): Encode {
 function sharedDecoder(decode: Decode): Decode {
   /** By the hash of their bytes. Of two contents with the same hash, the later one stays. */
   const known = new Map<number, { bytes: Uint8Array; message: object }>()
+  let knownBytes = 0
   return (reader, length, end, depth, target) => {
     const { buf, pos } = reader
     if (length === undefined || length > bytesMax || target || pos + length > reader.len)
@@ -71,17 +74,24 @@ function sharedDecoder(decode: Decode): Decode {
       return seen.message
     }
     const message = decode(reader, length, end, depth, target)
-    if (known.size >= contentsMax) known.clear()
-    known.set(hash, { bytes: new Uint8Array(buf.subarray(pos, pos + length)), message })
+    if (known.size >= contentsMax || knownBytes >= knownBytesMax) {
+      known.clear()
+      knownBytes = 0
+    }
+    knownBytes += length
+    known.set(hash, { bytes: keptCopy(buf.subarray(pos, pos + length)), message })
     return message
   }
 }
 
-/** A small integer, which V8 keeps without an object. */
+/**
+ * FNV-1a, cut to a small integer, which V8 keeps without an object. Contents such as `web-1` and `web-2` differ in a few
+ * bits only, and must not take each other's place.
+ */
 function hashOf(buf: Uint8Array, start: number, end: number): number {
-  let hash = 0
-  for (let at = start; at < end; at++) hash = (Math.imul(hash, 31) + (buf[at] as number)) | 0
-  return hash >> 1
+  let hash = 0x811c9dc5 | 0
+  for (let at = start; at < end; at++) hash = Math.imul(hash ^ (buf[at] as number), 0x01000193)
+  return (hash << 1) >> 1
 }
 
 function standsAt(bytes: Uint8Array, buf: Uint8Array, start: number): boolean {

@@ -21,9 +21,21 @@ describe('messages that many others contain', () => {
     assert.deepEqual(decoded.actions[0]?.task, actions[0]?.task)
   })
 
+  it('stay one object among those of 3,000 services with similar names', () => {
+    const encoded = Array.from({ length: 3_000 }, (_, at) =>
+      taskCodec.encode({ ...task('t', { serviceAnnotations: { name: `web-${at}`, labels: {} } }), meta }),
+    )
+    const decodeAll = (): unknown[] => encoded.map((bytes) => taskCodec.decode(bytes).serviceAnnotations)
+    // What earlier tests have left may be forgotten in the first round.
+    decodeAll()
+    const known = new Set([...decodeAll(), ...decodeAll()])
+    assert.equal(known.size, encoded.length)
+  })
+
   it('are told apart if their bytes have the same hash, as short texts are', () => {
-    // 31 * 'A' + 'a' = 31 * 'B' + 'B'
-    for (const name of ['Aa', 'BB', 'Aa', 'Äa', 'x'.repeat(64), 'x'.repeat(65), 'x'.repeat(200)]) {
+    // The first pair has the same hash as texts, the second as messages.
+    const alike = ['Aa', 'BB', 'Aa', '0n0eh1v', '1xmrnjr', '0n0eh1v']
+    for (const name of [...alike, 'Äa', 'x'.repeat(64), 'x'.repeat(65), 'x'.repeat(200)]) {
       const named = { ...task(name, { annotations: { name, labels: {} } }), meta }
       assert.deepEqual(taskCodec.decode(taskCodec.encode(named)), named)
     }
