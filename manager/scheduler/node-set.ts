@@ -7,8 +7,6 @@ import { NodeInfo } from './node-info.js'
 export class NodeSet {
   readonly loads = new LoadIndex()
   private readonly nodes = new Map<string, NodeInfo>()
-  /** The node under which each placed task is counted. */
-  private readonly places = new Map<string, string>()
   /** Tasks seen before their node. */
   private readonly tasksOfUnknownNodes = new Map<string, Map<string, Task>>()
 
@@ -30,9 +28,7 @@ export class NodeSet {
   }
 
   removeNode(nodeId: string): void {
-    const node = this.nodes.get(nodeId)
-    for (const taskId of node?.tasks.keys() ?? []) this.places.delete(taskId)
-    node?.leave()
+    this.nodes.get(nodeId)?.leave()
     this.nodes.delete(nodeId)
   }
 
@@ -46,16 +42,13 @@ export class NodeSet {
       return false
     }
     info.add(task)
-    this.places.set(task.id, task.nodeId)
     return false
   }
 
+  /** A task never changes its node, so only that one can count it. */
   removeTask(task: Pick<Task, 'id' | 'nodeId'>): boolean {
     const waiting = this.tasksOfUnknownNodes.get(task.nodeId)
     if (waiting?.delete(task.id) && waiting.size === 0) this.tasksOfUnknownNodes.delete(task.nodeId)
-    const place = this.places.get(task.id)
-    if (place === undefined) return false
-    this.places.delete(task.id)
-    return this.nodes.get(place)?.remove(task.id) ?? false
+    return this.nodes.get(task.nodeId)?.remove(task.id) ?? false
   }
 }

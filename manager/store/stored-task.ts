@@ -9,28 +9,27 @@ type Lists<T, Names extends Optional<T>> = Optional<T> extends Names ? T : never
 type CopiedTask = Lists<Task, 'endpoint' | 'logDriver' | 'jobIteration' | 'volumes'>
 type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs'>
 
+/** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */
+const noItems = Object.freeze([]) as never[]
+const listOf = <T>(items: T[]): T[] => (items.length === 0 ? noItems : items)
+
 /**
  * A copy of a task with its `meta`, and its fields always in the same order. Objects that are made by spreading one and
  * adding a field each get a hidden class of their own in V8. They then take more memory, and every later read of a field
- * takes several times as long.
+ * takes several times as long. Fields that are added to a literal need a second object, so the usual ones are in it.
  */
 export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | undefined): CopiedTask {
-  const stored: Task = {
-    id: task.id,
-    meta,
-    spec: task.spec,
-    specVersion: task.specVersion,
-    serviceId: task.serviceId,
-    slot: task.slot,
-    nodeId: task.nodeId,
-    serviceAnnotations: task.serviceAnnotations,
-    annotations: task.annotations,
-    status: task.status === old?.status ? task.status : storedStatus(task.status),
-    desiredState: task.desiredState,
-    networks: task.networks,
-    assignedGenericResources: task.assignedGenericResources,
-  }
-  if (task.endpoint) stored.endpoint = task.endpoint
+  const { id, spec, specVersion, serviceId, slot, nodeId, serviceAnnotations, annotations, desiredState, endpoint } =
+    task
+  const status = task.status === old?.status ? task.status : storedStatus(task.status)
+  const networks = listOf(task.networks)
+  const assignedGenericResources = listOf(task.assignedGenericResources)
+  // biome-ignore format: a field on each line would hide that the two differ only in the last one
+  const stored: Task = endpoint
+    ? { id, meta, spec, specVersion, serviceId, slot, nodeId, serviceAnnotations, annotations, status, desiredState,
+        networks, assignedGenericResources, endpoint }
+    : { id, meta, spec, specVersion, serviceId, slot, nodeId, serviceAnnotations, annotations, status, desiredState,
+        networks, assignedGenericResources }
   if (task.logDriver) stored.logDriver = task.logDriver
   if (task.jobIteration !== undefined) stored.jobIteration = task.jobIteration
   if (task.volumes) stored.volumes = task.volumes
@@ -38,9 +37,11 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
 }
 
 function storedStatus(status: TaskStatus): CopiedStatus {
-  const { state, timestampMs, message, err, ports, appliedBy, appliedAtMs, container } = status
-  const stored: TaskStatus = { state, timestampMs, message, err, ports, appliedBy }
-  if (appliedAtMs !== undefined) stored.appliedAtMs = appliedAtMs
-  if (container) stored.container = container
-  return stored
+  const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
+  const ports = listOf(status.ports)
+  if (appliedAtMs === undefined)
+    return { state, timestampMs, message, err, ports, appliedBy, ...(container && { container }) }
+  return container
+    ? { state, timestampMs, message, err, ports, appliedBy, appliedAtMs, container }
+    : { state, timestampMs, message, err, ports, appliedBy, appliedAtMs }
 }

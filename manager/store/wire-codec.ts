@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import * as wire from '#wire/object-codecs.js'
 import { idOf, type ChangeCodec, type StoreAction } from './change.js'
+import { storedTask } from './stored-task.js'
 
 /** Changes as the protobuf messages of `proto/objects.proto`, which the log and snapshots contain. */
 export const wireChangeCodec: ChangeCodec = {
@@ -44,5 +45,7 @@ function toAction(written: wire.StoreAction): StoreAction {
   const object = written[table]
   if (!object || (action !== 'create' && action !== 'update'))
     throw invalid(`a change of the ${table} ${id} has no object`)
+  if (written.task && table === 'task')
+    return { table, action, object: storedTask(written.task, written.task.meta, undefined) }
   return { table, action, object } as StoreAction
 }

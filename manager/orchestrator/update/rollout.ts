@@ -317,7 +317,8 @@ export class Rollout {
 
   private watch(made: MadeTask): void {
     const others = this.made.get(made.slot)?.filter(({ taskId }) => taskId !== made.taskId) ?? []
-    this.made.set(made.slot, [...others, made])
+    // A spread would reserve room for 16 more.
+    this.made.set(made.slot, others.concat(made))
     this.watched.add(made.slot)
   }
 

@@ -98,7 +98,7 @@ export class UpdateSupervisor {
       }
       const { rollout } = entry
       this.restoreStatus(tx, service, rollout.service)
-      const view = this.view(tx, cluster, rollout.service, (count) => (left -= Math.floor(count / tasksPerAction)))
+      const view = this.view(tx, cluster, rollout.service, (count) => (left -= count / tasksPerAction))
       const actions = rollout.step(view, this.clock.monotonicMs(), left)
       for (const action of actions) this.act(tx, serviceId, action)
       left -= actions.length
@@ -134,7 +134,7 @@ export class UpdateSupervisor {
     return isTaskDirty(service, task, task.nodeId === '' ? undefined : tx.get('node', task.nodeId))
   }
 
-  /** `lookedAt` is called when the rollout has read all tasks of its service, with their number. */
+  /** `lookedAt` is called with the number of tasks that the rollout has read. */
   private view(
     tx: WriteTx,
     cluster: Cluster | undefined,
@@ -153,7 +153,10 @@ export class UpdateSupervisor {
         global
           ? tx.tasksByNode(key).filter((task) => task.serviceId === service.id)
           : tx.tasksBySlot(service.id, Number(key)),
-      task: (id) => tx.get('task', id),
+      task: (id) => {
+        lookedAt(1)
+        return tx.get('task', id)
+      },
       isDirty: (task) => this.isDirty(tx, service, task),
       withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
