@@ -60,6 +60,9 @@ const reconnectGraceMsMax = 5_000
 /** The time that a new node has for its first session. It needs its certificate first, perhaps from an external CA. */
 const firstSessionMs = 120_000
 
+/** Less than the loops get of each turn: nodes that come back keep running their tasks while they wait for the list. */
+const completeSetsBudgetMs = 8
+
 /** The names of the fields that a session message may update. */
 type News = { node: boolean; managers: boolean; root: boolean }
 
@@ -110,7 +113,7 @@ export class Dispatcher {
     this.attachments = new Attachments({ store, clock, ids })
     this.dataPaths = new DataPaths()
     this.questions = new NodeQuestions(clock, ids)
-    this.completeSets = new TurnBudget(clock)
+    this.completeSets = new TurnBudget(clock, completeSetsBudgetMs)
   }
 
   /** The methods that agents call. They answer `unavailable` unless this manager leads. */

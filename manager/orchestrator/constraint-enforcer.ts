@@ -1,16 +1,17 @@
 import { Availability, type Node } from '#model/node.js'
 import type { Resources } from '#model/resources.js'
-import { UpdateState, type Placement, type Service } from '#model/service.js'
+import { UpdateState, type Placement, type Service, type TaskSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
+import { isPlaced, type Task } from '#model/task.js'
 import { batch } from '../store/batch.js'
+import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import { taskSpecsEqual } from '#model/equality.js'
 import { fitsSameTasks, matchesPlacement } from './placement.js'
 import { byCreation } from './slots.js'
 
-/** The most nodes and tasks to look at without a pause. A new leader has to look at all of them. */
+/** The most nodes and tasks to look at without a pause. A new leader may have to look at all of them. */
 const lookedAtMax = 1_000
 
 /**
@@ -69,6 +70,13 @@ function freeResources(total: Resources | undefined): { take(task: Task): boolea
   }
 }
 
+const hasConstraints = ({ placement }: TaskSpec): boolean => placement !== undefined && placement.constraints.length > 0
+
+function hasResources({ spec, assignedGenericResources }: Task): boolean {
+  const { nanoCpus = 0, memoryBytes = 0 } = spec.resources?.reservations ?? {}
+  return nanoCpus > 0 || memoryBytes > 0 || assignedGenericResources.length > 0
+}
+
 /** Rejects tasks that no longer fit their node after a change of the node. Orchestrators replace them. */
 class ConstraintEnforcer implements LoopHandler {
   readonly name = 'constraint enforcer'
@@ -76,8 +84,22 @@ class ConstraintEnforcer implements LoopHandler {
 
   constructor(private readonly deps: LoopDeps) {}
 
-  reset(tx: ReadTx): void {
-    for (const node of tx.list('node')) this.nodes.add(node.id)
+  reset(): void {
+    this.nodes.clear()
+  }
+
+  /** The last leader may have missed the change of any node. Only those whose tasks ask for something are checked. */
+  *read(tx: ReadTx): Steps {
+    const constrained = new Set<string>(
+      tx.list('service').flatMap(({ id, spec }) => (hasConstraints(spec.task) ? [id] : [])),
+    )
+    for (const tasks of tx.listInParts('task')) {
+      for (const task of tasks) {
+        const isDemanding = constrained.has(task.serviceId) || hasConstraints(task.spec) || hasResources(task)
+        if (isDemanding && isPlaced(task)) this.nodes.add(task.nodeId)
+      }
+      yield
+    }
   }
 
   observe(change: StoreChange): void {

@@ -36,6 +36,8 @@ export interface InFlight {
 export function inFlight(service: Service, tasks: readonly Task[], nowMs: number): InFlight {
   const found: InFlight = { delayed: [], restarts: [], ended: [] }
   for (const [slot, members] of groupBySlot(service, tasks)) {
+    // Most slots have one task, which runs.
+    if (members.length === 1 && members[0]?.desiredState === TaskState.running) continue
     const ordered = [...members].sort(byAge)
     const latestMs = Math.max(nowMs, ...ordered.flatMap((task) => [task.meta.createdAtMs, statusTimeMs(task)]))
     // After a rollback, the service's version is older than some of its tasks'.

@@ -1,6 +1,11 @@
 import type { Rng } from '#base/rng.js'
 import type { NodeInfo } from './node-info.js'
 
+interface Place {
+  level: number
+  at: number
+}
+
 /**
  * An index of the nodes by their number of tasks, with the number of each service's tasks. A new task finds its node
  * without a look at all of them if most have no task of its service.
@@ -9,7 +14,7 @@ export class LoadIndex {
   /** `levels[3]` are the nodes with three tasks, in any order. */
   private readonly levels: NodeInfo[][] = []
   /** Where each node is in `levels`. */
-  private readonly places = new Map<NodeInfo, { level: number; at: number }>()
+  private readonly places = new Map<NodeInfo, Place>()
   /** The number of each service's tasks on all nodes. */
   private readonly services = new Map<string, number>()
 
@@ -28,24 +33,30 @@ export class LoadIndex {
 
   /** Adds a node that takes new tasks, or moves it to its place. */
   add(node: NodeInfo): void {
-    if (this.places.get(node)?.level === node.taskCount) return
-    this.remove(node)
+    let place = this.places.get(node)
+    if (place?.level === node.taskCount) return
+    if (place) this.leave(place)
+    else this.places.set(node, (place = { level: 0, at: 0 }))
     while (this.levels.length <= node.taskCount) this.levels.push([])
-    const level = this.levels[node.taskCount] as NodeInfo[]
-    this.places.set(node, { level: node.taskCount, at: level.length })
-    level.push(node)
+    place.level = node.taskCount
+    place.at = (this.levels[place.level] as NodeInfo[]).push(node) - 1
   }
 
   /** The node takes no new tasks. */
   remove(node: NodeInfo): void {
     const place = this.places.get(node)
     if (!place) return
+    this.leave(place)
     this.places.delete(node)
-    const level = this.levels[place.level] as NodeInfo[]
-    const last = level.pop() as NodeInfo
-    if (last === node) return
-    level[place.at] = last
-    this.places.set(last, place)
+  }
+
+  /** The last node of the level takes the place. */
+  private leave({ level, at }: Place): void {
+    const nodes = this.levels[level] as NodeInfo[]
+    const last = nodes.pop() as NodeInfo
+    if (at === nodes.length) return
+    nodes[at] = last
+    ;(this.places.get(last) as Place).at = at
   }
 
   /**

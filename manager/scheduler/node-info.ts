@@ -1,3 +1,4 @@
+import { deepEqual } from '#model/equality.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
 import { PublishMode } from '#model/service.js'
 import type { GenericResource } from '#model/resources.js'
@@ -41,15 +42,21 @@ export class NodeInfo {
     private readonly loads?: LoadIndex,
   ) {
     this.refresh(node)
+    this.countResources()
   }
 
-  /** The node changed: counts its free resources again. */
+  /** The node changed. After an election every node does so twice, with the same resources. */
   refresh(node: Node): void {
+    const before = this.node.description?.resources
     this.node = node
     const takesTasks = node.spec.availability === Availability.active && node.status.state === NodeState.ready
     if (takesTasks) this.loads?.add(this)
     else this.loads?.remove(this)
-    const total = node.description?.resources
+    if (!deepEqual(before, node.description?.resources)) this.countResources()
+  }
+
+  private countResources(): void {
+    const total = this.node.description?.resources
     this.nanoCpusFree = total?.nanoCpus ?? 0
     this.memoryBytesFree = total?.memoryBytes ?? 0
     this.genericFree = new GenericPool(total?.generic ?? [])
@@ -98,7 +105,7 @@ export class NodeInfo {
       else this.ports.delete(port)
     }
     this.reserve(task, 1)
-    if (task.assignedGenericResources.length > 0) this.refresh(this.node)
+    if (task.assignedGenericResources.length > 0) this.countResources()
     return true
   }
 

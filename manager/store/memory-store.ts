@@ -24,6 +24,9 @@ export interface Proposer {
 /** The largest transaction: one entry of the log must not hold up the next. */
 const transactionBytesMax = 1.5 * 1024 * 1024
 
+/** With much less, messages crowd the loops out: at 8 ms, a new leader of 5,000 nodes took twice as long to place tasks. */
+const turnBudgetMs = 24
+
 /** Thrown for a transaction that is too large. `batch` then retries with half of it. */
 export class TransactionTooLargeError extends StatusError {
   constructor(bytes: number, bytesMax: number) {
@@ -77,7 +80,7 @@ export class MemoryStore implements Store, StoreMachine {
     options: { watchQueueLengthMax?: number } = {},
   ) {
     this.watchers = new WatchQueue<StoreEvent>(options.watchQueueLengthMax)
-    this.turns = new TurnBudget(clock)
+    this.turns = new TurnBudget(clock, turnBudgetMs)
   }
 
   view(): ReadTx {

@@ -1,8 +1,5 @@
 import type { Clock } from './clock.js'
 
-/** With much less, messages crowd the jobs out: at 8 ms, a new leader of 5,000 nodes took twice as long to place tasks. */
-const budgetMs = 24
-
 /**
  * Shares the turns of the event loop among long jobs. Each of them pauses after some milliseconds, but with a plain
  * `setImmediate` all would continue in the same turn, and a dozen together would block it.
@@ -12,7 +9,11 @@ export class TurnBudget {
   /** When the first job of this turn continued. */
   private startMs: number | undefined
 
-  constructor(private readonly clock: Clock) {}
+  constructor(
+    private readonly clock: Clock,
+    /** No job continues in a turn whose jobs have taken this long. */
+    private readonly budgetMs: number,
+  ) {}
 
   /** Resolves in the next turn of the event loop that has time left, in the order of the calls. */
   nextTurn(): Promise<void> {
@@ -27,7 +28,7 @@ export class TurnBudget {
       this.startMs = nowMs
       setImmediate(() => (this.startMs = undefined))
     }
-    if (nowMs - this.startMs < budgetMs) this.waiting.shift()?.()
+    if (nowMs - this.startMs < this.budgetMs) this.waiting.shift()?.()
     else setImmediate(this.continueOne)
   }
 }

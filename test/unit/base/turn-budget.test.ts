@@ -5,7 +5,7 @@ import { ManualClock } from '#test/support/manual-clock.js'
 /** Runs jobs of these durations, two steps each. Returns the jobs that ran in each turn of the event loop. */
 async function turnsOf(durationsMs: Record<string, number>): Promise<string[]> {
   const clock = new ManualClock()
-  const budget = new TurnBudget(clock)
+  const budget = new TurnBudget(clock, 24)
   const turns: string[] = []
   let isDone = false
   const count = (): void => {
