@@ -27,13 +27,16 @@ export const raftSettingsOf = ({ raft }: ClusterSpec): RaftSettings => ({
 
 /** Five seconds. */
 const largeElectionTicksMax = 55
+/** 18 seconds, for a million tasks. Busy managers have then stood still for 8 s. */
+const manyTasksElectionTicksMax = 200
 
 /**
  * The settings with a longer election timeout for a large swarm: a tick for every 50 nodes or 5,000 tasks. Its managers
  * pause longer to collect garbage, and a needless election makes all nodes start their sessions again.
  */
 export function forSwarmOf({ nodes, tasks }: { nodes: number; tasks: number }, settings: RaftSettings): RaftSettings {
-  const electionTicks = Math.min(largeElectionTicksMax, Math.floor(nodes / 50 + tasks / 5_000))
+  const taskTicks = Math.min(manyTasksElectionTicksMax, tasks / 5_000)
+  const electionTicks = Math.floor(Math.max(taskTicks, Math.min(largeElectionTicksMax, nodes / 50 + taskTicks)))
   return electionTicks > settings.electionTicks ? { ...settings, electionTicks } : settings
 }
 
