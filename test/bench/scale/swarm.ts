@@ -131,8 +131,16 @@ export class ScaleSwarm implements AsyncDisposable {
     for (const manager of this.managers) await manager.call('pauseProbe', false)
   }
 
+  /** Whether another manager has become the leader since the last call. `leader` is then that one. */
+  async hasNewLeader(): Promise<boolean> {
+    const before = this.leader
+    await this.findLeader()
+    return this.leader !== before
+  }
+
   /** Kills the leader. Resolves when another manager leads. */
   async killLeader(): Promise<void> {
+    await this.findLeader()
     const dead = this.leader
     this.managers.splice(this.managers.indexOf(dead), 1)
     await dead.kill()
