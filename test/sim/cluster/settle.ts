@@ -156,19 +156,21 @@ function feasible({ spec, updateStatus }: Service, lacksNode: boolean, hosts: nu
   const isPaused = updateStatus?.state === 'paused' || updateStatus?.state === 'rollback_paused'
   const { restart, resources } = spec.task
   const givesUp = restart?.condition !== 'any' || restart.maxAttempts > 0
-  const isHungry =
-    (resources?.reservations?.nanoCpus ?? 0) > 0 || spec.endpoint?.ports.some((port) => port.publishMode === 'host')
+  const reserves = (resources?.reservations?.nanoCpus ?? 0) > 0
+  const hasHostPort = spec.endpoint?.ports.some((port) => port.publishMode === 'host') === true
+  const isHungry = reserves || hasHostPort
   const replicas = spec.mode.kind === 'replicated' ? spec.mode.replicas : 0
   // A constraint may leave a single node, and hosts have room for two hungry tasks. Three services may be hungry.
   const isBound = (spec.task.placement?.constraints.length ?? 0) > 0
-  const replicasMax = Math.min(isBound ? 1 : 2, Math.floor((2 * hosts) / 3))
-  const isTooBig = replicas > replicasMax && (isHungry === true || (spec.task.placement?.maxReplicas ?? 0) > 0)
-  if (works && !isPaused && !givesUp && !isTooBig && !(isBound && (lacksNode || isHungry === true))) return undefined
+  // The two others may fill two hosts, and the scheduler moves no running task. A host's port is for one task only.
+  const hasOneNode = isBound || (reserves && hasHostPort && hosts < 4)
+  const replicasMax = Math.min(hasOneNode ? 1 : 2, Math.floor((2 * hosts) / 3))
+  const isTooBig = replicas > replicasMax && (isHungry || (spec.task.placement?.maxReplicas ?? 0) > 0)
+  if (works && !isPaused && !givesUp && !isTooBig && !(isBound && (lacksNode || isHungry))) return undefined
   const task = {
     ...spec.task,
     forceUpdate: spec.task.forceUpdate + 1,
-    ...((lacksNode || isHungry === true) &&
-      spec.task.placement && { placement: { ...spec.task.placement, constraints: [] } }),
+    ...((lacksNode || isHungry) && spec.task.placement && { placement: { ...spec.task.placement, constraints: [] } }),
     ...(restart && !isJob && { restart: { ...restart, condition: 'any' as const, maxAttempts: 0 } }),
   }
   const mode = isTooBig ? { kind: 'replicated' as const, replicas: replicasMax } : spec.mode
