@@ -6,7 +6,7 @@ import type { Service } from '#model/service.js'
 import { overlaps, parseSubnet } from '#model/subnet.js'
 import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import { TaskState } from '#model/task-state.js'
-import { pendingScheduling, type NetworkAttachment, type Task, type TaskStatus } from '#model/task.js'
+import { isWithdrawn, pendingScheduling, type NetworkAttachment, type Task, type TaskStatus } from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -106,6 +106,7 @@ class Allocator implements LoopHandler {
     if (change.table === 'task') {
       const task = change.object
       if (change.action === 'remove' || task.status.state > TaskState.running) this.releaseTask(task, nowMs)
+      else if (isWithdrawn(task)) this.checkRemovedNetworks(task)
       else if (task.status.state === TaskState.new && !this.stuckTasks.has(task.id)) this.tasks.add(task.id)
     } else if (change.table === 'service') {
       this.leases.sweepSoon()
@@ -174,6 +175,7 @@ class Allocator implements LoopHandler {
     try {
       // A network that has pools of a plugin is removed when these are back.
       const hasPools = this.leases.tend(network)
+      if (network.pendingDelete) removeWithdrawnTasks(tx, id)
       if (network.pendingDelete && isUnused(tx, id)) return hasPools ? undefined : tx.remove('network', id)
       if (isReady(network)) return void this.problems.delete(id)
       this.checkPredecessor(tx, network)
@@ -330,18 +332,19 @@ class Allocator implements LoopHandler {
     // It may have waited for addresses on any network.
     if (task.networks.length === 0) this.leases.sweepSoon()
     for (const { network } of task.networks) this.leases.sweepSoon(network.id)
-    // A task that never got its addresses keeps a network from being removed too.
-    for (const id of [
-      ...task.networks.map(({ network }) => network.id),
-      ...task.spec.networks.map(({ target }) => target),
-    ])
-      if (this.deps.store.view().get('network', id)?.pendingDelete) this.networks.add(id)
+    this.checkRemovedNetworks(task)
     if (!task.networks.some(({ network }) => isAllocated(network))) return
     this.state.detach(task.id, task.networks, nowMs)
     // A fixed address is free for the next task at once.
     if (task.spec.networks.some(({ addresses }) => addresses.length > 0)) this.retryTasks()
     // The address is free only after its rest: the timer retries.
     if (this.stuckTasks.size > 0) this.schedule()
+  }
+
+  /** The task may have been the last on a network that is being removed, even if it never got its addresses. */
+  private checkRemovedNetworks({ networks, spec }: Task): void {
+    for (const id of [...networks.map(({ network }) => network.id), ...spec.networks.map(({ target }) => target)])
+      if (this.deps.store.view().get('network', id)?.pendingDelete) this.networks.add(id)
   }
 
   private problem(id: string, why: string): void {
@@ -376,6 +379,11 @@ class Allocator implements LoopHandler {
       this.wake()
     })
   }
+}
+
+/** They would keep the network for as long as they are in the history. Each removal has it checked again for more. */
+function removeWithdrawnTasks(tx: WriteTx, networkId: string): void {
+  for (const { id } of tx.tasksUsing('network', networkId).filter(isWithdrawn).slice(0, batchMax)) tx.remove('task', id)
 }
 
 function* take(set: Set<string>, limit: number): Generator<string> {

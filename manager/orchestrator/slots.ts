@@ -1,7 +1,7 @@
 import { Availability, NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
+import { isWithdrawn, type Task } from '#model/task.js'
 
 /** The tasks in one slot of a service: a number, or a node for global services. */
 export type Slot = Task[]
@@ -45,10 +45,7 @@ export function isWanted(task: Pick<Task, 'desiredState' | 'jobIteration'>): boo
 
 /** Whether the task has ended, or will never start. */
 export function isOver(task: Pick<Task, 'status' | 'desiredState'>): boolean {
-  return (
-    task.status.state > TaskState.running ||
-    (task.status.state < TaskState.assigned && task.desiredState > TaskState.complete)
-  )
+  return task.status.state > TaskState.running || isWithdrawn(task)
 }
 
 /** Whether tasks must leave this node: it is gone, down or drained. */

@@ -88,6 +88,11 @@ export function isPlaced({ nodeId, status }: Pick<Task, 'nodeId' | 'status'>): b
   return nodeId !== '' && status.state >= TaskState.assigned && status.state <= TaskState.running
 }
 
+/** Whether the task was given up before a node got it. It keeps its state for good, because nobody reports its end. */
+export function isWithdrawn({ status, desiredState }: Pick<Task, 'status' | 'desiredState'>): boolean {
+  return status.state < TaskState.assigned && desiredState > TaskState.complete
+}
+
 /** The mounts of a task that need cluster volumes. */
 export function clusterMounts({ spec }: Pick<Task, 'spec'>): MountSpec[] {
   return (spec.container?.mounts ?? []).filter(({ type }) => type === 'cluster')

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import type { WriteTx } from '#manager/store/store.js'
 import { defaultIngressNetwork } from '#manager/allocator/initial-networks.js'
 import { vniOption } from '#model/network.js'
 import type { IpamConfig, Network, NetworkSpec } from '#model/network.js'
@@ -298,8 +299,9 @@ describe('the allocator', () => {
   it('removes a network whose last task never got an address', async () => {
     await using manager = await TestManager.lead(1)
     await addNetwork(manager, 'old', withSubnet('10.8.0.0/24'))
+    const networks = [...on('old').networks, ...on('missing').networks]
     await manager.store.update((tx) => {
-      tx.create('task', task('late', { spec: on('old'), desiredState: TaskState.shutdown }))
+      tx.create('task', task('late', { spec: { ...on('old'), networks } }))
       tx.update('network', { ...tx.get('network', 'old')!, pendingDelete: true })
     })
     await manager.quiet()
@@ -308,6 +310,27 @@ describe('the allocator', () => {
     await manager.quiet()
     assert.equal(manager.store.view().get('network', 'old'), undefined)
   })
+
+  for (const when of ['before', 'after'])
+    it(`removes a network although the history has a task that was given up ${when} that, without a node`, async () => {
+      await using manager = await TestManager.lead(0)
+      await addNetwork(manager, 'old', withSubnet('10.8.0.0/24'))
+      await manager.store.update((tx) => tx.create('task', task('unplaced', { spec: on('old') })))
+      await manager.quiet()
+      assert.equal(manager.store.view().get('task', 'unplaced')?.status.state, TaskState.pending)
+      const steps = [
+        (tx: WriteTx) => tx.update('task', { ...tx.get('task', 'unplaced')!, desiredState: TaskState.shutdown }),
+        (tx: WriteTx) => tx.update('network', { ...tx.get('network', 'old')!, pendingDelete: true }),
+      ]
+      for (const step of when === 'before' ? steps : steps.reverse()) {
+        assert.ok(manager.store.view().get('task', 'unplaced'))
+        await manager.store.update(step)
+        await manager.quiet()
+      }
+      assert.equal(manager.store.view().get('network', 'old'), undefined)
+      await addNetwork(manager, 'new', withSubnet('10.8.0.0/24'))
+      assert.equal(manager.store.view().get('network', 'new')?.ipam?.configs[0]?.subnet, '10.8.0.0/24')
+    })
 
   it('makes a network wait for the subnet of one that is being removed, and says so in its tasks', async () => {
     await using manager = await TestManager.lead(1)
