@@ -4,6 +4,7 @@ import type { Volume } from '#model/engine-api/volume.js'
 import { endpointRow, serviceRow } from '../support/network-rows.js'
 import { request } from 'node:http'
 import { serviceSpec as serviceSchema } from '#model/service.js'
+import { encodeVerbose } from '#api/networks/encode.js'
 import { apiRoutes } from '#api/routes.js'
 import { Router } from '#api/router.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
@@ -169,7 +170,7 @@ describe('the Engine API’s definition', function () {
       assert.deepEqual(verbose.Problems, ['not everything on a network can be reached: no buffer space'])
       assert.deepEqual(verbose.Services, {
         '': {
-          VIP: '<nil>',
+          VIP: '',
           Ports: [],
           LocalLBIndex: 0,
           Tasks: [{ Name: 'lone', EndpointID: 't2', EndpointIP: '10.0.1.4', Info: { 'Host IP': '192.0.2.1' } }],
@@ -181,6 +182,8 @@ describe('the Engine API’s definition', function () {
           Tasks: [{ Name: 'web.1.t1', EndpointID: 't1', EndpointIP: '10.0.1.3', Info: { 'Host IP': '192.0.2.1' } }],
         },
       })
+      const lone = { endpoints: [endpointRow('back', 't2', '10.0.1.4', { serviceId: '' })], services: [], peers: [] }
+      assert.equal(encodeVerbose(plainly, lone, '1.51').Services?.['']?.VIP, '<nil>')
       daemon.deps.networks.networks.delete(back.Id ?? '')
       await conforms('NetworkConnect', 200, { id }, '', { Container: 'c' })
       await conforms('NetworkDisconnect', 200, { id }, '', { Container: 'c' })

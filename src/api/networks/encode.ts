@@ -4,9 +4,10 @@ import type { SwarmIpam, SwarmNetwork } from '#model/engine-api/extensions.js'
 import type { Network as NetworkJson, NetworkServiceInfo, PeerInfo } from '#model/engine-api/network.js'
 import { askedIpam, type IpamConfig, type Network, type NetworkSpec } from '#model/network.js'
 import { driver as driverSchema, type Driver } from '#model/object.js'
-import type { NetworkEndpoint, NetworkRows, NetworkService } from '#model/network-table.js'
+import type { NetworkEndpoint, NetworkRows } from '#model/network-table.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import type { NetworkCreateBody } from './backend.js'
+import { atLeast, type ApiVersion } from '../versions.js'
 
 /** A cluster network in the output of `GET /networks`. */
 export function encodeClusterNetwork(network: Network): NetworkJson {
@@ -135,7 +136,9 @@ export function encodePeers({ peers }: NetworkRows): PeerInfo[] {
  * service have an empty name, as in Docker. Source of the format: `ServiceInfo` of Docker's Go client
  * (`api/types/network`).
  */
-export function encodeVerbose(network: NetworkJson, rows: NetworkRows): NetworkJson {
+export function encodeVerbose(network: NetworkJson, rows: NetworkRows, version: ApiVersion): NetworkJson {
+  // Go's texts for a missing address. Since 1.52 its client parses a `netip.Addr`, and fails on the older text.
+  const noAddress = atLeast(version, '1.52') ? '' : '<nil>'
   const hosts = new Map(rows.endpoints.map(({ nodeId, nodeAddress }) => [nodeId as string, nodeAddress]))
   const tasksOf = (serviceId: string): NetworkServiceInfo['Tasks'] =>
     rows.endpoints
@@ -146,20 +149,15 @@ export function encodeVerbose(network: NetworkJson, rows: NetworkRows): NetworkJ
   const entries = services.map((service, at): [string, NetworkServiceInfo] => [
     service.name,
     {
-      VIP: vipOf(service),
+      VIP: service.virtualIp || service.virtualIpv6 || noAddress,
       Ports: service.ports.map(({ targetPort, publishedPort }) => `Target: ${targetPort}, Publish: ${publishedPort}`),
       LocalLBIndex: balancerFirst + at,
       Tasks: tasksOf(service.serviceId),
     },
   ])
   const alone = tasksOf('')
-  if (alone.length > 0) entries.unshift(['', { VIP: '<nil>', Ports: [], LocalLBIndex: 0, Tasks: alone }])
+  if (alone.length > 0) entries.unshift(['', { VIP: noAddress, Ports: [], LocalLBIndex: 0, Tasks: alone }])
   return { ...network, Services: Object.fromEntries(entries) }
-}
-
-/** Go's text for a missing address. */
-function vipOf({ virtualIp, virtualIpv6 }: NetworkService): string {
-  return virtualIp || virtualIpv6 || '<nil>'
 }
 
 function encodeTask(

@@ -48,7 +48,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     const shown = rows
       ? { ...network, Peers: encodePeers(rows), ...(problems.length > 0 && { Problems: problems }) }
       : network
-    const answer = rows && verbose ? encodeVerbose(shown, rows) : shown
+    const answer = rows && verbose ? encodeVerbose(shown, rows, exchange.writtenFor) : shown
     const addresses = atLeast(exchange.version, '1.52') ? await addressesOf(network) : undefined
     if (!addresses) exchange.json(200, answer)
     else {
