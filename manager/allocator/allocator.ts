@@ -381,7 +381,10 @@ class Allocator implements LoopHandler {
   }
 }
 
-/** They would keep the network for as long as they are in the history. Each removal has it checked again for more. */
+/**
+ * Deletes a batch of the network's withdrawn tasks, which would otherwise block its removal while they are in the task
+ * history. Their deletion queues the network again, so the next transaction deletes the next batch.
+ */
 function removeWithdrawnTasks(tx: WriteTx, networkId: string): void {
   for (const { id } of tx.tasksUsing('network', networkId).filter(isWithdrawn).slice(0, batchMax)) tx.remove('task', id)
 }

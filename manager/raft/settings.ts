@@ -27,7 +27,7 @@ export const raftSettingsOf = ({ raft }: ClusterSpec): RaftSettings => ({
 
 /** Five seconds. */
 const largeElectionTicksMax = 55
-/** 18 seconds, for a million tasks. Busy managers have then stood still for 8 s. */
+/** 18 seconds, reached at a million tasks. Managers of that size have stalled for 8 s on an overloaded host. */
 const manyTasksElectionTicksMax = 200
 
 /**

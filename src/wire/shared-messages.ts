@@ -3,9 +3,12 @@ import { MessageWriter } from './message-writer.js'
 
 /** Longer messages are rarely repeated, and would fill the memory. */
 const bytesMax = 8 * 1024
-/** What is remembered of each type, enough for the services of a large swarm. With more, all is forgotten. */
-const contentsMax = 20_000
-const knownBytesMax = 8 * 1024 * 1024
+/**
+ * Each message type has a cache of decoded messages, which is emptied when it reaches one of these limits. They leave
+ * room for the specs of all services of a large swarm.
+ */
+const cachedMessagesMax = 20_000
+const cachedBytesMax = 8 * 1024 * 1024
 
 /** The parts of the library's reader that this file uses. */
 interface Reader {
@@ -74,7 +77,7 @@ function sharedDecoder(decode: Decode): Decode {
       return seen.message
     }
     const message = decode(reader, length, end, depth, target)
-    if (known.size >= contentsMax || knownBytes >= knownBytesMax) {
+    if (known.size >= cachedMessagesMax || knownBytes >= cachedBytesMax) {
       known.clear()
       knownBytes = 0
     }

@@ -111,7 +111,7 @@ async function measure(
     const result = await work()
     add(`${name}: stall`, 'ms', await swarm.longestMs('stallMs'))
     add(`${name}: pause of the garbage collector`, 'ms', await swarm.longestMs('collectionMs'))
-    // The figures up to here then include the return of all nodes.
+    // After an election all nodes reconnect, which distorts the figures of this phase.
     if (await swarm.hasNewLeader()) add(`${name}: needless change of the leader`, 'times', 1)
     for (const [role, manager] of profiled) {
       const file = join(profiles ?? '', `${name.replaceAll(' ', '-')}-${nodes}-${tasks}-${role}.cpuprofile`)

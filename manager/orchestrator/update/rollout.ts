@@ -317,7 +317,7 @@ export class Rollout {
 
   private watch(made: MadeTask): void {
     const others = this.made.get(made.slot)?.filter(({ taskId }) => taskId !== made.taskId) ?? []
-    // A spread would reserve room for 16 more.
+    // `concat` makes an array of the exact size. With a spread, V8 reserves 16 more elements for every slot.
     this.made.set(made.slot, others.concat(made))
     this.watched.add(made.slot)
   }

@@ -26,7 +26,7 @@ describe('messages that many others contain', () => {
       taskCodec.encode({ ...task('t', { serviceAnnotations: { name: `web-${at}`, labels: {} } }), meta }),
     )
     const decodeAll = (): unknown[] => encoded.map((bytes) => taskCodec.decode(bytes).serviceAnnotations)
-    // What earlier tests have left may be forgotten in the first round.
+    // Earlier tests share the decoder's cache. It may reach its limit and be emptied in this round, which is not compared.
     decodeAll()
     const known = new Set([...decodeAll(), ...decodeAll()])
     assert.equal(known.size, encoded.length)
