@@ -6,6 +6,7 @@ import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
+import { untilHandled } from '../support/signal-handler.js'
 import { printLogs } from './support.js'
 
 /** Creates a certificate authority, a server's certificate for the address, and a client's, with openssl. */
@@ -398,6 +399,7 @@ describe('the daemon: settings, signals, figures and TLS', function () {
     const options = ['-d', '--name', 'left', '--network', 'none', '--stop-signal', 'USR1']
     await host.docker('run', ...options, 'busybox', 'sh', '-c', loop)
     const pid = await host.docker('inspect', '--format', '{{.State.Pid}}', 'left')
+    await untilHandled(pid, 'USR1')
     const folders = ['--data-root', host.dataRoot, '--exec-root', host.execRoot, '--cgroup-parent', host.cgroupParent]
     const stopContainers = (): Promise<{ code: number | null; stderr: string }> =>
       host.run(process.execPath, [join(programsFolder, 'skepd'), 'stop-containers', ...folders])
@@ -417,6 +419,7 @@ describe('the daemon: settings, signals, figures and TLS', function () {
     const loop = 'trap "exit 0" TERM; while :; do sleep 0.1; done'
     await host.docker('run', '-d', '--name', 'stopped', '--network', 'none', 'busybox', 'sh', '-c', loop)
     const pid = await host.docker('inspect', '--format', '{{.State.Pid}}', 'stopped')
+    await untilHandled(pid, 'TERM')
     const programs = join(host.folder, 'programs')
     mkdirSync(programs)
     writeFileSync(join(programs, 'systemctl'), '#!/bin/sh\necho stopping\n', { mode: 0o755 })

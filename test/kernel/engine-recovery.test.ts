@@ -7,6 +7,7 @@ import { identify, isAlive, sendSignal } from '#engine/kernel/process.js'
 import { signalNumber } from '#engine/containers/signals.js'
 import { mountsBelow } from '#engine/kernel/mount.js'
 import { eventually } from '../support/eventually.js'
+import { untilHandled } from '../support/signal-handler.js'
 import {
   collect,
   endEngine,
@@ -239,6 +240,7 @@ describe('an engine after the death of its process', function () {
       HostConfig: { NetworkMode: 'none' },
     })
     await engine.start(missed)
+    await untilHandled(engine.find(missed).record.state.process?.pid, 'TERM')
     engine.context.exitWatch[Symbol.dispose]()
     const { process: init, conmon } = engine.find(id).record.state
     assert.equal(conmon && sendSignal(conmon, 9), true)

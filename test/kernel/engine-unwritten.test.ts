@@ -1,8 +1,9 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { eventually } from '../support/eventually.js'
+import { untilHandled } from '../support/signal-handler.js'
 import { endEngine, makeEngineFolder, openEngine, type EngineHost, runName } from '../support/engine-host.js'
 
 /** A state database that cannot store records of containers, as on a full disk. */
@@ -32,15 +33,8 @@ describe('containers whose records cannot be written', function () {
     }
     return { mend }
   }
-  /** Whether its program has a handler for this signal. */
-  const catches = (id: string, signal: number): Promise<unknown> =>
-    eventually('the signal is caught', () => {
-      const status = readFileSync(
-        `/proc/${(host as EngineHost).engine.find(id).record.state.process?.pid ?? 0}/status`,
-        'utf8',
-      )
-      return ((BigInt(`0x${/^SigCgt:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`) >> BigInt(signal - 1)) & 1n) === 1n
-    })
+  const catches = (id: string, signal: string): Promise<void> =>
+    untilHandled(host?.engine.find(id).record.state.process?.pid, signal)
   const start = async (name: string, script: string, policy: string): Promise<string> => {
     const { engine } = host as EngineHost
     const { Id: id = '' } = await engine.create(name, {
@@ -57,7 +51,7 @@ describe('containers whose records cannot be written', function () {
     const slow = await start('slow', 'trap "" TERM; while :; do sleep 0.05; done', 'unless-stopped')
     const quick = await start('quick', 'trap "exit 7" TERM; while :; do sleep 0.05; done', 'unless-stopped')
     const { engine } = host as EngineHost
-    await catches(quick, 15)
+    await catches(quick, 'TERM')
     refuseWrites()
     await engine.stop(slow, { timeoutSeconds: 0 })
     await engine.stop(quick)
@@ -97,7 +91,7 @@ describe('containers whose records cannot be written', function () {
     mend()
     await eventually('its record is written', () => records().get(stopped)?.state.status === 'exited')
     await eventually('and its exit forgotten', () => readdirSync(join(folder, runName, 'exits')).length === 0)
-    await catches(failing, 10)
+    await catches(failing, 'USR1')
     refuseWrites(1)
     await engine.kill(failing, 'USR1')
     await eventually(
@@ -111,7 +105,7 @@ describe('containers whose records cannot be written', function () {
   it('are restarted as soon as they can be', async () => {
     const id = await start('restarted', 'trap "exit 3" USR1; while :; do sleep 0.02; done', 'always')
     const { engine } = host as EngineHost
-    await catches(id, 10)
+    await catches(id, 'USR1')
     const { mend } = refuseWrites()
     await engine.kill(id, 'USR1')
     const { record } = engine.find(id)

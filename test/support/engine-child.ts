@@ -1,7 +1,6 @@
-import { readFileSync } from 'node:fs'
 import type { HostConfig } from '#model/engine-api/container.js'
-import { eventually } from './eventually.js'
 import { openEngine } from './engine-host.js'
+import { untilHandled } from './signal-handler.js'
 
 /**
  * A process with an engine that tests kill. It opens the engine of the folder in its first argument, starts the
@@ -41,15 +40,8 @@ for (const { name, cmd, policy, host: more, starting, stopped } of JSON.parse(te
   }
   await host.engine.start(id)
   if (!stopped) continue
-  const pid = host.engine.find(id).record.state.process?.pid
-  await eventually('it catches SIGTERM', () => catchesTerm(readFileSync(`/proc/${pid}/status`, 'utf8')))
+  await untilHandled(host.engine.find(id).record.state.process?.pid, 'TERM')
   await host.engine.stop(id)
 }
 process.stdout.write('ready\n')
 setInterval(() => undefined, 1000)
-
-/** Whether a process handles SIGTERM, according to its `status` in /proc: signal 15 is bit 14. */
-function catchesTerm(status: string): boolean {
-  const mask = /^SigCgt:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'
-  return ((BigInt(`0x${mask}`) >> 14n) & 1n) === 1n
-}
