@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import {
-  cpSync,
+  copyFileSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -302,7 +302,7 @@ async function addBusyboxLayer(snapshots: OverlaySnapshotter): Promise<void> {
   )
   for (const file of [...libraries, '/bin/busybox']) {
     mkdirSync(join(root, dirname(file)), { recursive: true })
-    cpSync(file, join(root, file), { dereference: true })
+    copyFileSync(file, join(root, file))
   }
   for (const applet of applets) symlinkSync('busybox', join(root, 'bin', applet))
   writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0:root:/root:/bin/sh\nwww:x:33:44:www:/var/www:/bin/sh\n')
