@@ -1,7 +1,7 @@
 import {
   createServer as createHttpServer,
   ServerResponse,
-  IncomingMessage,
+  type IncomingMessage,
   type Server,
   type ServerOptions,
 } from 'node:http'
@@ -20,6 +20,7 @@ import { grpcConnection, Review, type Reviewer } from './review.js'
 import type { Route } from './route.js'
 import { Router, type Match } from './router.js'
 import { bodyBeforeUpgrade } from './upgrade-body.js'
+import { requestClass, upgradeAfterHeaders } from './upgrade-request.js'
 import { apiVersionMax, splitVersion, writtenFor, type ApiVersion } from './versions.js'
 
 /** PEM texts. With `clientCa`, clients need a certificate from it (`--tlsverify`). */
@@ -113,8 +114,8 @@ export class ApiServer {
             : { ca: tls.clientCa, requestCert: true, rejectUnauthorized: true }),
         })
       : createHttpServer(options)
-    server.on('connection', (socket: Socket) => this.track(socket))
-    server.on('secureConnection', (socket: Duplex) => this.track(socket))
+    server.on('connection', (socket: Socket) => this.accept(socket))
+    server.on('secureConnection', (socket: Duplex) => this.accept(socket))
     server.on('request', (request, response) => {
       if (!this.answerAtOnce(request, response)) void this.serve(request, response, { body: request })
     })
@@ -138,7 +139,8 @@ export class ApiServer {
     return server
   }
 
-  private track(socket: Duplex): void {
+  private accept(socket: Duplex): void {
+    upgradeAfterHeaders(socket)
     this.sockets.add(socket)
     socket.once('close', () => this.sockets.delete(socket))
   }
@@ -322,24 +324,4 @@ function bodyWhenUsed(request: IncomingMessage, response: ServerResponse): Trans
 function splitQuery(url: string): [path: string, query: string] {
   const at = url.indexOf('?')
   return at < 0 ? [url, ''] : [url.slice(0, at), url.slice(at + 1)]
-}
-
-/**
- * Creates the class of a server's requests. Node.js passes the raw connection on if a request has the headers
- * `Connection: Upgrade` and `Upgrade`. Docker's clients omit one or both of them when they take the connection over,
- * and others (Java's) send them with every request. So `takesConnection` decides, once the headers are there.
- */
-function requestClass(takesConnection: (request: IncomingMessage) => boolean): typeof IncomingMessage {
-  return class extends IncomingMessage {
-    private answer: boolean | undefined = undefined
-
-    /** Node.js reads this after parsing the headers. */
-    get upgrade(): boolean {
-      this.answer ??= takesConnection(this)
-      return this.answer
-    }
-
-    /** Node.js sets this from the headers. */
-    set upgrade(_value: boolean) {}
-  }
 }
