@@ -12,6 +12,7 @@ import {
   symlinkSync,
   utimesSync,
   writeFileSync,
+  type Stats,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -79,8 +80,10 @@ describe('copies from an image into a volume', () => {
         utimesSync(join(folder, `image/sub/f${n}`), 1, 1)
       }
       const sub = join(disk, 'sub')
+      // Newer versions of libuv give a copy its time before its content, and writing changes the time again.
+      const isWhole = ({ size, mtimeMs }: Stats): boolean => size === 1 && mtimeMs === 1000
       const whole = (): string | undefined =>
-        existsSync(sub) ? readdirSync(sub).find((name) => statSync(join(sub, name)).mtimeMs === 1000) : undefined
+        existsSync(sub) ? readdirSync(sub).find((name) => isWhole(statSync(join(sub, name)))) : undefined
       const copying = copyTree(join(folder, 'image'), disk)
       while (!whole()) await new Promise((resolve) => setImmediate(resolve))
       const written = whole() as string

@@ -4,6 +4,7 @@ import { parseCall, printAnswer } from '#cli/build/call.js'
 import { warningsText } from '#cli/build/display/warnings.js'
 import { BuildProgress } from '#buildkit/progress.js'
 import { decodeStatus } from '#cli/build/display/solve-status.js'
+import { bufferedText } from '../../support/buffered-text.js'
 import { ManualClock } from '../../support/manual-clock.js'
 
 const source = { filename: 'Dockerfile', data: Buffer.from('FROM a\nCMD x\n').toString('base64') }
@@ -18,7 +19,7 @@ function printed(text: string, results: { warnings: unknown[]; buildError?: unkn
     'result.statuscode': results.warnings.length > 0 ? '1' : '0',
   }
   const code = printAnswer(call, parts, stdout)
-  return { out: String(stdout.read() ?? ''), code }
+  return { out: bufferedText(stdout), code }
 }
 
 describe('skep build --call', () => {

@@ -11,6 +11,7 @@ import { TerminalDisplay } from '#cli/build/display/terminal-display.js'
 import { plainLine, textWidth } from '#cli/terminal-text.js'
 import { excerptOf, DockerfileError } from '#model/dockerfile-error.js'
 import type { BuildMessage, StepEvent } from '#model/engine-api/build.js'
+import { bufferedText } from '../../support/buffered-text.js'
 import { ManualClock } from '../../support/manual-clock.js'
 
 /** A stream that keeps what is written. */
@@ -18,7 +19,7 @@ class Screen extends PassThrough {
   columns = 60
   rows = 12
   text(): string {
-    return String(this.read() ?? '')
+    return bufferedText(this)
   }
 }
 

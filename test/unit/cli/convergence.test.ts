@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import { drawnBar, ProgressLines } from '#cli/progress/lines.js'
+import { bufferedText } from '../../support/buffered-text.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -289,11 +290,11 @@ describe('progress lines', () => {
     const out = Object.assign(new PassThrough(), { isTTY: true, columns: 20, rows: 3 })
     const lines = new ProgressLines(out)
     for (const id of ['a', 'b', 'c', 'd']) lines.show({ id, text: 'Pulling a layer of this image' })
-    assert.doesNotMatch(String(out.read()), /[^\n\r\u001b]{24}/)
+    assert.doesNotMatch(bufferedText(out), /[^\n\r\u001b]{24}/)
     lines.show({ id: 'a', text: 'Pull complete' })
     lines.show({ id: 'd', text: 'Pull complete' })
-    assert.equal(String(out.read()), '\u001b[1A\u001b[2K\rd: Pull complete \r\u001b[1B')
+    assert.equal(bufferedText(out), '\u001b[1A\u001b[2K\rd: Pull complete \r\u001b[1B')
     lines.show({ text: 'Done' })
-    assert.equal(String(out.read()), 'a: Pull complete \nDone\n')
+    assert.equal(bufferedText(out), 'a: Pull complete \nDone\n')
   })
 })

@@ -3,6 +3,7 @@ import { PassThrough } from 'node:stream'
 import type { Context } from '#cli/context.js'
 import { followConvergence } from '#cli/progress/converge.js'
 import { systemClock } from '#sys/system-clock.js'
+import { bufferedText } from '../../support/buffered-text.js'
 
 describe('Ctrl-C while a service converges', () => {
   it('ends the command but not the operation, even if the daemon does not answer', async () => {
@@ -24,7 +25,7 @@ describe('Ctrl-C while a service converges', () => {
     await followed
     assert.equal(handler, undefined, 'the signal handler is removed')
     assert.match(
-      String(stdout.read()),
+      bufferedText(stdout),
       /Operation continuing in background\.\nUse `skep service ps web` to check progress\./,
     )
   })
