@@ -18,6 +18,7 @@ export interface SeedsOptions {
 /** A seed that runs or sleeps for longer has an endless loop, or waits for something that never comes. */
 const seedMsMax = 120_000
 const watchEveryMs = 5_000
+const progressEveryMs = 60_000
 /** Stacks and young garbage take a tenth of the time. The command that repeats a seed prints the stacks. */
 const nodeFlags = ['--stack-trace-limit=0', '--min-semi-space-size=32', '--max-semi-space-size=32']
 
@@ -43,6 +44,10 @@ async function runWith(program: string, { first, count, turns, jobs }: SeedsOpti
   const repeat = (seed: number): string => `npm run sim -- --seed ${seed} --turns ${turns} --events`
   const stop = (): void => void (last = next)
   process.once('SIGINT', stop).once('SIGTERM', stop)
+  const progress = setInterval(() => {
+    const leftMinutes = Math.ceil((((performance.now() - startedMs) / Math.max(1, done)) * (count - done)) / 60_000)
+    console.error(`${done} of ${count} seeds, ${broken.length} with a broken promise, about ${leftMinutes} min left`)
+  }, progressEveryMs).unref()
   const work = async (): Promise<void> => {
     let child: ChildProcess | undefined
     while (next < last) {
@@ -58,6 +63,7 @@ async function runWith(program: string, { first, count, turns, jobs }: SeedsOpti
     child?.disconnect()
   }
   await Promise.all(Array.from({ length: Math.min(jobs, count) }, work))
+  clearInterval(progress)
   process.off('SIGINT', stop).off('SIGTERM', stop)
   for (const { seed, what } of broken) console.log(`${what.slice(0, 200)}\n  ${repeat(seed)}`)
   const perHour = Math.round((done / (performance.now() - startedMs)) * 3_600_000)
