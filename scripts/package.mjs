@@ -19,6 +19,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { downloadNode } from './download-node.mjs'
 import { isNeededAtRuntime } from './package/runtime-files.mjs'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
@@ -26,7 +27,7 @@ const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 const { version, description } = manifest
 const out = join(root, 'dist/packages')
 const work = join(root, '.cache/package')
-/** The line with long-term support that starts fastest. The npm registry has its programs as packages. */
+/** The line with long-term support that starts fastest. */
 const nodeVersion = '24.24.0'
 const cpus = { amd64: 'x64', arm64: 'arm64' }
 const native = ['koffi', 'lmdb', 'node-unix-socket']
@@ -70,23 +71,6 @@ function run(program, args, options = {}) {
   return stdout
 }
 
-/** Node.js for a processor, downloaded once. Returns the program's path. */
-function node(cpu) {
-  const folder = join(work, `node-linux-${cpu}-${nodeVersion}`)
-  const program = join(folder, 'package/bin/node')
-  if (!existsSync(program)) {
-    console.log(`downloading Node.js ${nodeVersion} for ${cpu}`)
-    mkdirSync(folder, { recursive: true })
-    const [name] = run('npm', ['pack', '--silent', `node-linux-${cpu}@${nodeVersion}`], { cwd: folder })
-      .trim()
-      .split('\n')
-      .slice(-1)
-    run('tar', ['-xzf', name, 'package/bin/node', 'package/LICENSE'], { cwd: folder })
-    rmSync(join(folder, name))
-  }
-  return program
-}
-
 /** Packages with native code for another processor, of the versions in package-lock.json. */
 function foreignPackages(cpu) {
   const folder = join(work, `npm-${cpu}`)
@@ -121,7 +105,7 @@ function tree(arch) {
     mkdirSync(dirname(whole), { recursive: true })
     return whole
   }
-  const program = node(cpu)
+  const program = downloadNode(work, nodeVersion, cpu)
   // The compiled code beside the program is for the Node.js that wrote it.
   const builder = cpu === process.arch ? program : process.execPath
   run(builder, [join(root, 'scripts/build.mjs'), at(`${home}/.`)], {

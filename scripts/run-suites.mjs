@@ -12,6 +12,7 @@ import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { downloadNode } from './download-node.mjs'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const results = process.env.SKEP_SUITE_RESULTS ?? join(root, '.cache/results')
@@ -65,7 +66,8 @@ function start(name, shared, program, args) {
 }
 
 /** Runs the tests of a folder, or only those in `files`. */
-async function suite(name, shared, folder, timeoutMs, { limitMs = maxMs, files = ['**/*.test.ts'] } = {}) {
+async function suite(name, shared, folder, timeoutMs, settings = {}) {
+  const { limitMs = maxMs, files = ['**/*.test.ts'], node = process.execPath } = settings
   if (!existsSync(join(root, folder)) && !existsSync(folder)) return
   const started = performance.now()
   const report = join(results, `${name}.json`)
@@ -74,7 +76,7 @@ async function suite(name, shared, folder, timeoutMs, { limitMs = maxMs, files =
     `${key}=${value}`,
   ])
   // Do not use mocha's own program: it starts another process, which could not be killed from here.
-  const { child, printed } = start(name, shared, process.execPath, [
+  const { child, printed } = start(name, shared, node, [
     '--import',
     'tsx',
     mocha,
@@ -160,6 +162,22 @@ const endToEndBesideOthers = [
 const endToEndAlone = (file) => file.endsWith('.test.ts') && !endToEndBesideOthers.flat().includes(file)
 const endToEnd = (name, shared, files) => suite(name, shared, 'test/e2e', 180_000, { files })
 
+/** The newest line with long-term support. */
+const newestNodeVersion = '26.15.1'
+
+/** Tests the API's server and client with another Node.js, because they depend on details of its HTTP parser. */
+async function withNewestNode(name, shared) {
+  let node
+  try {
+    node = downloadNode(join(root, '.cache'), newestNodeVersion, process.arch)
+  } catch (thrown) {
+    totals.failed++
+    failures.push(`${name}: cannot download Node.js ${newestNodeVersion}: ${thrown.message}`)
+    return
+  }
+  await suite(name, shared, 'test/unit', 20_000, { node, files: ['api/**/*.test.ts', 'client/**/*.test.ts'] })
+}
+
 const all = {
   types: (shared) =>
     check('types', shared, process.execPath, [
@@ -171,6 +189,7 @@ const all = {
   format: (shared) => check('format', shared, join(root, 'node_modules/.bin/biome'), ['format', '.']),
   lint: (shared) => check('lint', shared, join(root, 'node_modules/.bin/oxlint'), []),
   unit: (shared) => suite('unit', shared, 'test/unit', 20_000),
+  'newest-node': (shared) => withNewestNode('newest-node', shared),
   sim: (shared) => suite('sim', shared, 'test/sim', 60_000),
   conformance: (shared) => suite('conformance', shared, 'test/conformance', 60_000),
   kernel: (shared) => suite('kernel', shared, 'test/kernel', 60_000),
@@ -182,7 +201,18 @@ const all = {
 /** Only when they are named, because an emulated machine is slow. */
 const optional = ['host']
 /** Two of these run at a time. The next one starts when one ends, so the long ones come first. */
-const besideOthers = ['kernel', 'e2e-1', 'e2e-2', 'unit', 'sim', 'conformance', 'types', 'lint', 'format']
+const besideOthers = [
+  'kernel',
+  'e2e-1',
+  'e2e-2',
+  'unit',
+  'sim',
+  'conformance',
+  'newest-node',
+  'types',
+  'lint',
+  'format',
+]
 const alone = ['e2e-3', 'host']
 const wanted = process.argv.slice(2).flatMap((name) => (name === 'e2e' ? ['e2e-1', 'e2e-2', 'e2e-3'] : [name]))
 const folders = wanted.filter((one) => one.includes('=')).map((one) => one.split('=', 2))
