@@ -66,9 +66,10 @@ function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
   const update: Handler = async (exchange) => {
     const { query } = exchange
     const version = query.wholeNeeded('version', 'service version')
-    const rollback = query.text('rollback')
-    if (rollback !== undefined && rollback !== 'previous')
-      throw invalid(`unrecognized rollback option ${rollback}: use "previous"`)
+    // Docker's documentation does not name `none`, but its daemon takes it, and its client 29.5 always sends it.
+    const rollback = query.text('rollback') ?? 'none'
+    if (rollback !== 'none' && rollback !== 'previous')
+      throw invalid(`unrecognized rollback option ${rollback}: use "previous" or "none"`)
     const authFrom = query.text('registryAuthFrom')
     if (authFrom !== undefined && authFrom !== 'spec' && authFrom !== 'previous-spec') {
       throw invalid(`unsupported registryAuthFrom ${authFrom}: use "spec" or "previous-spec"`)
@@ -80,7 +81,7 @@ function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
     // Without new credentials, the service keeps its own.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = givenAuth(exchange.headers) ?? known?.task.container?.registryAuth
-    await control.updateService(service.id, version, withAuth(spec, auth), rollback !== undefined)
+    await control.updateService(service.id, version, withAuth(spec, auth), rollback === 'previous')
     exchange.json(200, { Warnings: [] })
   }
 
