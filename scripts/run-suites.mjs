@@ -8,7 +8,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, rmSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { delimiter, dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
@@ -55,8 +55,12 @@ async function check(name, shared, program, args) {
 }
 
 /** Starts a program. If others run beside it (`shared`), each line that it prints begins with its name. */
-function start(name, shared, program, args) {
-  const child = spawn(program, args, { cwd: root, stdio: ['inherit', ...Array(2).fill(shared ? 'pipe' : 'inherit')] })
+function start(name, shared, program, args, env) {
+  const child = spawn(program, args, {
+    cwd: root,
+    env,
+    stdio: ['inherit', ...Array(2).fill(shared ? 'pipe' : 'inherit')],
+  })
   for (const stream of [child.stdout, child.stderr]) {
     if (stream) createInterface({ input: stream }).on('line', (line) => console.log(`${name} | ${line}`))
   }
@@ -67,7 +71,7 @@ function start(name, shared, program, args) {
 
 /** Runs the tests of a folder, or only those in `files`. */
 async function suite(name, shared, folder, timeoutMs, settings = {}) {
-  const { limitMs = maxMs, files = ['**/*.test.ts'], node = process.execPath } = settings
+  const { limitMs = maxMs, files = ['**/*.test.ts'], node = process.execPath, env } = settings
   if (!existsSync(join(root, folder)) && !existsSync(folder)) return
   const started = performance.now()
   const report = join(results, `${name}.json`)
@@ -76,7 +80,7 @@ async function suite(name, shared, folder, timeoutMs, settings = {}) {
     `${key}=${value}`,
   ])
   // Do not use mocha's own program: it starts another process, which could not be killed from here.
-  const { child, printed } = start(name, shared, node, [
+  const args = [
     '--import',
     'tsx',
     mocha,
@@ -90,7 +94,8 @@ async function suite(name, shared, folder, timeoutMs, settings = {}) {
     join(root, 'scripts/mocha-reporter.cjs'),
     ...options,
     ...files.map((file) => `${folder}/${file}`),
-  ])
+  ]
+  const { child, printed } = start(name, shared, node, args, env)
   const { how, hung } = await ended(child, report, limitMs)
   await printed()
   const seconds = ((performance.now() - started) / 1000).toFixed(1)
@@ -160,7 +165,12 @@ const endToEndBesideOthers = [
   ],
 ].map((names) => names.map((name) => `${name}.test.ts`))
 const endToEndAlone = (file) => file.endsWith('.test.ts') && !endToEndBesideOthers.flat().includes(file)
-const endToEnd = (name, shared, files) => suite(name, shared, 'test/e2e', 180_000, { files })
+/** Prefers the current docker client that `setup.sh` installs. The other suites use the machine's, which is often older. */
+const withCurrentDocker = {
+  ...process.env,
+  PATH: [join(root, '.cache/docker-29/bin'), process.env.PATH].join(delimiter),
+}
+const endToEnd = (name, shared, files) => suite(name, shared, 'test/e2e', 180_000, { files, env: withCurrentDocker })
 
 /** The newest line with long-term support. */
 const newestNodeVersion = '26.15.1'

@@ -8,7 +8,7 @@
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
-# tests also get three programs from conda-forge, in .cache. It changes no
+# tests also get four programs from conda-forge, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
 # install, and stops if a program is missing.
 set -euo pipefail
@@ -135,6 +135,13 @@ if [ $with_test = 1 ] && [ ! -x .cache/tools/bin/grype ] && command -v micromamb
   say "installing grype, trivy and cosign from conda-forge into .cache/tools"
   micromamba create -y -q -p "$PWD/.cache/tools" -c conda-forge grype=0.110.0 trivy=0.70.0 cosign=3.0.4 >/dev/null ||
     say "they could not be installed"
+fi
+
+# A current docker client for the end-to-end tests. Without it they use the machine's, as the other suites do.
+if [ $with_test = 1 ] && [ ! -x .cache/docker-29/bin/docker ] && command -v micromamba >/dev/null 2>&1; then
+  say "installing Docker 29's client from conda-forge into .cache/docker-29"
+  micromamba create -y -q -p "$PWD/.cache/docker-29" -c conda-forge docker-cli=29.5.2 >/dev/null ||
+    say "it could not be installed"
 fi
 
 # Two thirds of the packages are compilers, linters and clients, which only the tests need.

@@ -1,14 +1,13 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exec } from '#sys/exec.js'
+import { docker } from '../support/docker-client.js'
 import { FakeDaemon } from '../support/fake-backends.js'
 import { serviceSpec, task } from '../support/objects.js'
 import { TaskState } from '#model/task-state.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
-
-const docker = ['/usr/local/bin/docker', '/usr/bin/docker'].find((path) => existsSync(path))
 
 /** The real docker client against the API with fake backends. */
 describe('the docker client', function () {
@@ -18,7 +17,7 @@ describe('the docker client', function () {
 
   before(function () {
     if (docker !== undefined) return
-    console.warn('SKIPPED: no docker client at /usr/local/bin/docker or /usr/bin/docker')
+    console.warn('SKIPPED: there is no docker client: run scripts/setup.sh --test')
     this.skip()
   })
   beforeEach(async () => {
@@ -120,7 +119,7 @@ describe('the docker client', function () {
 
   it('handles images, networks and volumes', async () => {
     daemon.deps.images.add('app:v1')
-    assert.match(await ok(['images']), /app +v1/)
+    assert.match(await ok(['images']), /app( +|:)v1/)
     await ok(['tag', 'app:v1', 'registry.local:5000/team/app:v2'])
     await ok(['image', 'inspect', 'registry.local:5000/team/app:v2'])
     assert.match(await ok(['image', 'history', 'app:v1']), /sh/)

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { pathWithDocker } from '../support/docker-client.js'
 import { startLab } from './support.js'
 
 /** Debian's python3-docker: containers, execs, volumes, networks, images, events, and a service. */
@@ -156,7 +157,7 @@ describe('SDKs', function () {
       `#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift 2\n${far}\neval "$*"\n`,
       { mode: 0o755 },
     )
-    const env = { DOCKER_HOST: 'ssh://ann@far:2222', HOME: host.folder, PATH: `${folder}:${process.env['PATH'] ?? ''}` }
+    const env = { DOCKER_HOST: 'ssh://ann@far:2222', HOME: host.folder, PATH: `${folder}:${pathWithDocker}` }
     const skep = [process.execPath, join(programsFolder, 'skep')]
     for (const [program = '', ...words] of [['docker'], skep]) {
       const { code, stdout, stderr } = await host.run(

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
@@ -7,13 +7,13 @@ import { credentialsOf, imagesBackend } from '#daemon/backends/images.js'
 import type { ImageInspect } from '#model/engine-api/image.js'
 import { exec } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
+import { docker } from '../support/docker-client.js'
 import { FakeDaemon, fakeDeps } from '../support/fake-backends.js'
 import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/image-archive.js'
 import { RegistryHost } from '../support/registry-host.js'
 import { RegistryProcess, registryProgram } from '../support/registry-process.js'
 import { tarOf } from '../support/tar.js'
 
-const docker = ['/usr/local/bin/docker', '/usr/bin/docker'].find((path) => existsSync(path))
 const base = [{ name: 'bin/sh', content: 'shell', mode: 0o755 }]
 const app: TestImage = {
   names: ['app:1'],

@@ -6,6 +6,7 @@ import { Socket } from 'node:net'
 import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
+import { pathWithDocker } from '../support/docker-client.js'
 import { programsFolder } from './lab-paths.js'
 import { LabDaemon } from './lab-daemon.js'
 import type { Underlay } from './underlay.js'
@@ -221,6 +222,7 @@ export class LabHost {
 export function environment(folder: string): NodeJS.ProcessEnv {
   const env: NodeJS.ProcessEnv = {
     ...process.env,
+    PATH: pathWithDocker,
     DOCKER_CONFIG: join(folder, 'docker-config'),
     SKEP_CONFIG: join(folder, 'skep-config'),
   }

@@ -1,0 +1,12 @@
+import { existsSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+
+/** On a machine without `docker`, `scripts/setup.sh --test` extracts Debian's into this folder. */
+const extracted = join(import.meta.dirname, '../../.cache/docker/usr/bin')
+const folders = [...(process.env['PATH']?.split(delimiter) ?? []), extracted]
+
+/** The PATH, with the extracted client at its end. */
+export const pathWithDocker = folders.join(delimiter)
+
+/** The path of Docker's client. Undefined if there is none. */
+export const docker = folders.map((folder) => join(folder, 'docker')).find((path) => existsSync(path))
