@@ -2,7 +2,7 @@ import { invalid, kindOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { taskSpecsEqual } from '#model/equality.js'
 import { taskName, type Task } from '#model/task.js'
-import { taskStateName } from '#model/task-state.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
 import type { Filters } from '../filters.js'
 import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
@@ -37,12 +37,13 @@ function taskHandlers(swarm: SwarmBackend) {
       ...(serviceId !== undefined && { serviceId }),
       ...(nodeIdAlone !== undefined && { nodeId: nodeIdAlone }),
     })
-    const found = tasks.filter(
+    const matching = tasks.filter(
       (task) =>
         (!serviceIds || serviceIds.includes(task.serviceId)) &&
         (!nodeIds || nodeIds.includes(task.nodeId)) &&
         passes(task, filters),
     )
+    const found = serviceIds ? matching : await withoutRemains(control, matching)
     const upToDate = filters.flag('_up-to-date')
     const kept = upToDate === undefined ? found : await keepUpToDate(control, found, upToDate)
     exchange.json(200, kept.map(encodeTask))
@@ -83,6 +84,18 @@ function passes(task: Task, filters: Filters): boolean {
     filters.exact('desired-state', taskStateName(task.desiredState)) &&
     (filters.has('runtime') ? filters.exact('runtime', runtime) : runtime === 'container')
   )
+}
+
+/**
+ * Leaves out the ended tasks of removed services, which are about to be deleted. `docker stack rm --detach=false` counts
+ * the answers that have an ended task, until that count equals the number of tasks (`waitOnTasks` in docker/cli). Once it
+ * has seen one, it may stop too early, or never.
+ */
+async function withoutRemains(control: Control, tasks: Task[]): Promise<Task[]> {
+  const hasEnded = (task: Task): boolean => task.serviceId !== '' && task.status.state > TaskState.running
+  if (!tasks.some(hasEnded)) return tasks
+  const services = new Set<string>((await control.listServices()).map(({ id }) => id))
+  return tasks.filter((task) => !hasEnded(task) || services.has(task.serviceId))
 }
 
 /** Selects tasks of their service's current spec, or the others. */

@@ -54,20 +54,6 @@ describe('the API server', () => {
     return { socket, received: () => text, ended }
   }
 
-  it('rolls a service back only with `rollback=previous`, and takes `none` for an update', async () => {
-    daemon.deps.swarm.state = 'manager'
-    const { services, rollbacks } = daemon.deps.swarm.theControl
-    const spec = { Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'app:v1' } } }
-    const { ID: id } = JSON.parse((await call('POST', '/services/create', spec)).text) as { ID: string }
-    const update = (rollback: string): Promise<Answer> =>
-      call('POST', `/services/${id}/update?version=${services.get(id)?.meta.version}&rollback=${rollback}`, spec)
-    for (const rollback of ['', 'none']) assert.equal((await update(rollback)).status, 200)
-    assert.equal(message(await update('last')), 'unrecognized rollback option last: use "previous" or "none"')
-    assert.deepEqual(rollbacks, [])
-    assert.equal((await update('previous')).status, 200)
-    assert.deepEqual(rollbacks, [id])
-  })
-
   describe('versions', () => {
     it('answers pings with the version headers, for HEAD too', async () => {
       daemon.deps.swarm.info = () => Promise.reject(new Error('this is too much work for a ping'))

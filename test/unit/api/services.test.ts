@@ -1,0 +1,55 @@
+import { strict as assert } from 'node:assert'
+import { request } from 'node:http'
+import { json } from 'node:stream/consumers'
+import type { ServiceId } from '#model/ids.js'
+import { TaskState } from '#model/task-state.js'
+import { FakeDaemon } from '../../support/fake-backends.js'
+import { task } from '../../support/objects.js'
+
+describe('services and tasks in the API', () => {
+  const spec = { Name: 'web', TaskTemplate: { ContainerSpec: { Image: 'app:v1' } } }
+  let daemon: FakeDaemon
+  let id: ServiceId
+
+  const call = <T>(method: string, path: string, body?: object): Promise<T> =>
+    new Promise((resolve, reject) => {
+      const options = { socketPath: daemon.socketPath, method, path, headers: { 'Content-Type': 'application/json' } }
+      request({ ...options, agent: false }, (answer) => resolve(json(answer) as Promise<T>))
+        .on('error', reject)
+        .end(JSON.stringify(body))
+    })
+
+  beforeEach(async () => {
+    daemon = await FakeDaemon.start()
+    daemon.deps.swarm.state = 'manager'
+    id = (await call<{ ID: ServiceId }>('POST', '/services/create', spec)).ID
+  })
+  afterEach(() => daemon[Symbol.asyncDispose]())
+
+  it('are rolled back only with `rollback=previous`, and updated with `none`', async () => {
+    const { services, rollbacks } = daemon.deps.swarm.theControl
+    const update = (rollback: string): Promise<object> =>
+      call('POST', `/services/${id}/update?version=${services.get(id)?.meta.version}&rollback=${rollback}`, spec)
+    for (const rollback of ['', 'none']) assert.deepEqual(await update(rollback), { Warnings: [] })
+    assert.deepEqual(await update('last'), { message: 'unrecognized rollback option last: use "previous" or "none"' })
+    assert.deepEqual(rollbacks, [])
+    assert.deepEqual(await update('previous'), { Warnings: [] })
+    assert.deepEqual(rollbacks, [id])
+  })
+
+  it('list the tasks of a removed service only until they have ended', async () => {
+    const { tasks, theCluster } = daemon.deps.swarm.theControl
+    const removed = 'removed' as ServiceId
+    for (const [name, serviceId, state] of [
+      ['history', id, TaskState.failed],
+      ['stopping', removed, TaskState.running],
+      ['stopped', removed, TaskState.shutdown],
+    ] as const)
+      tasks.set(name, { ...task(name, { serviceId, status: { ...task(name).status, state } }), meta: theCluster.meta })
+    const listed = await call<{ ID: string }[]>('GET', '/tasks')
+    assert.deepEqual(
+      listed.map(({ ID }) => ID),
+      ['history', 'stopping'],
+    )
+  })
+})
