@@ -4,6 +4,7 @@ import { chmodSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { buildFolder } from '../support/build-folder.js'
 import { eventually } from '../support/eventually.js'
 import { printLogs, removeContainers, startLab } from './support.js'
@@ -276,7 +277,9 @@ describe('builds, by the docker client', function () {
       ...['events', '--since', since, '--until', String(Date.now() / 1000 + 0.001)],
       ...['--filter', `image=${piped.stdout.trim()}`, '--format', '{{.Type}} {{.Action}}'],
     )
-    assert.deepEqual(events.match(/^image .*$/gm), ['image create', 'image tag'])
+    // Clients before API 1.46 get no event for a new image.
+    const created = (await dockerIsAtLeast(27)) ? ['image create'] : []
+    assert.deepEqual(events.match(/^image .*$/gm), [...created, 'image tag'])
   })
 
   it('ends with its client', async () => {

@@ -395,7 +395,7 @@ describe('builds, by a client of BuildKit', function () {
     const { answer, error } = await buildx.build(attributes, { type: 'image', attrs: { name: 'both:1' } })
     assert.equal(error, undefined)
     assert.equal(
-      await host.docker('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'both:1'),
+      await host.skep('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'both:1'),
       answer['containerimage.digest'],
     )
     for (const [platform, text] of [

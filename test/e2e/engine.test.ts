@@ -6,6 +6,7 @@ import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { busyboxArchive, busyboxRootfs } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { printLogs, removeContainers, startLab } from './support.js'
@@ -317,7 +318,9 @@ describe('containers and images, by the docker client', function () {
     const since = String(Date.now() / 1000)
     await host.docker('volume', 'create', 'spare')
     await host.docker('network', 'create', 'spare')
-    assert.match(await host.docker('volume', 'prune', '-f', '--all'), /spare/)
+    // Older clients always prune named volumes too.
+    const all = (await dockerIsAtLeast(23)) ? ['--all'] : []
+    assert.match(await host.docker('volume', 'prune', '-f', ...all), /spare/)
     assert.match(await host.docker('network', 'prune', '-f'), /spare/)
     const events = await host.docker(
       'events',

@@ -115,12 +115,9 @@ describe('the examples, with skep from its npm package', function () {
 
     // Docker's client deploys the same file as the same stack, and can remove and create it again.
     const compose = join(folder, 'compose.yml')
-    await first.docker('stack', 'deploy', '--detach=true', '--resolve-image=never', '-c', compose, 'shop')
+    await first.docker('stack', 'deploy', '--resolve-image=never', '-c', compose, 'shop')
     assert.equal(await first.skep('stack', 'ps', '-q', 'shop'), tasks, 'nor does the other client')
-    for (const again of [
-      () => first.docker('stack', 'deploy', '--detach=true', '-c', compose, 'shop'),
-      () => run(first, deploy),
-    ]) {
+    for (const again of [() => first.docker('stack', 'deploy', '-c', compose, 'shop'), () => run(first, deploy)]) {
       await first.docker('stack', 'rm', 'shop')
       await again()
       await Promise.all([converged(first, 'shop_counter', 1), converged(first, 'shop_front', 2)])

@@ -102,7 +102,7 @@ describe('files of containers, by the docker client', function () {
   it('reports why a copy fails', async () => {
     await host.docker('create', '--name', 'box', '--read-only', 'busybox')
     const missing = await host.tryDocker('cp', 'box:/none', lab.folder)
-    assert.match(missing.stderr, /Could not find the file \/none in container box/)
+    assert.match(missing.stderr, /Could not find the file \/none in container box|No such container:path: box:\/none/)
     writeFileSync(join(lab.folder, 'file'), 'x')
     assert.match(
       (await host.tryDocker('cp', join(lab.folder, 'file'), 'box:/tmp/')).stderr,

@@ -92,7 +92,7 @@ describe('names on user-defined networks', function () {
           '--network',
           network,
           '--add-host',
-          'up=host-gateway',
+          'up:host-gateway',
           'busybox:latest',
           'grep',
           'up$',

@@ -266,7 +266,7 @@ describe('services on networks of every kind', function () {
       assert.match(stderr, why)
     }
     for (const [args, why] of [
-      [['--network', 'unknown'], /network unknown not found/],
+      [['--network', 'unknown'], /network unknown not found|No such network: unknown/],
       [['--network', 'ingress'], /cannot be explicitly attached to the ingress network/],
       [['-p', '70000:80'], /70000|invalid/],
     ] as const) {
@@ -412,10 +412,10 @@ describe('services on networks of every kind', function () {
       }),
     )
     const deploy = ['stack', 'deploy', '--resolve-image=never', '-c', file, 'again']
-    await manager.docker(...deploy, '--detach=true')
+    await manager.docker(...deploy)
     await converged(manager, 'again_slow', 3)
     await listen()
-    for (const again of [() => manager.docker(...deploy, '--detach=true'), () => manager.skep(...deploy, '--detach')]) {
+    for (const again of [() => manager.docker(...deploy), () => manager.skep(...deploy, '--detach')]) {
       const before = await manager.docker('network', 'inspect', '-f', '{{.ID}}', 'again_own')
       await manager.docker('stack', 'rm', 'again')
       await again()

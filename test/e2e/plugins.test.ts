@@ -386,7 +386,7 @@ describe('managed plugins', function () {
     await host.run('rm', ['-rf', join(other, 'rootfs')])
     writeFileSync(join(other, 'config.json'), '{}')
     await refused(['plugin', 'create', 'bad', other], /no rootfs found/)
-    await refused(['plugin', 'inspect', 'none'], /plugin "none" not found/)
+    await refused(['plugin', 'inspect', 'none'], /plugin "none" not found|No such plugin: none/)
     assertNothingLeft()
     const layers = (): number => readdirSync(join(host.dataRoot, 'content/blobs/sha256')).length
     const kept = layers()

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import type { LabHost } from '../lab/lab-host.js'
-import { pathWithDocker } from '../support/docker-client.js'
+import { dockerIsAtLeast, pathWithDocker } from '../support/docker-client.js'
 import { startLab } from './support.js'
 
 /** Debian's python3-docker: containers, execs, volumes, networks, images, events, and a service. */
@@ -166,6 +166,8 @@ describe('SDKs', function () {
         { env, input: 'sent' },
       )
       assert.deepEqual([code, stdout, stderr], [3, 'sent', ''])
+      // Older clients take no path of a socket.
+      if (program === 'docker' && !(await dockerIsAtLeast(24))) continue
       const nowhere = await host.run(program, [...words, '-H', 'ssh://far/nowhere/sock', 'ps'], { env })
       assert.equal(nowhere.code, 1)
       assert.match(

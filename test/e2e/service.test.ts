@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { mountsBelow } from '#engine/kernel/mount.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { CsiDriverServer, SharedStorage } from '../support/csi-driver.js'
 import { eventually } from '../support/eventually.js'
 import {
@@ -77,7 +78,7 @@ describe('a service on three hosts', function () {
   it('waits for convergence and shows its progress', async () => {
     const shown = await manager.docker('service', 'create', '--name', 'web', '--replicas', '2', 'web:1')
     assert.match(shown, /overall progress: 2 out of 2 tasks/)
-    assert.match(shown, /verify: Service \w+ converged/)
+    assert.match(shown, /verify: Service (\w+ )?converged/)
   })
 
   it('rolls to a new image, keeps the history, and rolls back when asked', async () => {
@@ -267,7 +268,9 @@ describe('a service on three hosts', function () {
     assert.deepEqual(await spread(manager, await converged(manager, 'agent', 3)), { h1: 1, h2: 1, h3: 1 })
   })
 
-  it('moves a cluster volume with its task, and removes it when it is drained', async () => {
+  it('moves a cluster volume with its task, and removes it when it is drained', async function () {
+    // Older clients know no cluster volumes.
+    if (!(await dockerIsAtLeast(23))) this.skip()
     const storage = new SharedStorage(join(lab.folder, 'storage'))
     const drivers = await Promise.all(
       lab.hosts.map((host) =>
@@ -417,7 +420,7 @@ describe('a service on three hosts', function () {
 
   it('rolls out a changed config of a stack, and brings the old one back with a rollback', async () => {
     const file = join(lab.folder, 'files.yml')
-    const deploy = ['stack', 'deploy', '--resolve-image=never', '--detach=true', '-c', file, 'files']
+    const deploy = ['stack', 'deploy', '--resolve-image=never', '-c', file, 'files']
     const write = (text: string): void =>
       writeFileSync(
         file,

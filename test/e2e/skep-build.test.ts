@@ -18,6 +18,7 @@ import type { Lab } from '../lab/lab.js'
 import { programsFolder, signal } from '../lab/lab-paths.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { isEmulated } from '#engine/runtime/emulation.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { buildFolder } from '../support/build-folder.js'
 import { eventually } from '../support/eventually.js'
 import { zipOf } from '../support/zip.js'
@@ -464,11 +465,13 @@ describe('skep build', function () {
     assert.equal(files[0]?.once, files[1]?.once)
     assert.ok(files[0]?.arch.includes('\0amd64\n') && files[1]?.arch.includes('\0arm64\n'))
     assert.equal(
-      await host.docker('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'index:1'),
+      await host.skep('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'index:1'),
       readFileSync(iidFile, 'utf8'),
     )
-    const tree = await host.docker('images', '--tree')
-    for (const platform of platforms) assert.ok(tree.includes(platform), tree)
+    if (await dockerIsAtLeast(28)) {
+      const tree = await host.docker('images', '--tree')
+      for (const platform of platforms) assert.ok(tree.includes(platform), tree)
+    }
 
     // Its only program is for no machine at all.
     const foreign = context({

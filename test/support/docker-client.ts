@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { execOk } from '#sys/exec.js'
 
 /** On a machine without `docker`, `scripts/setup.sh --test` extracts Debian's into this folder. */
 const extracted = join(import.meta.dirname, '../../.cache/docker/usr/bin')
@@ -10,3 +11,8 @@ export const pathWithDocker = folders.join(delimiter)
 
 /** The path of Docker's client. Undefined if there is none. */
 export const docker = folders.map((folder) => join(folder, 'docker')).find((path) => existsSync(path))
+
+/** Whether the client has this major version or a later one. Debian 12's is 20.10, and lacks some flags. */
+export async function dockerIsAtLeast(major: number): Promise<boolean> {
+  return Number(/\d+/.exec(await execOk(docker ?? 'docker', ['--version']))?.[0]) >= major
+}
