@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Context } from './context.js'
 import { flag, UsageError } from '#base/flags.js'
+import { jsonNameOfGoField } from './go-field-names.js'
 import { renderTable } from './table.js'
 import { compileTemplate } from '#base/template/template.js'
 
@@ -105,7 +106,7 @@ function unescape(format: string): string {
 }
 
 function compile(source: string, strictFields = true): (value: unknown) => string {
-  return compileTemplate(source, { strictFields })
+  return compileTemplate(source, { strictFields, fieldAliases: jsonNameOfGoField })
 }
 
 /** Prints objects as JSON or with a template, as every `inspect` does. */

@@ -14,6 +14,8 @@ export interface TemplateOptions {
   strictFields: boolean
   /** Functions besides those of Go and Docker. */
   functions?: Readonly<Record<string, TemplateFunction>>
+  /** For a field that an object does not have, the name of another field to take. */
+  fieldAliases?: ReadonlyMap<string, string>
 }
 
 /** The most steps of one evaluation. A template is short work, even one from a stranger. */
@@ -21,11 +23,11 @@ const stepsMax = 200_000
 const textLengthMax = 8 * 1024 * 1024
 
 /** Compiles a template of Go's language. Throws `TemplateError` for one that could never be evaluated. */
-export function compileTemplate(source: string, { strictFields, functions }: TemplateOptions): Template {
+export function compileTemplate(source: string, { strictFields, functions, fieldAliases }: TemplateOptions): Template {
   const nodes = parseTemplate(source)
   const known = { ...standardFunctions, ...functions }
   checkNodes(nodes, { functions: Object.keys(known) })
-  return (value) => new Evaluation(known, strictFields).text(nodes, value)
+  return (value) => new Evaluation(known, strictFields, fieldAliases).text(nodes, value)
 }
 
 /** Variables of a block. An inner block sees the outer ones, and can assign to them. */
@@ -57,6 +59,7 @@ class Evaluation {
   constructor(
     private readonly functions: Readonly<Record<string, TemplateFunction>>,
     private readonly strictFields: boolean,
+    private readonly fieldAliases: ReadonlyMap<string, string> | undefined,
   ) {}
 
   text(nodes: readonly TemplateNode[], top: unknown): string {
@@ -182,7 +185,8 @@ class Evaluation {
     if (value instanceof Map) return value.get(field) ?? ''
     if (typeof value !== 'object')
       throw new TemplateError(`template: can't evaluate field ${field} in type ${typeof value}`)
-    if (Object.hasOwn(value, field)) return (value as Record<string, unknown>)[field]
+    const name = Object.hasOwn(value, field) ? field : this.fieldAliases?.get(field)
+    if (name !== undefined && Object.hasOwn(value, name)) return (value as Record<string, unknown>)[name]
     if (this.strictFields) throw new TemplateError(`template: can't evaluate field ${field}`)
     return undefined
   }
