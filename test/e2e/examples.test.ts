@@ -6,6 +6,7 @@ import { exec } from '#sys/exec.js'
 import { repositoryRoot } from '../lab/lab-paths.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { eventually } from '../support/eventually.js'
 import { installPackage } from '../support/npm-package.js'
 import { converged, startSwarm } from './support.js'
@@ -115,9 +116,11 @@ describe('the examples, with skep from its npm package', function () {
 
     // Docker's client deploys the same file as the same stack, and can remove and create it again.
     const compose = join(folder, 'compose.yml')
-    await first.docker('stack', 'deploy', '--resolve-image=never', '-c', compose, 'shop')
+    // Older clients refuse a file without a version.
+    const other = (await dockerIsAtLeast(23)) ? 'docker' : 'skep'
+    await first[other]('stack', 'deploy', '--resolve-image=never', '-c', compose, 'shop')
     assert.equal(await first.skep('stack', 'ps', '-q', 'shop'), tasks, 'nor does the other client')
-    for (const again of [() => first.docker('stack', 'deploy', '-c', compose, 'shop'), () => run(first, deploy)]) {
+    for (const again of [() => first[other]('stack', 'deploy', '-c', compose, 'shop'), () => run(first, deploy)]) {
       await first.docker('stack', 'rm', 'shop')
       await again()
       await Promise.all([converged(first, 'shop_counter', 1), converged(first, 'shop_front', 2)])

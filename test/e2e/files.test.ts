@@ -112,7 +112,7 @@ describe('files of containers, by the docker client', function () {
       (await host.tryDocker('cp', join(lab.folder, 'file'), 'box:/none/')).stderr,
       /no such directory|Could not find/i,
     )
-    assert.match((await host.tryDocker('cp', 'none:/x', lab.folder)).stderr, /No such container: none/)
+    assert.match((await host.tryDocker('cp', 'none:/x', lab.folder)).stderr, /No such container(:path)?: none/)
   })
 
   it('works while file servers do not answer, and names the containers that use them', async function () {

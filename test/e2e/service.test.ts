@@ -425,6 +425,7 @@ describe('a service on three hosts', function () {
       writeFileSync(
         file,
         JSON.stringify({
+          version: '3.8',
           services: { web: { image: 'busybox:latest', command: 'sleep 1000', stop_signal: 'KILL', configs: ['site'] } },
           configs: { site: { file: `./${text}.conf` } },
         }),
