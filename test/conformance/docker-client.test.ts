@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exec } from '#sys/exec.js'
-import { docker } from '../support/docker-client.js'
+import { docker, dockerIsAtLeast } from '../support/docker-client.js'
 import { FakeDaemon } from '../support/fake-backends.js'
 import { serviceSpec, task } from '../support/objects.js'
 import { TaskState } from '#model/task-state.js'
@@ -119,7 +119,7 @@ describe('the docker client', function () {
 
   it('handles images, networks and volumes', async () => {
     daemon.deps.images.add('app:v1')
-    assert.match(await ok(['images']), /app( +|:)v1/)
+    assert.match(await ok(['images']), (await dockerIsAtLeast(29)) ? /app:v1/ : /app +v1/)
     await ok(['tag', 'app:v1', 'registry.local:5000/team/app:v2'])
     await ok(['image', 'inspect', 'registry.local:5000/team/app:v2'])
     assert.match(await ok(['image', 'history', 'app:v1']), /sh/)

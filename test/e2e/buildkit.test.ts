@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { buildkit } from '#buildkit/gen/buildkit.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { BuildKitClient, type BuildExporter, type ClientFiles } from '../support/buildkit-client.js'
 import { eventually } from '../support/eventually.js'
 import { printLogs, startLab } from './support.js'
@@ -394,8 +395,10 @@ describe('builds, by a client of BuildKit', function () {
     const attributes = { platform: 'linux/amd64,linux/riscv64', 'multi-platform': 'true' }
     const { answer, error } = await buildx.build(attributes, { type: 'image', attrs: { name: 'both:1' } })
     assert.equal(error, undefined)
+    // Older clients know no descriptor.
+    const program = (await dockerIsAtLeast(28)) ? 'docker' : 'skep'
     assert.equal(
-      await host.skep('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'both:1'),
+      await host[program]('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'both:1'),
       answer['containerimage.digest'],
     )
     for (const [platform, text] of [

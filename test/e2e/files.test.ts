@@ -14,6 +14,7 @@ import { WebSocket } from 'ws'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { SilentDisk } from '../support/silent-disk.js'
 import { printLogs, removeContainers, startLab } from './support.js'
 
@@ -102,7 +103,11 @@ describe('files of containers, by the docker client', function () {
   it('reports why a copy fails', async () => {
     await host.docker('create', '--name', 'box', '--read-only', 'busybox')
     const missing = await host.tryDocker('cp', 'box:/none', lab.folder)
-    assert.match(missing.stderr, /Could not find the file \/none in container box|No such container:path: box:\/none/)
+    const isCurrent = await dockerIsAtLeast(23)
+    assert.match(
+      missing.stderr,
+      isCurrent ? /Could not find the file \/none in container box/ : /No such container:path: box:\/none/,
+    )
     writeFileSync(join(lab.folder, 'file'), 'x')
     assert.match(
       (await host.tryDocker('cp', join(lab.folder, 'file'), 'box:/tmp/')).stderr,
@@ -112,7 +117,10 @@ describe('files of containers, by the docker client', function () {
       (await host.tryDocker('cp', join(lab.folder, 'file'), 'box:/none/')).stderr,
       /no such directory|Could not find/i,
     )
-    assert.match((await host.tryDocker('cp', 'none:/x', lab.folder)).stderr, /No such container(:path)?: none/)
+    assert.match(
+      (await host.tryDocker('cp', 'none:/x', lab.folder)).stderr,
+      isCurrent ? /No such container: none/ : /No such container:path: none/,
+    )
   })
 
   it('works while file servers do not answer, and names the containers that use them', async function () {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import type { ServiceTrace } from '#model/service-trace.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { eventually } from '../support/eventually.js'
 import { ask, loadNetworkImages, netnsOf, virtualIp } from './network-support.js'
 import { converged, hostnames, printLogs, startLab, type TaskJson } from './support.js'
@@ -266,7 +267,10 @@ describe('services on networks of every kind', function () {
       assert.match(stderr, why)
     }
     for (const [args, why] of [
-      [['--network', 'unknown'], /network unknown not found|No such network: unknown/],
+      [
+        ['--network', 'unknown'],
+        (await dockerIsAtLeast(23)) ? /network unknown not found/ : /No such network: unknown/,
+      ],
       [['--network', 'ingress'], /cannot be explicitly attached to the ingress network/],
       [['-p', '70000:80'], /70000|invalid/],
     ] as const) {

@@ -7,6 +7,7 @@ import { mountsBelow } from '#engine/kernel/mount.js'
 import { cgroupsBelow, cgroupsOf, processesOf } from '../lab/lab-paths.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
 import { eventually } from '../support/eventually.js'
 import { registryProgram } from '../support/registry-process.js'
 import { volumePluginConfig, writeVolumePlugin } from '../support/volume-plugin.js'
@@ -386,7 +387,8 @@ describe('managed plugins', function () {
     await host.run('rm', ['-rf', join(other, 'rootfs')])
     writeFileSync(join(other, 'config.json'), '{}')
     await refused(['plugin', 'create', 'bad', other], /no rootfs found/)
-    await refused(['plugin', 'inspect', 'none'], /plugin "none" not found|No such plugin: none/)
+    const unknown = (await dockerIsAtLeast(23)) ? /plugin "none" not found/ : /No such plugin: none/
+    await refused(['plugin', 'inspect', 'none'], unknown)
     assertNothingLeft()
     const layers = (): number => readdirSync(join(host.dataRoot, 'content/blobs/sha256')).length
     const kept = layers()

@@ -78,7 +78,7 @@ describe('a service on three hosts', function () {
   it('waits for convergence and shows its progress', async () => {
     const shown = await manager.docker('service', 'create', '--name', 'web', '--replicas', '2', 'web:1')
     assert.match(shown, /overall progress: 2 out of 2 tasks/)
-    assert.match(shown, /verify: Service (\w+ )?converged/)
+    assert.match(shown, (await dockerIsAtLeast(23)) ? /verify: Service \w+ converged/ : /verify: Service converged/)
   })
 
   it('rolls to a new image, keeps the history, and rolls back when asked', async () => {
@@ -268,28 +268,28 @@ describe('a service on three hosts', function () {
     assert.deepEqual(await spread(manager, await converged(manager, 'agent', 3)), { h1: 1, h2: 1, h3: 1 })
   })
 
-  it('moves a cluster volume with its task, and removes it when it is drained', async function () {
+  it('moves a cluster volume with its task, and removes it when it is drained', async () => {
     // Older clients know no cluster volumes.
-    if (!(await dockerIsAtLeast(23))) this.skip()
+    const client = (await dockerIsAtLeast(23)) ? 'docker' : 'skep'
     const storage = new SharedStorage(join(lab.folder, 'storage'))
     const drivers = await Promise.all(
       lab.hosts.map((host) =>
         new CsiDriverServer(join(host.execRoot, 'csi/disks.sock'), `${host.name}-id`, storage).start(),
       ),
     )
-    const inspect = (format: string) => manager.docker('volume', 'inspect', '-f', format, 'data')
+    const inspect = (format: string) => manager[client]('volume', 'inspect', '-f', format, 'data')
     const published = '{{range .ClusterVolume.PublishStatus}}{{.State}} {{end}}'
     const taskOn = async (name: string): Promise<TaskJson | false> => {
       const [task] = await running(manager, 'db')
       return task !== undefined && (await spread(manager, [task]))[name] === 1 && task
     }
     const refused = async (words: string[], why: RegExp): Promise<void> => {
-      const { code, stderr } = await manager.tryDocker(...words)
+      const { code, stderr } = await manager[client === 'docker' ? 'tryDocker' : 'trySkep'](...words)
       assert.notEqual(code, 0)
       assert.match(stderr, why)
     }
     try {
-      await manager.docker('volume', 'create', '-d', 'disks', '--type', 'mount', '--required-bytes', '1m', 'data')
+      await manager[client]('volume', 'create', '-d', 'disks', '--type', 'mount', '--required-bytes', '1m', 'data')
       await eventually('the driver has created it', async () =>
         / created$/m.test(await manager.skep('volume', 'ls', '--cluster')),
       )
@@ -298,26 +298,26 @@ describe('a service on three hosts', function () {
       const place = ['--constraint', 'node.hostname==h2']
       const settings = ['--no-resolve-image', '--hostname', '{{.Node.Hostname}}', '--stop-grace-period', '0s']
       const command = [...settings, 'busybox', 'sh', '-c', script]
-      await manager.docker('service', 'create', '-d', '--name', 'db', ...place, '--mount', mount, ...command)
+      await manager[client]('service', 'create', '-d', '--name', 'db', ...place, '--mount', mount, ...command)
       await eventually('the task runs on h2', () => taskOn('h2'))
       assert.equal(await inspect(published), 'published ')
       await refused(['volume', 'rm', 'data'], /volume is still in use by task db\.1/)
       // The driver refuses to attach it to h3 before h2 has let go of it.
       const move = ['--constraint-rm', 'node.hostname==h2', '--constraint-add', 'node.hostname==h3']
-      await manager.docker('service', 'update', '-d', ...move, 'db')
+      await manager[client]('service', 'update', '-d', ...move, 'db')
       await eventually('the task runs on h3', () => taskOn('h3'))
       await eventually('it sees what was written on h2', async () =>
-        /\bh2$/m.test(await manager.docker('service', 'logs', 'db')),
+        /\bh2$/m.test(await manager[client]('service', 'logs', 'db')),
       )
       assert.deepEqual([...(storage.attached.get('data') ?? [])], ['h3-id'])
       await lab.host(3).kill9()
       await lab.host(3).restart()
-      await manager.docker('volume', 'update', '--availability', 'drain', 'data')
+      await manager[client]('volume', 'update', '--availability', 'drain', 'data')
       await eventually('the next task waits, and says why', async () =>
         (await tasks(manager, 'db')).some(({ Status }) => Status.Err?.includes('cluster volume data is drained')),
       )
       await eventually('nobody has it', async () => (await inspect(published)) === '')
-      await manager.docker('volume', 'rm', 'data')
+      await manager[client]('volume', 'rm', 'data')
       await eventually('the driver has deleted it', () => readdirSync(storage.folder).length === 0)
       await refused(['volume', 'inspect', 'data'], /volume data not found|no such volume/)
       assert.deepEqual(

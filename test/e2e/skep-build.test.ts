@@ -464,11 +464,13 @@ describe('skep build', function () {
     )
     assert.equal(files[0]?.once, files[1]?.once)
     assert.ok(files[0]?.arch.includes('\0amd64\n') && files[1]?.arch.includes('\0arm64\n'))
+    // Older clients know no descriptor.
+    const client = (await dockerIsAtLeast(28)) ? 'docker' : 'skep'
     assert.equal(
-      await host.skep('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'index:1'),
+      await host[client]('image', 'inspect', '--format', '{{.Descriptor.Digest}}', 'index:1'),
       readFileSync(iidFile, 'utf8'),
     )
-    if (await dockerIsAtLeast(28)) {
+    if (client === 'docker') {
       const tree = await host.docker('images', '--tree')
       for (const platform of platforms) assert.ok(tree.includes(platform), tree)
     }

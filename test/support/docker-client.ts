@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import { execOk } from '#sys/exec.js'
+import { must } from '#base/assert.js'
+import { versionOf } from '#engine/runtime/programs.js'
 
 /** On a machine without `docker`, `scripts/setup.sh --test` extracts Debian's into this folder. */
 const extracted = join(import.meta.dirname, '../../.cache/docker/usr/bin')
@@ -14,5 +15,5 @@ export const docker = folders.map((folder) => join(folder, 'docker')).find((path
 
 /** Whether the client has this major version or a later one. Debian 12's is 20.10, and lacks some flags. */
 export async function dockerIsAtLeast(major: number): Promise<boolean> {
-  return Number(/\d+/.exec(await execOk(docker ?? 'docker', ['--version']))?.[0]) >= major
+  return Number.parseInt(must(await versionOf(docker ?? 'docker'), 'the docker client runs')) >= major
 }
