@@ -4,7 +4,7 @@ import { chmodSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
-import { dockerIsAtLeast } from '../support/docker-client.js'
+import { dockerIsAtLeast, pathWithDocker } from '../support/docker-client.js'
 import { buildFolder } from '../support/build-folder.js'
 import { eventually } from '../support/eventually.js'
 import { printLogs, removeContainers, startLab } from './support.js'
@@ -285,7 +285,7 @@ describe('builds, by the docker client', function () {
   it('ends with its client', async () => {
     const folder = context({ Dockerfile: 'FROM busybox\nRUN echo began; sleep 1000\n' })
     const client = host.spawn('docker', ['-H', `unix://${host.socketPath}`, 'build', folder], {
-      env: { ...process.env, DOCKER_BUILDKIT: '0' },
+      env: { ...process.env, PATH: pathWithDocker, DOCKER_BUILDKIT: '0' },
       stdio: ['ignore', 'pipe', 'ignore'],
     })
     const ended = new Promise((resolve) => client.once('close', resolve))

@@ -7,7 +7,7 @@ import { credentialsOf, imagesBackend } from '#daemon/backends/images.js'
 import type { ImageInspect } from '#model/engine-api/image.js'
 import { exec } from '#sys/exec.js'
 import { systemClock } from '#sys/system-clock.js'
-import { docker } from '../support/docker-client.js'
+import { docker, dockerIsAtLeast } from '../support/docker-client.js'
 import { FakeDaemon, fakeDeps } from '../support/fake-backends.js'
 import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/image-archive.js'
 import { RegistryHost } from '../support/registry-host.js'
@@ -128,7 +128,9 @@ describe('the docker client and a real registry', function () {
     assert.deepEqual([looked.Descriptor?.digest, looked.Platforms], [digest, [{ architecture: 'amd64', os: 'linux' }]])
   })
 
-  it('pushes and pulls all platforms of an image, or one of them', async () => {
+  it('pushes and pulls all platforms of an image, or one of them', async function () {
+    // Older clients cannot push one platform.
+    if (!(await dockerIsAtLeast(27))) this.skip()
     await open({})
     const other: TestImage = { ...app, architecture: 'riscv64', layers: [[{ name: 'other', content: 'o' }]] }
     const layout = tarOf(...ociLayout('docker.io/library/app:2', [other, app], { attested: true }))
