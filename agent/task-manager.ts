@@ -80,8 +80,8 @@ export class TaskManager {
   }
 
   /** Call after `close`: stops the container gracefully if it runs, and removes everything of the task. */
-  async remove(): Promise<void> {
-    if (!isTerminal(this.status.state)) await this.controller.shutdown(new AbortController().signal)
+  async remove(signal: AbortSignal): Promise<void> {
+    if (!isTerminal(this.status.state)) await this.controller.shutdown(signal)
     await this.controller.remove()
   }
 

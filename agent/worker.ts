@@ -1,7 +1,9 @@
 import { Backoff, retry } from '#base/backoff.js'
-import type { Clock } from '#base/clock.js'
+import { withTimeout, type Clock } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { AssignmentConsumer, Assignments } from './assignments.js'
 import type { Dependencies } from './dependencies.js'
@@ -26,6 +28,8 @@ export interface WorkerDeps {
 
 const removalRetryFirstMs = 500
 const removalRetryMaxMs = 30_000
+/** How long `close` waits for steps in progress. A container may take minutes to stop. */
+const closeTimeoutMs = 1_000
 
 /** Runs the tasks that the managers assign to this node. */
 export class Worker implements AssignmentConsumer {
@@ -82,11 +86,14 @@ export class Worker implements AssignmentConsumer {
     }
   }
 
-  /** Stops controlling all tasks. Their containers keep running. */
+  /** Stops controlling all tasks. Their containers keep running. The next worker finishes slow stops and removals. */
   async close(): Promise<void> {
+    const { clock, log } = this.deps
     this.closing.abort(new Error('the agent is stopping'))
-    await Promise.all([...this.managers.values()].map((manager) => manager.close()))
-    await Promise.all(this.removals.values())
+    const steps = [...[...this.managers.values()].map((manager) => manager.close()), ...this.removals.values()]
+    await withTimeout(clock, closeTimeoutMs, Promise.all(steps), () => unavailable('tasks are still stopping')).catch(
+      (err: unknown) => log.info('the agent stops without waiting for its tasks', { err }),
+    )
   }
 
   /** The node leaves the swarm: stops and removes all tasks. */
@@ -140,10 +147,14 @@ export class Worker implements AssignmentConsumer {
 
   private async removeTask(id: string, manager: TaskManager): Promise<void> {
     const { clock, rng, log, db, reporter } = this.deps
+    // A restarted daemon goes on stopping the task, also before it reaches a manager.
+    db.putTask({ ...manager.snapshot, desiredState: TaskState.remove }).catch((err: unknown) =>
+      log.warn('cannot record that a task is being removed', { task: id, err }),
+    )
     await manager.close()
     const backoff = new Backoff(rng, removalRetryFirstMs, removalRetryMaxMs)
     const remove = async (): Promise<void> => {
-      await manager.remove()
+      await manager.remove(this.closing.signal)
       await db.delete(id)
       reporter.forget(id)
     }

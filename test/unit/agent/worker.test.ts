@@ -202,6 +202,23 @@ describe('the worker', () => {
     assert.deepEqual(executor.calls.sort(), ['runs:wait', 'starts:start', 'starts:wait'])
   })
 
+  it('closes while containers stop slowly, and goes on stopping them after a restart without a manager', async () => {
+    // Like the engine's, this stop cannot be interrupted.
+    executor.prepareController = (one) => (one.shutdown = () => new Promise(() => undefined))
+    await give(complete(taskOf('removed'), taskOf('replaced'), taskOf('stays')))
+    await give(change({ removedTasks: ['removed'], tasks: [taskOf('replaced', { desiredState: TaskState.shutdown })] }))
+    let isClosed = false
+    void worker.close().then(() => (isClosed = true))
+    await clock.advance(1_000)
+    assert(isClosed)
+    open()
+    worker.start()
+    await settle()
+    assert.deepEqual(executor.calls.sort(), ['removed:shutdown', 'replaced:shutdown', 'stays:wait'])
+    await give(complete(taskOf('stays'), taskOf('replaced', { desiredState: TaskState.shutdown })))
+    assert.deepEqual([controller('removed').removed, forgotten], [1, ['removed']])
+  })
+
   it('keeps containers when it closes, and removes them when the node leaves the cluster', async () => {
     await give(complete(taskOf('t')))
     await worker.close()
