@@ -16,6 +16,7 @@ import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import { taskTemplateValues, type TemplateNode } from './template.js'
 import type { ContainerSpec } from '#model/container-spec.js'
 import { hasRun, type ImagePuller, type TaskEngine, type TaskEvents, type TaskImages } from './task-engine.js'
+import { unhealthyText } from './unhealthy.js'
 
 /** Shared by all containers of tasks. */
 export interface ContainerDeps {
@@ -40,8 +41,6 @@ export interface ContainerDeps {
   node: () => TemplateNode
 }
 
-const unhealthy = 'unhealthy container'
-
 /** The refusal for users who start the container of an ended task. */
 const retiredReason =
   'its task has ended, and the swarm starts another one if the service needs it (see "docker service ps")'
@@ -51,8 +50,8 @@ export class ContainerController implements Controller {
   private readonly name: string
   /** The container's id, once it is known. A user may change the name. */
   private id: string | undefined
-  /** The health check failed. This ends the task, not the exit code of the stopped container. */
-  private sick = false
+  /** How the health check failed. This ends the task, not the exit code of the stopped container. */
+  private sickness: string | undefined
   /** This run of the daemon has written the secrets and configs. */
   private hasFiles = false
 
@@ -124,7 +123,7 @@ export class ContainerController implements Controller {
     try {
       const exit = this.deps.engine.waitForEnd(id, changed, either)
       const result = await (sick ? Promise.race([exit, sick]) : exit)
-      if (this.sick) throw new TaskError(unhealthy)
+      if (this.sickness !== undefined) throw new TaskError(this.sickness)
       await this.retireEnded(id)
       if (result.exitCode !== 0) throw new ExitError(result.exitCode, await this.reasonOf(id, result.error))
     } finally {
@@ -231,7 +230,7 @@ export class ContainerController implements Controller {
     const judge = async (): Promise<boolean> => {
       const { State: state } = await this.deps.engine.inspect(id, { size: false })
       if (state?.Health?.Status === 'healthy') return true
-      if (state?.Health?.Status === 'unhealthy') await this.stopSick(id)
+      if (state?.Health?.Status === 'unhealthy') await this.stopSick(id, unhealthyText(state.Health))
       if (state?.Running) return false
       if ((state?.ExitCode ?? 0) !== 0) throw new ExitError(state?.ExitCode ?? 0, state?.Error)
       return true
@@ -246,9 +245,10 @@ export class ContainerController implements Controller {
     const check = async (): Promise<void> => {
       const { State: state } = await this.deps.engine.inspect(id, { size: false })
       if (state?.Running && state.Health?.Status === 'unhealthy') {
-        this.sick = true
+        const sickness = unhealthyText(state.Health)
+        this.sickness = sickness
         await this.drain(signal)
-        await this.stopSick(id)
+        await this.stopSick(id, sickness)
       }
     }
     await check()
@@ -257,10 +257,10 @@ export class ContainerController implements Controller {
     return unlessAborted(new Promise<never>(() => undefined), signal)
   }
 
-  private async stopSick(id: string): Promise<never> {
-    this.sick = true
+  private async stopSick(id: string, sickness: string): Promise<never> {
+    this.sickness = sickness
     await this.stop(id)
-    throw new TaskError(unhealthy)
+    throw new TaskError(sickness)
   }
 
   /** Stops the container for good, so that nobody starts it beside the task's replacement. */

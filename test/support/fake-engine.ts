@@ -66,9 +66,12 @@ export class FakeEngine implements TaskEngine {
     this.publish(container, 'die')
   }
 
-  health(ref: string, status: 'healthy' | 'unhealthy'): void {
+  health(ref: string, status: 'healthy' | 'unhealthy', outputs: readonly string[] = []): void {
     const container = this.find(ref)
-    container.state = { ...container.state, Health: { Status: status } }
+    container.state = {
+      ...container.state,
+      Health: { Status: status, Log: outputs.map((Output) => ({ ExitCode: 1, Output })) },
+    }
     this.publish(container, `health_status: ${status}`)
   }
 

@@ -222,6 +222,28 @@ describe('the container controller', () => {
     assert.equal(engine.events.subscriberCount, 0)
   })
 
+  it('says what the health check printed last, on one line of limited length', async () => {
+    const endOf = async (id: string, wasHealthy: boolean, ...outputs: string[]): Promise<string> => {
+      const controller = controllerOf(taskOf(id, {}, { healthCheck: check }))
+      await controller.prepare(never)
+      const run = controller.start(never, unchanged).then(() => controller.wait(never, unchanged))
+      const end = run.then(String, (thrown: Error) => thrown.message)
+      await settle()
+      if (wasHealthy) engine.health(`web.1.${id}`, 'healthy')
+      await settle()
+      engine.health(`web.1.${id}`, 'unhealthy', outputs)
+      return end
+    }
+    for (const wasHealthy of [false, true]) {
+      assert.equal(
+        await endOf(`a${wasHealthy}`, wasHealthy, 'earlier', 'schema 7 wanted,\r\n\u00076 found\n'),
+        'unhealthy container: schema 7 wanted, 6 found',
+      )
+    }
+    assert.equal(await endOf('b', true, `${'x'.repeat(4000)}end`), `unhealthy container: …${'x'.repeat(496)}end`)
+    assert.equal(await endOf('c', true, ''), 'unhealthy container: the health check ended with 1 and printed nothing')
+  })
+
   it('removes an unhealthy container from load balancing before it stops it', async () => {
     let drained = (): void => undefined
     deps = {
