@@ -39,8 +39,7 @@ export class TaskPuller implements ImagePuller {
     } catch (thrown) {
       signal.throwIfAborted()
       // The image exists, and the signature policy says why it may not run.
-      if (kindOf(thrown) === ErrorKind.forbidden && !(thrown instanceof RegistryError))
-        throw new TaskError(messageOf(thrown))
+      if (kindOf(thrown) === ErrorKind.forbidden && !isFromRegistry(thrown)) throw new TaskError(messageOf(thrown))
       throw new TaskError(`No such image: ${name}: ${messageOf(thrown)}`)
     } finally {
       if (--shared.waiting === 0) shared.controller.abort(new Error('no task waits for this image any more'))
@@ -67,3 +66,5 @@ export class TaskPuller implements ImagePuller {
     return this.registries.pull(withDefaultTag(parseReference(name)), options, () => undefined, signal)
   }
 }
+
+const isFromRegistry = (thrown: unknown): boolean => thrown instanceof Error && thrown.cause instanceof RegistryError

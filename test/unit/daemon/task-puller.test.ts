@@ -2,7 +2,8 @@ import { strict as assert } from 'node:assert'
 import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
 import { ErrorKind, notFound, StatusError } from '#base/errors.js'
-import { familiarName, type Reference } from '#engine/image/reference.js'
+import { explainRead, RegistryError } from '#engine/image/registry/errors.js'
+import { familiarName, parseReference, type Reference } from '#engine/image/reference.js'
 import type { PullOptions } from '#engine/image/registry/registries.js'
 
 describe('image pulls for tasks', () => {
@@ -44,6 +45,15 @@ describe('image pulls for tasks', () => {
     const message = 'image web:latest was refused: it has no signature'
     pulls[0]?.reject(new StatusError(ErrorKind.forbidden, message))
     await assert.rejects(pulled, { message })
+  })
+
+  it('name the image, whatever the registry refuses it with', async () => {
+    for (const status of [400, 401, 403, 404, 429, 503]) {
+      const pulled = puller.pull('example.test/web:2', undefined, new AbortController().signal)
+      const refusal = explainRead(new RegistryError(status, [], 'no'), parseReference('example.test/web:2'))
+      pulls.at(-1)?.reject(refusal as Error)
+      await assert.rejects(pulled, { message: 'No such image: example.test/web:2: no (image example.test/web:2)' })
+    }
   })
 
   it('continue until the last waiting task is removed', async () => {

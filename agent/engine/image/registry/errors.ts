@@ -143,7 +143,10 @@ export function explainRead(thrown: unknown, reference: Reference): unknown {
         { cause: thrown },
       )
     default:
-      return explain(thrown)
+      // Docker's text does not say which of a stack's or a build's images it is about.
+      return new StatusError(kindOfStatus(thrown.status), `${thrown.message} (image ${familiarName(reference)})`, {
+        cause: thrown,
+      })
   }
 }
 
