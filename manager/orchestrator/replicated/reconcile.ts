@@ -1,6 +1,7 @@
 import { assert } from '#base/assert.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { labelOf } from '../../scheduler/preference.js'
 import { endOverlap } from '../overlap.js'
 import type { Plan, ServiceView, Step } from '../plan.js'
 import { updatableTasks } from '../restart/policy.js'
@@ -36,7 +37,7 @@ export function reconcileReplicated(view: ServiceView): Plan {
   live.sort((a, b) => a.slot - b.slot)
 
   const steps: Step[] = []
-  const kept = live.length > replicas ? keepFirst(live) : live
+  const kept = live.length > replicas ? keepFirst(view, live) : live
   for (const { all } of kept.slice(replicas)) remove(all, `scaled down to ${replicas}`, steps)
   const filled = new Set<number>()
   if (live.length < replicas) {
@@ -87,21 +88,44 @@ function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): 
 }
 
 /**
- * The slots, those to keep first. Nodes with the most tasks of the service lose tasks first, on them those that do not
- * run, and among these the highest slots.
+ * The slots, those to keep first. This undoes the scheduler's spreading: the value of the first spread preference with
+ * the most tasks of the service loses one first, within it the value of the next preference, and at last the node. On a
+ * node, tasks that do not run go first, and among these the highest slots.
  */
-function keepFirst(slots: LiveSlot[]): LiveSlot[] {
+function keepFirst(view: ServiceView, slots: LiveSlot[]): LiveSlot[] {
   const runs = (tasks: Slot) => tasks.some((task) => task.status.state === TaskState.running)
   const ordered = [...slots].sort((a, b) => Number(runs(b.tasks)) - Number(runs(a.tasks)) || a.slot - b.slot)
-  const perNode = new Map<string, number>()
-  const ranked = ordered.map((entry) => {
+  const preferences = view.service.spec.task.placement?.preferences ?? []
+  let placed: { entry: LiveSlot; path: string[] }[] = []
+  const unsettled: LiveSlot[] = []
+  for (const entry of ordered) {
     const [task, second] = entry.tasks
     // A slot that is changing, or has no node yet, is removed first.
-    if (!task || second || task.nodeId === '' || isOver(task)) return { entry, rank: Infinity }
-    const rank = (perNode.get(task.nodeId) ?? 0) + 1
-    perNode.set(task.nodeId, rank)
-    return { entry, rank }
-  })
-  // `Infinity - Infinity` is not a number, so compare before subtracting.
-  return ranked.sort((a, b) => (a.rank === b.rank ? 0 : a.rank - b.rank)).map(({ entry }) => entry)
+    if (!task || second || task.nodeId === '' || isOver(task)) unsettled.push(entry)
+    else {
+      const node = view.node(task.nodeId)
+      placed.push({
+        entry,
+        path: [...preferences.map(({ spread }) => (node ? labelOf(node, spread) : '')), task.nodeId],
+      })
+    }
+  }
+  // From nodes up to the first preference. Each pass keeps the order that the pass before made within a group.
+  for (let depth = preferences.length + 1; depth > 0; depth--)
+    placed = inTurns(placed, ({ path }) => JSON.stringify(path.slice(0, depth)))
+  return [...placed.map(({ entry }) => entry), ...unsettled]
+}
+
+/** The first item of each group, then the second of each, and so on. */
+function inTurns<T>(items: readonly T[], groupOf: (item: T) => string): T[] {
+  const counts = new Map<string, number>()
+  const turns: T[][] = []
+  for (const item of items) {
+    const group = groupOf(item)
+    const turn = counts.get(group) ?? 0
+    counts.set(group, turn + 1)
+    const members = (turns[turn] ??= [])
+    members.push(item)
+  }
+  return turns.flat()
 }

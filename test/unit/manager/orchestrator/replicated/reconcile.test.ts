@@ -2,10 +2,11 @@ import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import { describeStep, type ServiceView } from '#manager/orchestrator/plan.js'
 import { reconcileReplicated } from '#manager/orchestrator/replicated/reconcile.js'
+import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState, type TaskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { service, serviceSpec, task } from '#test/support/objects.js'
+import { node, service, serviceSpec, task } from '#test/support/objects.js'
 
 const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
 
@@ -50,6 +51,26 @@ describe('reconciling a replicated service', () => {
       ),
       ['remove t2: scaled down to 2', 'remove t4: scaled down to 2'],
     )
+  })
+
+  it('scales down evenly over the values of each spread preference, then over nodes', () => {
+    /** A node `ax1` is in zone a and rack x. Returns the nodes of the tasks that stay. */
+    const kept = (replicas: number, labels: string[], places: string): string => {
+      const tasks = places.split(' ').map((place, at) => parse(`t${at} slot${at + 1} ${place} running>running`))
+      const given = view(replicas, tasks)
+      const preferences = labels.map((label) => ({ spread: `node.labels.${label}` }))
+      given.service.spec.task.placement = { constraints: [], preferences, maxReplicas: 0, platforms: [] }
+      given.node = (id) => {
+        const made = node(id)
+        return { ...made, meta, spec: { ...made.spec, labels: { zone: id.charAt(0), rack: id.charAt(1) } } } as Node
+      }
+      const removed = reconcileReplicated(given).steps.map((step) => step.kind === 'remove' && step.task)
+      return tasks.flatMap((one) => (removed.includes(one) ? [] : [one.nodeId])).join(' ')
+    }
+    assert.equal(kept(4, [], 'ax1 ax2 ax3 bx1 bx1 bx1'), 'ax1 ax2 ax3 bx1')
+    assert.equal(kept(4, ['zone'], 'ax1 ax2 ax3 bx1 bx1 bx1'), 'ax1 ax2 bx1 bx1')
+    assert.equal(kept(4, ['zone'], 'ax1 ax1 ax2 bx1 bx1 bx1'), 'ax1 ax2 bx1 bx1')
+    assert.equal(kept(4, ['zone', 'rack'], 'ax1 ax2 ax3 ay1 bx1 bx2 by1'), 'ax1 ay1 bx1 by1')
   })
 
   it('removes tasks first that do not run yet', () => {
