@@ -53,7 +53,8 @@ interface TaskTableOptions {
 }
 
 /**
- * The table of `service ps`, `node ps` and `stack ps`: by slot, with the newest task first and its predecessors below.
+ * The table of `service ps`, `node ps` and `stack ps`: by slot, with the task that should run first and the others below,
+ * from the newest. After a rollback, the task that runs may be the oldest.
  */
 async function printTasks(
   context: Context,
@@ -66,11 +67,12 @@ async function printTasks(
       compare(a.ServiceID, b.ServiceID) ||
       (a.Slot ?? 0) - (b.Slot ?? 0) ||
       compare(a.Slot ? '' : a.NodeID, b.Slot ? '' : b.NodeID) ||
+      Number(isGivenUp(a)) - Number(isGivenUp(b)) ||
       compare(b.CreatedAt, a.CreatedAt),
   )
   const rows: Row[] = []
   let previous = ''
-  // In the table, older tasks of a slot are indented below the newest. In JSON and templates they are not.
+  // In the table, further tasks of a slot are indented below the first. In JSON and templates they are not.
   const inTable = options.format === undefined || options.format === '' || options.format.startsWith('table')
   for (const task of sorted) {
     const service = await names.service(task.ServiceID ?? '')
@@ -111,6 +113,8 @@ const listing: Listing<Row> = {
   table: ['ID', 'Name', 'Image', 'Node', 'DesiredState', 'CurrentState', 'Error', 'Ports'],
   quiet: 'ID',
 }
+
+const isGivenUp = ({ DesiredState: desired }: SwarmTask): boolean => desired === 'shutdown' || desired === 'remove'
 
 function compare(a = '', b = ''): number {
   return a < b ? -1 : a > b ? 1 : 0

@@ -68,9 +68,12 @@ function tlsStatus({ node, trustRoot }: Row): string {
   return own === trustRoot ? 'Ready' : 'Needs Rotation'
 }
 
-/** A promoted node does not count for the quorum before it has a vote: losing the leader until then stops the swarm. */
-function managerStatus({ ManagerStatus: status, Spec: spec }: Node): string {
+/**
+ * A promoted node does not count for the quorum before it has a vote: losing the leader until then stops the swarm. A
+ * node that is down is not on its way to one, like the managers that `--force-new-cluster` leaves behind.
+ */
+function managerStatus({ ManagerStatus: status, Spec: spec, Status: own }: Node): string {
   if (status?.Leader) return 'Leader'
-  const joining = spec?.Role === 'manager' && (status?.Reachability ?? 'unknown') === 'unknown'
+  const joining = spec?.Role === 'manager' && own?.State !== 'down' && (status?.Reachability ?? 'unknown') === 'unknown'
   return joining ? 'Joining' : capitalised(status?.Reachability)
 }

@@ -1,15 +1,18 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { delay } from '#base/clock.js'
-import { invalid, messageOf } from '#base/errors.js'
+import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import type { Swarm } from '#model/engine-api/swarm.js'
+import type { Node, Swarm } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { ProgressLines } from '../../progress/lines.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
 const pollPeriodMs = 200
+/** How long the command waits for nothing but nodes that are down. A node that restarts is back by then. */
+const downMaxMs = 120_000
+const namedNodesMax = 5
 /** Flags that describe the new root. */
 const ofTheNewRoot = ['ca-cert', 'ca-key', 'cert-expiry', 'external-ca'] as const
 
@@ -65,24 +68,48 @@ function pemFile(path: string | undefined): string {
   }
 }
 
-/** Waits until every node has a certificate of the new root and trusts only that, and shows the progress. */
+/**
+ * Waits until every node has a certificate of the new root and trusts only that, and shows the progress. Throws if nodes
+ * that stay down hold it up.
+ */
 async function followRotation(context: Context, quiet: boolean): Promise<Swarm> {
   const lines = new ProgressLines(quiet ? undefined : context.stdout)
+  let progressedAtMs = context.clock.monotonicMs()
   for (;;) {
     const [swarm, nodes] = await Promise.all([context.api.swarm.inspect(), context.api.nodes.list()])
     const { CertIssuerSubject: subject, CertIssuerPublicKey: key, TrustRoot: root = '' } = swarm.TLSInfo ?? {}
     const total = nodes.length
-    const issued = nodes.filter(
+    const awaited = nodes.filter(
       ({ Description: node }) =>
-        node?.TLSInfo?.CertIssuerSubject === subject && node?.TLSInfo?.CertIssuerPublicKey === key,
-    ).length
+        node?.TLSInfo?.CertIssuerSubject !== subject || node?.TLSInfo?.CertIssuerPublicKey !== key,
+    )
+    const issued = total - awaited.length
     const trusting = nodes.filter(({ Description: node }) => node?.TLSInfo?.TrustRoot === root).length
     lines.show({ id: 'desired root digest', text: `sha256:${createHash('sha256').update(root).digest('hex')}` })
     lines.show({ id: '  rotated TLS certificates', text: `${issued}/${total} nodes`, bar: { current: issued, total } })
     // The old root is removed when no node needs it.
     const rotated = swarm.RootRotationInProgress ? 0 : trusting
     lines.show({ id: '  rotated CA certificates', text: `${rotated}/${total} nodes`, bar: { current: rotated, total } })
+    lines.show({ id: '  waiting for', text: namesOf(awaited) || 'no node' })
     if (!swarm.RootRotationInProgress) return swarm
+    const nowMs = context.clock.monotonicMs()
+    if (awaited.length === 0 || !awaited.every(isDown)) progressedAtMs = nowMs
+    if (nowMs - progressedAtMs >= downMaxMs) {
+      throw new StatusError(
+        ErrorKind.unavailable,
+        `the rotation waits for ${namesOf(awaited)}, and continues in the background: start each node, or remove it with \`skep node rm\``,
+      )
+    }
     await delay(context.clock, pollPeriodMs, context.signal)
   }
+}
+
+const isDown = (node: Node): boolean => node.Status?.State === 'down'
+
+/** `h4 (down), h2 and 7 more`. Nodes that are down come first, because they need the user. */
+function namesOf(nodes: readonly Node[]): string {
+  const names = [...nodes.filter(isDown), ...nodes.filter((node) => !isDown(node))]
+    .slice(0, namedNodesMax)
+    .map((node) => `${node.Description?.Hostname ?? node.ID ?? ''}${isDown(node) ? ' (down)' : ''}`)
+  return `${names.join(', ')}${nodes.length > names.length ? ` and ${nodes.length - names.length} more` : ''}`
 }
