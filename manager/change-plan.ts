@@ -95,7 +95,7 @@ function changeOf(
 ): PlannedChange {
   return {
     ...{ kind, name, action, differences, replaced: 0, started: 0, stopped: 0, parallelism: 0 },
-    ...{ startFirst: false, hasVolumes: false, problem: '', waitsFor: '' },
+    ...{ startFirst: false, hasVolumes: false, problem: '', waitsFor: '', warnings: [] },
   }
 }
 

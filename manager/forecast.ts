@@ -200,6 +200,7 @@ export class Forecast {
     const { differences = [], replaced = 0, started = 0, stopped = 0, problem = '', waitsFor = '' } = counts
     return {
       ...{ kind: 'service', name, action, differences, replaced, started, stopped, problem, waitsFor },
+      warnings: [],
       parallelism: update.parallelism,
       startFirst: startsFirst(service),
       hasVolumes: replaced + stopped > 0 && (task.container?.mounts ?? []).some(({ type }) => type === 'volume'),

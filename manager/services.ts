@@ -20,6 +20,7 @@ import { confirmReads } from './confirmed-reads.js'
 import { planChanges } from './change-plan.js'
 import { createControl } from './control/control.js'
 import type { ControlDeps } from './control/deps.js'
+import { withFeatureChecks } from './control/features.js'
 import { demotionReason, refuseDemotedManagers } from './demoted-managers.js'
 import { Dispatcher } from './dispatcher/dispatcher.js'
 import { Health } from './health.js'
@@ -28,6 +29,7 @@ import type { LeaderTracker } from './leader-tracker.js'
 import { LogBroker } from './logbroker/log-broker.js'
 import type { RaftGroup } from './raft-membership.js'
 import { raftHandlers } from './raft/transport/service.js'
+import { checkNodeMayManage } from './store/releases.js'
 import { assertManager } from './role-manager.js'
 import type { Store } from './store/store.js'
 
@@ -85,7 +87,11 @@ export function createServices(deps: ServiceDeps): ManagerServices {
   const caCalls = new Authority({ store, clock, ids }).handlers()
   const raftCalls = raftHandlers(
     () => raft.node,
-    (nodeId) => assertManager(store.view().get('node', nodeId), nodeId),
+    (nodeId) => {
+      const view = store.view()
+      assertManager(view.get('node', nodeId), nodeId)
+      checkNodeMayManage(view, view.get('node', nodeId))
+    },
     () => raft.joinedSoon(),
   )
   const health = new Health()
@@ -112,7 +118,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
       ]),
       ...servedMethods(healthService, health.handlers),
     ],
-    control: controlClient(leader.client(controlService, controlCalls, self)),
+    control: withFeatureChecks(controlClient(leader.client(controlService, controlCalls, self)), store),
     ca: leader.client(caService, caCalls, self),
     dispatcher,
     logBroker,

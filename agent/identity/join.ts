@@ -1,6 +1,7 @@
 import { delay, type Clock } from '#base/clock.js'
 import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Availability, NodeRole } from '#model/node.js'
+import { currentRelease } from '#model/release.js'
 import { createCsr } from '#pki/csr.js'
 import { parseJoinToken } from '#pki/join-token.js'
 import { verifyNodeCertificate } from '#pki/node-certificate.js'
@@ -125,7 +126,8 @@ export async function requestCertificate(
   const { clock, signal } = options
   const first = ca()
   const { csrPem, keyPem } = await createCsr()
-  const request = { csrPem, token: options.token ?? '', availability: options.availability ?? '' } as const
+  const { token = '', availability = '' } = options
+  const request = { csrPem, token, availability, release: currentRelease } as const
   const { nodeId } = await inTurn(
     () => first.issueNodeCertificate(request, { signal, timeoutMs: stepTimeoutMs }),
     options,

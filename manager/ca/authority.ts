@@ -4,10 +4,12 @@ import type { IdSource } from '#base/id.js'
 import type { Cluster } from '#model/cluster.js'
 import type { NodeId } from '#model/ids.js'
 import { Availability, CertificateState, NodeRole, NodeState, type Node, type NodeCertificate } from '#model/node.js'
+import { firstRelease } from '#model/release.js'
 import { readCsr } from '#pki/csr.js'
 import { parseJoinToken, sameToken } from '#pki/join-token.js'
 import type { CaMethods, IssueNodeCertificateRequest, NodeCertificateStatusResponse } from '#wire/ca-service.js'
 import type { CallContext, Caller, Handlers } from '#wire/service-table.js'
+import { checkMayManage } from '../store/releases.js'
 import type { Store } from '../store/store.js'
 import { CallLimit } from './call-limit.js'
 import { trustedRoots } from './trust.js'
@@ -81,7 +83,7 @@ export class Authority {
   /** Adds a new node. The token is checked again within the transaction, because it may have been rotated. */
   private admit(
     role: NodeRole,
-    { csrPem, token, availability }: IssueNodeCertificateRequest,
+    { csrPem, token, availability, release = firstRelease }: IssueNodeCertificateRequest,
     address: string,
   ): Promise<string> {
     if (availability !== '' && !(availability in Availability)) {
@@ -91,6 +93,7 @@ export class Authority {
     return this.deps.store.update((tx) => {
       const cluster = tx.list('cluster')[0]
       if (!cluster || roleOfToken(cluster, token) !== role) throw staleToken()
+      if (role === NodeRole.manager) checkMayManage(tx, release, 'this node')
       tx.create('node', {
         id,
         spec: { name: '', labels: {}, role, availability: availability || Availability.active },

@@ -8,6 +8,7 @@ import { madeFrom, missingReference, resolve } from '../store/resolve.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
+import { useServiceFeatures } from './features.js'
 import { checkFilesExist, checkIngress, checkPorts, checkStartOrder, withNetworks } from './service-conflicts.js'
 import { isJob, withNewSpec } from './service-change.js'
 import { validateService } from './service-validate.js'
@@ -37,6 +38,7 @@ export class ServiceControl {
       checkPorts(tx, resolved, id)
       checkFilesExist(tx, resolved)
       checkStartOrder(tx, resolved)
+      useServiceFeatures(tx, resolved)
       tx.create('service', {
         id,
         spec: resolved,
@@ -58,6 +60,7 @@ export class ServiceControl {
         const seen = hasSeenSpec(service, version)
         // A write that is under way has no version yet, so wait for its result.
         if (seen && service.meta.version < 0 && tries < settlingTriesMax) return undefined
+        if (!rollback) useServiceFeatures(tx, next.spec)
         tx.update('service', madeFrom(next, seen && version < service.meta.version ? service.meta.version : version))
         return must(tx.get('service', service.id), 'an updated service is there')
       })

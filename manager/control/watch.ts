@@ -64,6 +64,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
       return eventOf(event, event.table, event.object.spec.name, nowMs, {})
     case 'task':
     case 'volume':
+    case 'volumeLocation':
     case 'cluster':
     case 'commit':
     case 'restore':

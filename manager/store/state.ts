@@ -11,6 +11,7 @@ import {
   secretTable,
   serviceTable,
   taskTable,
+  volumeLocationTable,
   volumeTable,
 } from './tables.js'
 
@@ -24,6 +25,7 @@ export const tableNames = [
   'volume',
   'service',
   'task',
+  'volumeLocation',
 ] as const satisfies TableName[]
 
 export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[K]> } = {
@@ -34,6 +36,7 @@ export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[
   secret: secretTable,
   config: configTable,
   volume: volumeTable,
+  volumeLocation: volumeLocationTable,
   cluster: clusterTable,
 }
 
@@ -62,6 +65,7 @@ export const emptyState: State = {
   secret: emptyTable('secret'),
   config: emptyTable('config'),
   volume: emptyTable('volume'),
+  volumeLocation: emptyTable('volumeLocation'),
   cluster: emptyTable('cluster'),
 }
 

@@ -139,6 +139,8 @@ export const taskTable = table('task', {
 
 export const volumeTable = table('volume', { name: (volume) => volume.spec.name, uniqueNames: true })
 
+export const volumeLocationTable = table('volumeLocation')
+
 /** Whether a task needs neither networks nor secrets nor configs. */
 function usesNothing({ networks, container }: TaskSpec): boolean {
   return networks.length === 0 && !container?.secrets.length && !container?.configs.length && !container?.privileges

@@ -34,6 +34,7 @@ function toWire(action: StoreAction): wire.StoreAction {
     config: objectIf('config'),
     volume: objectIf('volume'),
     cluster: objectIf('cluster'),
+    volumeLocation: objectIf('volumeLocation'),
   } satisfies Record<typeof table | 'action' | 'table' | 'id', unknown> as wire.StoreAction
 }
 

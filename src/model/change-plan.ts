@@ -43,6 +43,8 @@ export interface PlannedChange {
   problem: string
   /** The condition for the start of the new tasks, such as `waits until db is healthy`. Empty if there is none. */
   waitsFor: string
+  /** What a user should know before agreeing, such as a task that would start with an empty volume. */
+  warnings: string[]
 }
 
 type Capitalized<T> = { [K in keyof T & string as Capitalize<K>]: T[K] }

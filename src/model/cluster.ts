@@ -95,6 +95,8 @@ export interface Cluster {
   /** The UDP port of VXLAN. */
   dataPathPort: number
   fipsEnabled: boolean
+  /** The newest release whose features the swarm has used. Older nodes cannot be managers. Absent for the first. */
+  managerReleaseMin?: string
 }
 
 export interface RootCa {

@@ -4,6 +4,7 @@ import type { Node } from './node.js'
 import type { Config, Secret } from './secret.js'
 import type { Service } from './service.js'
 import type { Task } from './task.js'
+import type { VolumeLocation } from './volume-location.js'
 import type { Volume } from './volume.js'
 
 /** The tables of the replicated store with their types. Objects are immutable: change a copy and write that. */
@@ -15,6 +16,7 @@ export interface ObjectsByKind {
   secret: Secret
   config: Config
   volume: Volume
+  volumeLocation: VolumeLocation
   cluster: Cluster
 }
 /** The name of a table. */

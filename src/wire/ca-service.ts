@@ -14,6 +14,8 @@ export interface IssueNodeCertificateRequest {
   csrPem: string
   token: string
   availability: Availability | ''
+  /** The node's release of skep. Release 0.1.0 does not send it. */
+  release?: string
 }
 
 export interface IssueNodeCertificateResponse {

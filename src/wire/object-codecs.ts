@@ -33,6 +33,7 @@ export const objectCodecs: { readonly [K in ObjectKind]: Codec<ObjectsByKind[K]>
   secret: secretCodec,
   config: configCodec,
   volume: volumeCodec,
+  volumeLocation: codec(skep.v1.VolumeLocation),
   cluster: clusterCodec,
 }
 

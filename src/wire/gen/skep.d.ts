@@ -615,6 +615,9 @@ export namespace skep {
             /** IssueNodeCertificateRequest availability. */
             availability: string;
 
+            /** IssueNodeCertificateRequest release. */
+            release?: (string|null);
+
             /**
              * Creates a new IssueNodeCertificateRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -655,6 +658,9 @@ export namespace skep {
 
                 /** IssueNodeCertificateRequest availability */
                 availability?: (string|null);
+
+                /** IssueNodeCertificateRequest release */
+                release?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -7484,6 +7490,142 @@ export namespace skep {
         }
 
         /**
+         * Properties of a VolumeWarningsRequest.
+         * @deprecated Use skep.v1.VolumeWarningsRequest.$Properties instead.
+         */
+        interface IVolumeWarningsRequest extends skep.v1.VolumeWarningsRequest.$Properties {
+        }
+
+        /** Represents a VolumeWarningsRequest. */
+        class VolumeWarningsRequest {
+
+            /**
+             * Constructs a new VolumeWarningsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeWarningsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeWarningsRequest serviceId. */
+            serviceId?: (string|null);
+
+            /** VolumeWarningsRequest nodeId. */
+            nodeId?: (string|null);
+
+            /**
+             * Creates a new VolumeWarningsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeWarningsRequest instance
+             */
+            static create(properties: skep.v1.VolumeWarningsRequest.$Shape): skep.v1.VolumeWarningsRequest & skep.v1.VolumeWarningsRequest.$Shape;
+            static create(properties?: skep.v1.VolumeWarningsRequest.$Properties): skep.v1.VolumeWarningsRequest;
+
+            /**
+             * Encodes the specified VolumeWarningsRequest message. Does not implicitly {@link skep.v1.VolumeWarningsRequest.verify|verify} messages.
+             * @param message VolumeWarningsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeWarningsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeWarningsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeWarningsRequest & skep.v1.VolumeWarningsRequest.$Shape} VolumeWarningsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeWarningsRequest & skep.v1.VolumeWarningsRequest.$Shape;
+        }
+
+        namespace VolumeWarningsRequest {
+
+            /** Properties of a VolumeWarningsRequest. */
+            interface $Properties {
+
+                /** VolumeWarningsRequest serviceId */
+                serviceId?: (string|null);
+
+                /** VolumeWarningsRequest nodeId */
+                nodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeWarningsRequest. */
+            type $Shape = skep.v1.VolumeWarningsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeWarningsResponse.
+         * @deprecated Use skep.v1.VolumeWarningsResponse.$Properties instead.
+         */
+        interface IVolumeWarningsResponse extends skep.v1.VolumeWarningsResponse.$Properties {
+        }
+
+        /** Represents a VolumeWarningsResponse. */
+        class VolumeWarningsResponse {
+
+            /**
+             * Constructs a new VolumeWarningsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeWarningsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeWarningsResponse warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new VolumeWarningsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeWarningsResponse instance
+             */
+            static create(properties: skep.v1.VolumeWarningsResponse.$Shape): skep.v1.VolumeWarningsResponse & skep.v1.VolumeWarningsResponse.$Shape;
+            static create(properties?: skep.v1.VolumeWarningsResponse.$Properties): skep.v1.VolumeWarningsResponse;
+
+            /**
+             * Encodes the specified VolumeWarningsResponse message. Does not implicitly {@link skep.v1.VolumeWarningsResponse.verify|verify} messages.
+             * @param message VolumeWarningsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeWarningsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeWarningsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeWarningsResponse & skep.v1.VolumeWarningsResponse.$Shape} VolumeWarningsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeWarningsResponse & skep.v1.VolumeWarningsResponse.$Shape;
+        }
+
+        namespace VolumeWarningsResponse {
+
+            /** Properties of a VolumeWarningsResponse. */
+            interface $Properties {
+
+                /** VolumeWarningsResponse warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeWarningsResponse. */
+            type $Shape = skep.v1.VolumeWarningsResponse.$Properties;
+        }
+
+        /**
          * Properties of a TokenRotation.
          * @deprecated Use skep.v1.TokenRotation.$Properties instead.
          */
@@ -9526,6 +9668,9 @@ export namespace skep {
             /** PlannedChange waitsFor. */
             waitsFor: string;
 
+            /** PlannedChange warnings. */
+            warnings: string[];
+
             /**
              * Creates a new PlannedChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -9593,6 +9738,9 @@ export namespace skep {
 
                 /** PlannedChange waitsFor */
                 waitsFor?: (string|null);
+
+                /** PlannedChange warnings */
+                warnings?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11514,6 +11662,9 @@ export namespace skep {
             /** Cluster fipsEnabled. */
             fipsEnabled: boolean;
 
+            /** Cluster managerReleaseMin. */
+            managerReleaseMin?: (string|null);
+
             /**
              * Creates a new Cluster instance using the specified properties.
              * @param [properties] Properties to set
@@ -11576,12 +11727,128 @@ export namespace skep {
                 /** Cluster fipsEnabled */
                 fipsEnabled?: (boolean|null);
 
+                /** Cluster managerReleaseMin */
+                managerReleaseMin?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Cluster. */
             type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeLocation.
+         * @deprecated Use skep.v1.VolumeLocation.$Properties instead.
+         */
+        interface IVolumeLocation extends skep.v1.VolumeLocation.$Properties {
+        }
+
+        /** Represents a VolumeLocation. */
+        class VolumeLocation {
+
+            /**
+             * Constructs a new VolumeLocation.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeLocation.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeLocation id. */
+            id: string;
+
+            /** VolumeLocation meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** VolumeLocation volume. */
+            volume: string;
+
+            /** VolumeLocation serviceId. */
+            serviceId: string;
+
+            /** VolumeLocation serviceName. */
+            serviceName: string;
+
+            /** VolumeLocation slot. */
+            slot: number;
+
+            /** VolumeLocation nodeId. */
+            nodeId: string;
+
+            /** VolumeLocation nodeName. */
+            nodeName: string;
+
+            /** VolumeLocation kind. */
+            kind: string;
+
+            /**
+             * Creates a new VolumeLocation instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeLocation instance
+             */
+            static create(properties: skep.v1.VolumeLocation.$Shape): skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape;
+            static create(properties?: skep.v1.VolumeLocation.$Properties): skep.v1.VolumeLocation;
+
+            /**
+             * Encodes the specified VolumeLocation message. Does not implicitly {@link skep.v1.VolumeLocation.verify|verify} messages.
+             * @param message VolumeLocation message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeLocation.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeLocation message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape} VolumeLocation
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeLocation & skep.v1.VolumeLocation.$Shape;
+        }
+
+        namespace VolumeLocation {
+
+            /** Properties of a VolumeLocation. */
+            interface $Properties {
+
+                /** VolumeLocation id */
+                id?: (string|null);
+
+                /** VolumeLocation meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** VolumeLocation volume */
+                volume?: (string|null);
+
+                /** VolumeLocation serviceId */
+                serviceId?: (string|null);
+
+                /** VolumeLocation serviceName */
+                serviceName?: (string|null);
+
+                /** VolumeLocation slot */
+                slot?: (number|null);
+
+                /** VolumeLocation nodeId */
+                nodeId?: (string|null);
+
+                /** VolumeLocation nodeName */
+                nodeName?: (string|null);
+
+                /** VolumeLocation kind */
+                kind?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeLocation. */
+            type $Shape = skep.v1.VolumeLocation.$Properties;
         }
 
         /**
@@ -11636,8 +11903,11 @@ export namespace skep {
             /** StoreAction cluster. */
             cluster?: (skep.v1.Cluster.$Properties|null);
 
+            /** StoreAction volumeLocation. */
+            volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -11704,8 +11974,11 @@ export namespace skep {
                 /** StoreAction cluster */
                 cluster?: (skep.v1.Cluster.$Properties|null);
 
+                /** StoreAction volumeLocation */
+                volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -11724,9 +11997,10 @@ export namespace skep {
               config?: skep.v1.Config.$Shape|null;
               volume?: skep.v1.Volume.$Shape|null;
               cluster?: skep.v1.Cluster.$Shape|null;
+              volumeLocation?: skep.v1.VolumeLocation.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape })
             );
         }
 

@@ -829,6 +829,15 @@ export const skep = $root.skep = (() => {
             IssueNodeCertificateRequest.prototype.csrPem = "";
             IssueNodeCertificateRequest.prototype.token = "";
             IssueNodeCertificateRequest.prototype.availability = "";
+            IssueNodeCertificateRequest.prototype.release = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(IssueNodeCertificateRequest.prototype, "_release", {
+                get: $util.oneOfGetter($oneOfFields = ["release"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             IssueNodeCertificateRequest.create = function(properties) {
                 return new IssueNodeCertificateRequest(properties);
@@ -847,6 +856,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.token);
                 if (message.availability != null && message.availability !== "")
                     writer.uint32(26).string(message.availability);
+                if (message.release != null)
+                    writer.uint32(34).string(message.release);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -905,6 +916,13 @@ export const skep = $root.skep = (() => {
                                 message.availability = value;
                             else
                                 delete message.availability;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.release = reader.stringVerify();
+                            message._release = "release";
                             continue;
                         }
                     }
@@ -11580,6 +11598,201 @@ export const skep = $root.skep = (() => {
             return RemoveNodeRequest;
         })();
 
+        v1.VolumeWarningsRequest = (function() {
+
+            const VolumeWarningsRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeWarningsRequest.prototype.serviceId = null;
+            VolumeWarningsRequest.prototype.nodeId = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeWarningsRequest.prototype, "_serviceId", {
+                get: $util.oneOfGetter($oneOfFields = ["serviceId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeWarningsRequest.prototype, "_nodeId", {
+                get: $util.oneOfGetter($oneOfFields = ["nodeId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            VolumeWarningsRequest.create = function(properties) {
+                return new VolumeWarningsRequest(properties);
+            };
+
+            VolumeWarningsRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.serviceId != null)
+                    writer.uint32(10).string(message.serviceId);
+                if (message.nodeId != null)
+                    writer.uint32(18).string(message.nodeId);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeWarningsRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeWarningsRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.serviceId = reader.stringVerify();
+                            message._serviceId = "serviceId";
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.nodeId = reader.stringVerify();
+                            message._nodeId = "nodeId";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VolumeWarningsRequest;
+        })();
+
+        v1.VolumeWarningsResponse = (function() {
+
+            const VolumeWarningsResponse = function (properties) {
+                this.warnings = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeWarningsResponse.prototype.warnings = $util.emptyArray;
+
+            VolumeWarningsResponse.create = function(properties) {
+                return new VolumeWarningsResponse(properties);
+            };
+
+            VolumeWarningsResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(10).string(message.warnings[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeWarningsResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeWarningsResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VolumeWarningsResponse;
+        })();
+
         v1.TokenRotation = (function() {
 
             const TokenRotation = function (properties) {
@@ -14345,6 +14558,7 @@ export const skep = $root.skep = (() => {
 
             const PlannedChange = function (properties) {
                 this.differences = [];
+                this.warnings = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14363,6 +14577,7 @@ export const skep = $root.skep = (() => {
             PlannedChange.prototype.hasVolumes = false;
             PlannedChange.prototype.problem = "";
             PlannedChange.prototype.waitsFor = "";
+            PlannedChange.prototype.warnings = $util.emptyArray;
 
             PlannedChange.create = function(properties) {
                 return new PlannedChange(properties);
@@ -14400,6 +14615,9 @@ export const skep = $root.skep = (() => {
                     writer.uint32(90).string(message.problem);
                 if (message.waitsFor != null && message.waitsFor !== "")
                     writer.uint32(98).string(message.waitsFor);
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(106).string(message.warnings[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14538,6 +14756,14 @@ export const skep = $root.skep = (() => {
                                 message.waitsFor = value;
                             else
                                 delete message.waitsFor;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -17437,6 +17663,15 @@ export const skep = $root.skep = (() => {
             Cluster.prototype.subnetSize = 0;
             Cluster.prototype.dataPathPort = 0;
             Cluster.prototype.fipsEnabled = false;
+            Cluster.prototype.managerReleaseMin = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Cluster.prototype, "_managerReleaseMin", {
+                get: $util.oneOfGetter($oneOfFields = ["managerReleaseMin"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             Cluster.create = function(properties) {
                 return new Cluster(properties);
@@ -17474,6 +17709,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(72).uint32(message.dataPathPort);
                 if (message.fipsEnabled != null && message.fipsEnabled !== false)
                     writer.uint32(80).bool(message.fipsEnabled);
+                if (message.managerReleaseMin != null)
+                    writer.uint32(90).string(message.managerReleaseMin);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17613,6 +17850,13 @@ export const skep = $root.skep = (() => {
                                 delete message.fipsEnabled;
                             continue;
                         }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            message.managerReleaseMin = reader.stringVerify();
+                            message._managerReleaseMin = "managerReleaseMin";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17631,6 +17875,185 @@ export const skep = $root.skep = (() => {
             };
 
             return Cluster;
+        })();
+
+        v1.VolumeLocation = (function() {
+
+            const VolumeLocation = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeLocation.prototype.id = "";
+            VolumeLocation.prototype.meta = null;
+            VolumeLocation.prototype.volume = "";
+            VolumeLocation.prototype.serviceId = "";
+            VolumeLocation.prototype.serviceName = "";
+            VolumeLocation.prototype.slot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            VolumeLocation.prototype.nodeId = "";
+            VolumeLocation.prototype.nodeName = "";
+            VolumeLocation.prototype.kind = "";
+
+            VolumeLocation.create = function(properties) {
+                return new VolumeLocation(properties);
+            };
+
+            VolumeLocation.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.volume != null && message.volume !== "")
+                    writer.uint32(26).string(message.volume);
+                if (message.serviceId != null && message.serviceId !== "")
+                    writer.uint32(34).string(message.serviceId);
+                if (message.serviceName != null && message.serviceName !== "")
+                    writer.uint32(42).string(message.serviceName);
+                if (message.slot != null && (typeof message.slot === "object" ? message.slot.low || message.slot.high : message.slot !== 0))
+                    writer.uint32(48).uint64(message.slot);
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(58).string(message.nodeId);
+                if (message.nodeName != null && message.nodeName !== "")
+                    writer.uint32(66).string(message.nodeName);
+                if (message.kind != null && message.kind !== "")
+                    writer.uint32(74).string(message.kind);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeLocation.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeLocation();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.volume = value;
+                            else
+                                delete message.volume;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.serviceId = value;
+                            else
+                                delete message.serviceId;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.serviceName = value;
+                            else
+                                delete message.serviceName;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.slot = value;
+                            else
+                                delete message.slot;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeName = value;
+                            else
+                                delete message.nodeName;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VolumeLocation;
         })();
 
         v1.StoreAction = (function() {
@@ -17653,11 +18076,12 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.config = null;
             StoreAction.prototype.volume = null;
             StoreAction.prototype.cluster = null;
+            StoreAction.prototype.volumeLocation = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -17694,6 +18118,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Volume.encode(message.volume, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.cluster != null)
                     $root.skep.v1.Cluster.encode(message.cluster, writer.uint32(90).fork(), _depth + 1).ldelim();
+                if (message.volumeLocation != null)
+                    $root.skep.v1.VolumeLocation.encode(message.volumeLocation, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17808,6 +18234,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.cluster = $root.skep.v1.Cluster.decode(reader, reader.size(), $undefined, _depth + 1, message.cluster);
                             message.object = "cluster";
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.volumeLocation = $root.skep.v1.VolumeLocation.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeLocation);
+                            message.object = "volumeLocation";
                             continue;
                         }
                     }

@@ -404,4 +404,5 @@ export const anyCluster = record<Cluster>({
   subnetSize: small,
   dataPathPort: small,
   fipsEnabled: flag,
+  managerReleaseMin: text,
 })

@@ -168,6 +168,21 @@ describe('a node that joins a swarm', () => {
     assert.equal(authority.store.view().list('node').length, 3)
   })
 
+  it('is refused as a manager, but not as a worker, with a release that is too old for the swarm', async () => {
+    await authority.change((cluster) => ({ ...cluster, managerReleaseMin: '0.2.0' }))
+    const connection = scope.use(joiningConnection(authority.address, authority.cluster.rootCa.certPem, systemClock))
+    const { csrPem } = await createCsr()
+    const joinWithoutRelease = (token: string): Promise<unknown> =>
+      clientOf(caService, connection).issueNodeCertificate({ csrPem, token, availability: '' })
+    await assert.rejects(joinWithoutRelease(authority.tokens.manager), {
+      kind: 'conflict',
+      message: /this node runs skep 0.1.0 and cannot be a manager, because the swarm uses features of 0.2.0/,
+    })
+    assert.equal(authority.store.view().count('node'), 1)
+    await joinWithoutRelease(authority.tokens.worker)
+    await authority.join(authority.tokens.manager)
+  })
+
   it('is refused with the reason for a wrong, rotated, foreign or malformed token', async () => {
     const other = await new TestAuthority(scope).start()
     await assert.rejects(authority.join('SWMTKN-1-nonsense'), { kind: 'invalid', message: /^invalid join token/ })

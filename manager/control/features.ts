@@ -1,0 +1,48 @@
+import type { Control } from '#model/control.js'
+import type { ServiceSpec } from '#model/service.js'
+import { volumePolicyOf } from '#model/volume-policy.js'
+import { checkManagersHave, useRelease } from '../store/releases.js'
+import type { Store, WriteTx } from '../store/store.js'
+
+/** Something that a user can ask for in a service, and that older managers would lose or misread. */
+interface ServiceFeature {
+  /** As users know it. */
+  name: string
+  /** The first release that has it. */
+  since: string
+  isUsedBy(spec: ServiceSpec): boolean
+}
+
+const serviceFeatures: readonly ServiceFeature[] = [
+  { name: '--volume-policy stay', since: '0.2.0', isUsedBy: (spec) => volumePolicyOf(spec) === 'stay' },
+]
+
+/** Records the features that the spec uses. Throws `conflict` with the managers to upgrade for one of them. */
+export function useServiceFeatures(tx: WriteTx, spec: ServiceSpec): void {
+  for (const { name, since } of featuresOf(spec)) useRelease(tx, since, name)
+}
+
+/**
+ * A control API that checks features against this manager's copy of the store before it asks the leader. A leader of an
+ * older release would accept the spec and ignore them.
+ */
+export function withFeatureChecks(control: Control, store: Store): Control {
+  const check = (spec: ServiceSpec): void => {
+    for (const { name, since } of featuresOf(spec)) checkManagersHave(store.view(), since, name)
+  }
+  return {
+    ...control,
+    async createService(spec) {
+      check(spec)
+      return control.createService(spec)
+    },
+    async updateService(id, version, spec, rollback) {
+      if (!rollback) check(spec)
+      return control.updateService(id, version, spec, rollback)
+    },
+  }
+}
+
+function featuresOf(spec: ServiceSpec): ServiceFeature[] {
+  return serviceFeatures.filter((feature) => feature.isUsedBy(spec))
+}

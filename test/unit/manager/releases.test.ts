@@ -1,0 +1,71 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import { withFeatureChecks } from '#manager/control/features.js'
+import type { NodeRole } from '#model/node.js'
+import { testNode } from '#test/support/manager-loops.js'
+import { cluster, serviceSpec } from '#test/support/objects.js'
+import { controlFixture, refused } from './control/fixture.js'
+
+const withFeature = serviceSpec('db', { labels: { 'skep.volume-policy': 'stay' } })
+
+/** A swarm with the nodes `n1`, `n2`, ... */
+async function swarmOf(...nodes: [role: NodeRole, release: string][]) {
+  const fixture = controlFixture()
+  await fixture.store.update((tx) => {
+    tx.create('cluster', cluster())
+    for (const [at, [role, engineVersion]] of nodes.entries()) {
+      const made = testNode(`n${at + 1}`)
+      const description = { ...must(made.description, 'it is described'), engineVersion }
+      tx.create('node', { ...made, description, spec: { ...made.spec, role } })
+    }
+  })
+  const upgrade = (id: string): Promise<void> =>
+    fixture.store.update((tx) => {
+      const node = must(tx.get('node', id), 'the node exists')
+      tx.update('node', { ...node, description: { ...must(node.description, 'described'), engineVersion: '0.2.0' } })
+    })
+  const promote = async (id: string): Promise<unknown> => {
+    const { meta, spec } = await fixture.control.getNode(id)
+    return fixture.control.updateNode(id, meta.version, { ...spec, role: 'manager' })
+  }
+  return { ...fixture, upgrade, promote }
+}
+
+describe('a swarm with nodes of several releases', () => {
+  it('refuses a new feature until all managers have it, and names those that lack it', async () => {
+    const { control, upgrade } = await swarmOf(
+      ['manager', '0.2.0'],
+      ['manager', '0.1.0'],
+      ['manager', '0.1.0'],
+      ['worker', '0.1.0'],
+    )
+    const message = '--volume-policy stay needs skep 0.2.0 on all managers: first upgrade n2 (0.1.0), n3 (0.1.0)'
+    await refused('conflict', message, control.createService(withFeature))
+    const { id, meta } = await control.createService(serviceSpec('db'))
+    await upgrade('n2')
+    await refused(
+      'conflict',
+      /first upgrade n3 \(0.1.0\)$/,
+      control.updateService(id, meta.version, withFeature, false),
+    )
+    await upgrade('n3')
+    await control.updateService(id, meta.version, withFeature, false)
+  })
+
+  it('refuses the feature before an older leader can accept and ignore it', async () => {
+    const { control, store } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
+    const oldLeader = { ...control, createService: () => assert.fail('the leader was asked') }
+    await refused('conflict', 'first upgrade n2', withFeatureChecks(oldLeader, store).createService(withFeature))
+  })
+
+  it('promotes an older node only while the swarm uses nothing that it lacks', async () => {
+    const { control, promote, upgrade } = await swarmOf(['manager', '0.2.0'], ['worker', '0.1.0'], ['worker', '0.1.0'])
+    await promote('n2')
+    await refused('conflict', 'first upgrade n2', control.createService(withFeature))
+    await upgrade('n2')
+    await control.createService(withFeature)
+    await refused('conflict', 'node n3 runs skep 0.1.0 and cannot be a manager', promote('n3'))
+    await upgrade('n3')
+    await promote('n3')
+  })
+})
