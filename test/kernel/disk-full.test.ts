@@ -93,31 +93,55 @@ describe('a full disk', function () {
     assert.ok(host.images.has('made:latest'))
   })
 
-  it('while the state database is written: the write fails with the reason, and the file stays intact', async () => {
-    const path = join(host.root, 'state/state.db')
-    const db = StateDb.open(path)
-    const bucket = db.bucket<string>('b')
-    await bucket.put('before', 'here')
-    const ballast = join(host.root, 'ballast')
-    assert.throws(() => writeFileSync(ballast, Buffer.alloc(diskBytes)), noSpace)
-    // The largest number of parallel operations in the daemon. Each must get the error.
-    const outcomes = await Promise.allSettled([
-      bucket.put('a', 'x'.repeat(megabyte)),
-      bucket.put('b', 'y'),
-      bucket.delete('before'),
-    ])
-    assert.deepEqual(
-      outcomes.map((outcome) => outcome.status === 'rejected' && (outcome.reason as Error).message),
-      Array(3).fill('cannot write the state database: no space left on device'),
-    )
-    rmSync(ballast)
-    await bucket.put('after', 'there')
-    await db.close()
-    const again = StateDb.open(path)
-    assert.deepEqual(again.bucket('b').list(), [
-      { key: 'after', value: 'there' },
-      { key: 'before', value: 'here' },
-    ])
-    await again.close()
+  describe('under the state database', () => {
+    const refusal = { message: 'cannot write the state database: no space left on device' }
+    const ballast = (): string => join(host.root, 'ballast')
+    const fill = (): void => assert.throws(() => writeFileSync(ballast(), Buffer.alloc(diskBytes)), noSpace)
+    const open = (): StateDb => StateDb.open(join(host.root, 'state/state.db'))
+
+    it('refuses only the write that does not fit, and the file stays intact', async () => {
+      const db = open()
+      const bucket = db.bucket<string>('b')
+      await bucket.put('before', 'here')
+      fill()
+      await Promise.all([
+        assert.rejects(bucket.put('large', 'x'.repeat(4 * megabyte)), refusal),
+        bucket.put('small', 'y'),
+        bucket.delete('before'),
+      ])
+      rmSync(ballast())
+      await bucket.put('large', 'x'.repeat(2 * megabyte))
+      await db.close()
+      const again = open()
+      const stored = again.bucket<string>('b').list()
+      assert.deepEqual(
+        stored.map(({ key, value }) => `${key} ${value.length}`),
+        [`large ${2 * megabyte}`, 'small 1'],
+      )
+      await again.close()
+    })
+
+    it('completes a write that began before the disk was full', async () => {
+      const db = open()
+      const written = db.bucket<string>('b').put('large', 'é'.repeat(1.5 * megabyte))
+      fill()
+      await written
+      await db.close()
+    })
+
+    it('still deletes when no record fits any more, also after it is opened again', async () => {
+      const db = open()
+      fill()
+      let count = 0
+      await assert.rejects(async () => {
+        for (; ; count++) await db.bucket<string>('b').put(String(count), 'x'.repeat(10_000))
+      }, refusal)
+      assert.ok(count > 50, `only ${count} records fit into the reserve`)
+      await db.close()
+      const again = open()
+      for (const { key } of again.bucket('b').list()) await again.bucket('b').delete(key)
+      assert.deepEqual(again.bucket('b').list(), [])
+      await again.close()
+    })
   })
 })

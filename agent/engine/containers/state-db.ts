@@ -1,11 +1,14 @@
 import { chmodSync, existsSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { serialize } from 'node:v8'
 import { open, type Database, type RootDatabase } from 'lmdb'
 import { ErrorKind, StatusError, messageOf } from '#base/errors.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
+import { StateReserve } from './state-reserve.js'
 
 /** ENOSPC */
 const noSpace = 28
+const noSpaceText = 'no space left on device'
 
 /** The package supports this option, but its types lack it. */
 const ownersAlone = { permissionsMode: 0o600 }
@@ -13,15 +16,33 @@ const ownersAlone = { permissionsMode: 0o600 }
 /** The most buckets in one database file. */
 const bucketsMax = 32
 
+/** A write copies the pages on its path through the tree, may split them, and changes the list of free pages. */
+const pagesPerWrite = 12
+
+/** The fields of `mdb_env_info` and `mdb_env_stat` in lmdb's statistics, which its types lack too. */
+interface Statistics {
+  lastPageNumber: number
+  pageSize: number
+}
+
 /**
  * The engine's local state: containers, images, volumes, networks and tasks of this host, in one memory-mapped,
  * transactional file. Writes in the same turn of the event loop are committed together.
  */
 export class StateDb implements KeyValueStore {
   private readonly buckets = new Map<string, Bucket<unknown>>()
-  private readonly writes = new Writes()
+  private readonly reserve: StateReserve
+  private readonly writes: Writes
 
-  private constructor(private readonly root: RootDatabase) {}
+  private constructor(
+    private readonly root: RootDatabase,
+    path: string,
+  ) {
+    const statistics = (): Statistics => root.getStats() as Statistics
+    const { pageSize } = statistics()
+    this.reserve = new StateReserve(path, () => (statistics().lastPageNumber + 1) * pageSize)
+    this.writes = new Writes(this.reserve, pagesPerWrite * pageSize)
+  }
 
   /** Opens or creates the database file and its folder. Throws `internal` if it cannot be opened. */
   static open(path: string): StateDb {
@@ -30,7 +51,7 @@ export class StateDb implements KeyValueStore {
       // The contents are private, such as environments of containers and keys of plugins. Earlier daemons made the file
       // readable.
       for (const file of [path, `${path}-lock`]) if (existsSync(file)) chmodSync(file, 0o600)
-      return new StateDb(open({ path, maxDbs: bucketsMax, noSubdir: true, encoding: 'msgpack', ...ownersAlone }))
+      return new StateDb(open({ path, maxDbs: bucketsMax, noSubdir: true, encoding: 'msgpack', ...ownersAlone }), path)
     } catch (thrown) {
       throw new StatusError(ErrorKind.internal, `cannot open the state database ${path}: ${messageOf(thrown)}`, {
         cause: thrown,
@@ -52,6 +73,7 @@ export class StateDb implements KeyValueStore {
     await this.writes.end()
     await this.root.flushed
     await this.root.close()
+    this.reserve[Symbol.dispose]()
   }
 }
 
@@ -63,9 +85,16 @@ class Writes {
   private readonly underWay = new Set<Promise<unknown>>()
   private ended = false
 
-  async make(write: () => Promise<unknown>): Promise<void> {
+  constructor(
+    private readonly reserve: StateReserve,
+    private readonly overheadBytes: number,
+  ) {}
+
+  async make(kind: 'put' | 'delete', valueBytes: number, write: () => Promise<unknown>): Promise<void> {
     if (this.ended)
       throw new StatusError(ErrorKind.unavailable, 'the state database is closed: the daemon is shutting down')
+    using space = this.reserve.claim(valueBytes + this.overheadBytes, kind)
+    if (!space) throw cannotWrite(noSpaceText)
     const made = write()
     this.underWay.add(made)
     try {
@@ -91,8 +120,11 @@ async function writeFailure(thrown: unknown): Promise<Error> {
   } catch (reason) {
     cause = reason
   }
-  const sentence = (cause as { code?: unknown }).code === noSpace ? 'no space left on device' : messageOf(cause)
-  return new StatusError(ErrorKind.internal, `cannot write the state database: ${sentence}`, { cause })
+  return cannotWrite((cause as { code?: unknown }).code === noSpace ? noSpaceText : messageOf(cause), cause)
+}
+
+function cannotWrite(reason: string, cause?: unknown): Error {
+  return new StatusError(ErrorKind.internal, `cannot write the state database: ${reason}`, { cause })
 }
 
 class LmdbBucket<T> implements Bucket<T> {
@@ -106,11 +138,12 @@ class LmdbBucket<T> implements Bucket<T> {
   }
 
   put(key: string, value: T): Promise<void> {
-    return this.writes.make(() => this.db.put(key, value))
+    // Twice the size in V8's format, which stores in one byte many characters that need two in UTF-8.
+    return this.writes.make('put', 2 * serialize(value).length, () => this.db.put(key, value))
   }
 
   delete(key: string): Promise<void> {
-    return this.writes.make(() => this.db.remove(key))
+    return this.writes.make('delete', 0, () => this.db.remove(key))
   }
 
   list(): { key: string; value: T }[] {

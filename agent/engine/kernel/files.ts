@@ -26,6 +26,16 @@ export function tryLock(fd: number): boolean {
   }
 }
 
+const fallocate = syscall<[number, number, number, number]>('int fallocate(int fd, int mode, off_t offset, off_t len)')
+
+/**
+ * Allocates disk space for a range of a file, which grows if it is shorter (fallocate(2)). Its data stay as they are.
+ * Throws `SystemCallError`: `ENOSPC`, or `EOPNOTSUPP` if the file system cannot do this.
+ */
+export function allocateRange(fd: number, offsetBytes: number, lengthBytes: number): void {
+  fallocate(fd, 0, offsetBytes, lengthBytes)
+}
+
 const syncfsCall = asyncSyscall<[number]>('int syncfs(int fd)')
 
 /** Makes all written data of the file system at `path` durable (syncfs(2)), on another thread. */
