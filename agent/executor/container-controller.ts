@@ -5,6 +5,7 @@ import type { Semaphore } from '#base/semaphore.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { defaults } from '#model/defaults.js'
+import { hostShutDown } from '#model/host-shutdown.js'
 import type { PortConfig } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
@@ -125,6 +126,8 @@ export class ContainerController implements Controller {
       const result = await (sick ? Promise.race([exit, sick]) : exit)
       if (this.sickness !== undefined) throw new TaskError(this.sickness)
       await this.retireEnded(id)
+      // Programs end with 0 when they are asked to stop, although their work is not done.
+      if (result.stoppedWithHost) throw new TaskError(hostShutDown)
       if (result.exitCode !== 0) throw new ExitError(result.exitCode, await this.reasonOf(id, result.error))
     } finally {
       ended.abort(new TaskError('the wait is over'))

@@ -8,6 +8,7 @@ import type {
 import type { CreateRequest } from '#model/engine-api/create.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { Subscription } from '#base/watch-queue.js'
+import type { ExitNotice } from '#engine/containers/container.js'
 import type { ListFilters } from '#engine/containers/types.js'
 
 /** The engine's methods for tasks. */
@@ -24,7 +25,7 @@ export interface TaskEngine {
    * Resolves when the container has ended and nothing starts it again, or it was removed. `restarted` is called when it
    * runs again after a user's restart.
    */
-  waitForEnd(ref: string, restarted: () => void, signal: AbortSignal): Promise<{ exitCode: number; error?: string }>
+  waitForEnd(ref: string, restarted: () => void, signal: AbortSignal): Promise<ExitNotice>
   remove(ref: string, options: { force: boolean; volumes: boolean; link: boolean }): Promise<void>
   logs(
     ref: string,

@@ -178,5 +178,10 @@ describe('an engine that is closed', function () {
       [ended, bySignal, deaf, stubborn, byHand].map((id) => engineOf().find(id).status),
       ['running', 'running', 'exited', 'running', 'exited'],
     )
+    // The next engine still knows which runs the shutdown ended.
+    assert.deepEqual(
+      [ended, deaf, byHand].map((id) => engineOf().find(id).notice().stoppedWithHost),
+      [undefined, true, undefined],
+    )
   })
 })

@@ -1,3 +1,4 @@
+import type { ExitNotice } from '#engine/containers/container.js'
 import type { ListFilters } from '#engine/containers/types.js'
 import type { TaskExecs } from '#agent/executor/hooks.js'
 import type { TaskEngine } from '#agent/executor/task-engine.js'
@@ -17,6 +18,7 @@ export interface FakeContainer {
   log: OutputChunk[]
   restarted: (() => void)[]
   /** Whether it can no longer be started. */
+  stoppedWithHost?: boolean
   retired: boolean
   /** The attributes of its lines. */
   details: string
@@ -163,7 +165,7 @@ export class FakeEngine implements TaskEngine {
     for (const restarted of container.restarted) restarted()
   }
 
-  waitForEnd(ref: string, restarted: () => void, signal: AbortSignal): Promise<{ exitCode: number; error?: string }> {
+  waitForEnd(ref: string, restarted: () => void, signal: AbortSignal): Promise<ExitNotice> {
     const container = this.find(ref)
     container.restarted.push(restarted)
     return new Promise((resolve, reject) => {
@@ -171,6 +173,7 @@ export class FakeEngine implements TaskEngine {
         resolve({
           exitCode: container.state.ExitCode ?? 0,
           ...(container.state.Error && { error: container.state.Error }),
+          ...(container.stoppedWithHost && { stoppedWithHost: true }),
         })
       signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true })
       if (container.state.Running) container.waiters.push(end)

@@ -55,6 +55,8 @@ export interface StateRecord {
   finishedMs: number
   /** Whether `stop` or `kill` was requested: then `unless-stopped` and `always` do not restart it. */
   stoppedByHand: boolean
+  /** Whether the shutdown of the host ended its last run. */
+  stoppedWithHost?: boolean
   health?: HealthRecord
 }
 

@@ -9,6 +9,8 @@ import type { ExecSession } from './io/exec-session.js'
 export interface ExitNotice {
   exitCode: number
   error?: string
+  /** The shutdown of the host ended it, whatever the exit code is. */
+  stoppedWithHost?: boolean
 }
 
 /** The health checks of one run. */
@@ -117,7 +119,8 @@ export class Container {
 
   /** Its last result. The error of a failed start goes to the caller of the start, not to waiting clients. */
   notice(): ExitNotice {
-    return { exitCode: this.record.state.exitCode }
+    const { exitCode, stoppedWithHost } = this.record.state
+    return { exitCode, ...(stoppedWithHost && { stoppedWithHost }) }
   }
 
   /** Attributes of its events, as in Docker: image, name and labels. */

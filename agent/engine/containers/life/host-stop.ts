@@ -24,7 +24,9 @@ async function stop(context: EngineContext, container: Container): Promise<void>
   try {
     // A start may be under way.
     await container.settled()
-    if (container.isUp) await stopContainer(context, container, { timeoutSeconds: stopSeconds(context, container) })
+    if (!container.isUp) return
+    container.record.state.stoppedWithHost = true
+    await stopContainer(context, container, { timeoutSeconds: stopSeconds(context, container) })
   } catch (thrown) {
     // It has just ended.
     if (kindOf(thrown) === ErrorKind.notModified) return

@@ -22,6 +22,7 @@ export async function launch(context: EngineContext, container: Container): Prom
   state.starting = true
   delete state.process
   delete state.conmon
+  delete state.stoppedWithHost
   // Save the record while everything is created: after a crash, the names in it lead to what is left.
   const written = context.store.save(container)
   written.catch(() => undefined)

@@ -81,6 +81,13 @@ describe('the container controller', () => {
     assert(engine.find(name).retired)
   })
 
+  it('fails a task whose program ended with 0 because its host shut down', async () => {
+    await running()
+    engine.find(name).stoppedWithHost = true
+    engine.exit(name, 0)
+    await assert.rejects(controllerOf().wait(never, unchanged), { message: 'the host was shut down' })
+  })
+
   it('finds its container under another name', async () => {
     const controller = await running()
     const container = engine.find(name)
