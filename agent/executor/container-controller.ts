@@ -14,7 +14,7 @@ import { type Controller, type Observed, ExitError, TaskError } from './controll
 import { runHooks, type TaskExecs } from './hooks.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
-import { taskTemplateValues, type TemplateNode } from './template.js'
+import { taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
 import type { ContainerSpec } from '#model/container-spec.js'
 import { hasRun, type ImagePuller, type TaskEngine, type TaskEvents, type TaskImages } from './task-engine.js'
 import { unhealthyText } from './unhealthy.js'

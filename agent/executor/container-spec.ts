@@ -19,7 +19,7 @@ import { taskName, type Task } from '#model/task.js'
 import type { MountedSource } from './cluster-volumes.js'
 import { TaskError } from './controller.js'
 import type { AttachmentPlan } from './network-attachment.js'
-import { fillIn, taskTemplateValues, type TemplateNode } from './template.js'
+import { fillIn, taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
 
 /** The body of a container's creation. */
 export type ContainerRequest = ContainerConfig & { HostConfig: HostConfig; NetworkingConfig: NetworkingConfig }

@@ -5,7 +5,7 @@ import type { FileReference } from '#model/container-spec.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { fileTemplateFunctions, TaskTemplateValues } from '#model/task-template.js'
 import { TemporaryError } from './controller.js'
-import { fillIn } from './template.js'
+import { fillIn } from '#model/task-template-values.js'
 
 /** The secrets and configs from the node's assignments. */
 export interface FileSource {

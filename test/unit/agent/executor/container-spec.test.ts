@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { containerName, containerRequest } from '#agent/executor/container-spec.js'
 import { taskFiles, type FileSource } from '#agent/executor/task-files.js'
-import { fillIn, taskTemplateValues } from '#agent/executor/template.js'
+import { fillIn, taskTemplateValues } from '#model/task-template-values.js'
 import { attach } from '#agent/executor/network-attachment.js'
 import type { Network } from '#model/network.js'
 import type { Config, Secret } from '#model/secret.js'

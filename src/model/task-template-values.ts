@@ -2,8 +2,8 @@ import { invalid } from '#base/errors.js'
 import type { TemplateFunction } from '#base/template/functions.js'
 import { TemplateError } from '#base/template/parse.js'
 import { compileTemplate } from '#base/template/template.js'
-import type { TaskTemplateValues } from '#model/task-template.js'
-import { taskName, type Task } from '#model/task.js'
+import type { TaskTemplateValues } from './task-template.js'
+import { taskName, type Task } from './task.js'
 
 /** The values of a node in templates. */
 export interface TemplateNode {
