@@ -14,6 +14,8 @@ export interface TaskManagerDeps {
   log: Logger
   /** Called with each new status, in order. */
   report: (taskId: string, status: TaskStatus) => void
+  /** What the task has to wait for before it starts, if anything. It is asked again after `nudge`. */
+  obstacle: (taskId: string) => string | undefined
 }
 
 const retryFirstMs = 250
@@ -79,9 +81,13 @@ export class TaskManager {
     await this.loop
   }
 
-  /** Call after `close`: stops the container gracefully if it runs, and removes everything of the task. */
-  async remove(signal: AbortSignal): Promise<void> {
+  /** Call after `close`: stops the container gracefully if it runs. */
+  async stop(signal: AbortSignal): Promise<void> {
     if (!isTerminal(this.status.state)) await this.controller.shutdown(signal)
+  }
+
+  /** Call after `stop`: removes everything of the task. */
+  async remove(): Promise<void> {
     await this.controller.remove()
   }
 
@@ -94,12 +100,20 @@ export class TaskManager {
           await this.somethingChanged()
           break
         case 'move':
-          this.set(moved(this.status, step.to, step.message, this.deps.clock.nowMs()))
+          if (!this.move(step)) await this.somethingChanged()
           break
         case 'act':
           await this.act(step)
       }
     }
+  }
+
+  /** False if the task has to wait. */
+  private move({ to, message }: Step & { kind: 'move' }): boolean {
+    const nowMs = this.deps.clock.nowMs()
+    const obstacle = to === TaskState.starting ? this.deps.obstacle(this.id) : undefined
+    this.set(obstacle === undefined ? moved(this.status, to, message, nowMs) : waiting(this.status, obstacle, nowMs))
+    return obstacle === undefined
   }
 
   private async act(step: Step & { kind: 'act' }): Promise<void> {

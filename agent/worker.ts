@@ -3,11 +3,12 @@ import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
-import { TaskState } from '#model/task-state.js'
+import { isTerminal, TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { AssignmentConsumer, Assignments } from './assignments.js'
 import type { Dependencies } from './dependencies.js'
 import type { Executor } from './executor/controller.js'
+import { StartGate } from './start-gate.js'
 import type { TaskDb } from './task-db.js'
 import { TaskManager } from './task-manager.js'
 
@@ -36,13 +37,19 @@ export class Worker implements AssignmentConsumer {
   private readonly managers = new Map<string, TaskManager>()
   /** Tasks that are being removed. */
   private readonly removals = new Map<string, Promise<void>>()
+  private readonly gate = new StartGate()
+  /** Tasks that wait at the gate. */
+  private readonly held = new Set<string>()
   private readonly closing = new AbortController()
 
   constructor(private readonly deps: WorkerDeps) {}
 
   /** Continues the tasks from before a restart of the daemon. Call it once, when the engine is ready. */
   start(): void {
-    for (const task of this.deps.db.list()) {
+    const tasks = this.deps.db.list()
+    // The gate has to know all tasks before the first one asks it.
+    for (const task of tasks) this.gate.note(task)
+    for (const task of tasks) {
       this.deps.reporter.report(task.id, task.status)
       this.manage(task)
     }
@@ -68,15 +75,18 @@ export class Worker implements AssignmentConsumer {
     const { db, dependencies, volumes, log } = this.deps
     dependencies.apply(assignments)
     volumes?.apply(assignments)
-    await Promise.all(assignments.tasks.map((task) => db.putTask(task)))
     if (this.closing.signal.aborted) return
-    for (const task of assignments.tasks) this.assign(task)
     const assigned = new Set(assignments.tasks.map((task) => task.id as string))
     const gone =
       assignments.kind === 'complete'
         ? [...this.managers.keys()].filter((id) => !assigned.has(id))
         : assignments.removedTasks
+    // What has to stop is recorded first: after a crash in between, no new task may start beside it.
     for (const id of gone) this.takeAway(id)
+    const tasks = assignments.tasks.toSorted((a, b) => b.desiredState - a.desiredState)
+    await Promise.all(tasks.map((task) => db.putTask(task)))
+    if (this.closing.signal.aborted) return
+    for (const task of tasks) this.assign(task)
     // A task may be waiting for secrets, configs or volumes.
     for (const manager of this.managers.values()) manager.nudge()
     if (assignments.kind === 'complete') {
@@ -107,6 +117,7 @@ export class Worker implements AssignmentConsumer {
     const present = this.managers.get(task.id)
     if (present) {
       present.update(task)
+      this.gate.note(present.snapshot)
       return
     }
     const known = this.deps.db.status(task.id)
@@ -117,11 +128,13 @@ export class Worker implements AssignmentConsumer {
 
   private manage(task: Task): void {
     const { executor, clock, rng, log } = this.deps
+    this.gate.note(task)
     const manager = new TaskManager(task, executor.controller(task), {
       clock,
       rng,
       log,
       report: (taskId, status) => this.report(taskId, status),
+      obstacle: (taskId) => this.obstacle(taskId),
     })
     this.managers.set(task.id, manager)
   }
@@ -134,6 +147,21 @@ export class Worker implements AssignmentConsumer {
       log.error('cannot record the status of a task', { task: taskId, err }),
     )
     reporter.report(taskId, stamped)
+    const task = this.task(taskId)
+    if (task) this.gate.note(task)
+    if (isTerminal(status.state)) this.noteStopped(taskId)
+  }
+
+  private obstacle(taskId: string): string | undefined {
+    const obstacle = this.gate.obstacle(taskId)
+    if (obstacle !== undefined) this.held.add(taskId)
+    return obstacle
+  }
+
+  private noteStopped(taskId: string): void {
+    this.gate.forget(taskId)
+    for (const id of this.held) this.managers.get(id)?.nudge()
+    this.held.clear()
   }
 
   /** Removes a task that is no longer assigned. Its record is deleted last, so that a restarted daemon repeats this. */
@@ -147,14 +175,18 @@ export class Worker implements AssignmentConsumer {
 
   private async removeTask(id: string, manager: TaskManager): Promise<void> {
     const { clock, rng, log, db, reporter } = this.deps
+    const leaving = { ...manager.snapshot, desiredState: TaskState.remove }
+    this.gate.note(leaving)
     // A restarted daemon goes on stopping the task, also before it reaches a manager.
-    db.putTask({ ...manager.snapshot, desiredState: TaskState.remove }).catch((err: unknown) =>
+    db.putTask(leaving).catch((err: unknown) =>
       log.warn('cannot record that a task is being removed', { task: id, err }),
     )
     await manager.close()
     const backoff = new Backoff(rng, removalRetryFirstMs, removalRetryMaxMs)
     const remove = async (): Promise<void> => {
-      await manager.remove(this.closing.signal)
+      await manager.stop(this.closing.signal)
+      this.noteStopped(id)
+      await manager.remove()
       await db.delete(id)
       reporter.forget(id)
     }

@@ -11,6 +11,7 @@ import { CommittedState } from './committed-state.js'
 import { EventLog } from './event-log.js'
 import { hostResources, SimHost, type HostWorld } from './host.js'
 import { updateAt } from './leader-update.js'
+import { OneWriter } from './one-writer.js'
 import { RunningContainers } from './running-containers.js'
 import { isInZoneA } from './specs.js'
 import { stateReport } from './state-report.js'
@@ -47,13 +48,21 @@ export class SimCluster {
     this.log = new EventLog(() => this.clock.nowMs(), print)
     const log = (line: string): void => this.log.add(line)
     const violation = (what: string): void => this.violate(what)
+    const oneWriter = new OneWriter(violation)
     this.containers = new RunningContainers(this.clock, hostResources.memoryBytes, {
       log,
       violation,
       isReachable: (name) => this.isReachable(name),
+      started: (young, others) => oneWriter.started(young, others),
     })
     const note = (line: string): void => this.log.note(line)
-    this.state = new CommittedState({ nowMs: () => this.clock.nowMs(), log, note, violation })
+    this.state = new CommittedState({
+      nowMs: () => this.clock.nowMs(),
+      log,
+      note,
+      violation,
+      observe: (event) => oneWriter.observe(event),
+    })
     this.world = {
       clock: this.clock,
       rng: this.rng,

@@ -27,6 +27,8 @@ export class CommittedState {
       log: (line: string) => void
       note: (line: string) => void
       violation: (what: string) => void
+      /** Hears of each change once. */
+      observe?: (event: StoreEvent, view: ReadTx) => void
     },
   ) {}
 
@@ -56,6 +58,7 @@ export class CommittedState {
       this.index = event.index
       this.source = name
     }
+    this.parts.observe?.(event, store.view())
     if (event.table === 'task') {
       this.changes++
       if (event.action === 'remove') this.release(event.object.id)

@@ -205,7 +205,9 @@ export class SimEngine {
       if (process.dead) return this.never()
       if (isSame()) this.exit(container, 137)
     } else {
-      this.clock.setTimer(2 + this.rng.below(400), () => isSame() && this.exit(container, 143))
+      // A database takes its time to close its files.
+      const hasVolume = container.body.HostConfig?.Mounts?.some(({ Type }) => Type === 'volume')
+      this.clock.setTimer(2 + this.rng.below(hasVolume ? graceMs : 400), () => isSame() && this.exit(container, 143))
       await this.waitForEnd(container, undefined, process)
     }
   }

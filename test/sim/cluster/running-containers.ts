@@ -5,7 +5,7 @@ import type { ContainerWatcher, SimContainer } from './engine.js'
 /** Two tasks of one slot may run side by side for this long: while one starts first, or an old one stops. */
 const besideMs = 150_000
 
-interface Running {
+export interface Running {
   readonly host: string
   readonly container: SimContainer
 }
@@ -25,6 +25,8 @@ export class RunningContainers implements ContainerWatcher {
       violation: (what: string) => void
       /** Whether the managers could tell the host to stop something. */
       isReachable: (host: string) => boolean
+      /** A container starts beside these others. */
+      started: (young: Running, others: readonly Running[]) => void
     },
   ) {}
 
@@ -35,6 +37,7 @@ export class RunningContainers implements ContainerWatcher {
   started(host: string, container: SimContainer): void {
     this.parts.log(`${host}: ${shortName(container)} runs`)
     const others = [...this.running.values()]
+    this.parts.started({ host, container }, others)
     const held = new Set(claimsOf(host, container))
     for (const other of others)
       for (const claim of claimsOf(other.host, other.container))

@@ -1,4 +1,5 @@
 import type { Rng } from '#base/rng.js'
+import type { MountSpec } from '#model/container-spec.js'
 import type { ServiceMode, ServiceSpec, UpdateConfig } from '#model/service.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 
@@ -12,6 +13,21 @@ export const isInZoneA = (host: string): boolean => Number(host.slice(1)) % 2 ==
 /** Whether the host meets the constraint that `randomSpec` may have given the service. */
 export function isInZoneOf({ task }: ServiceSpec, host: string): boolean {
   return (task.placement?.constraints ?? []).every((text) => text.endsWith(isInZoneA(host) ? '==a' : '==b'))
+}
+
+/** Several replicas and two services write to it on purpose. */
+export const sharedVolume = 'uploads'
+
+const volumes: Record<string, string> = {
+  db: 'db-{{.Task.Slot}}',
+  agent: 'agent-state',
+  api: sharedVolume,
+  batch: sharedVolume,
+}
+
+function mountsOf(name: string): MountSpec[] {
+  const source = volumes[name]
+  return source === undefined ? [] : [{ type: 'volume', source, target: '/data', readOnly: false, consistency: '' }]
 }
 
 const one = <T>(rng: Rng, items: readonly T[]): T => items[rng.below(items.length)] as T
@@ -34,14 +50,14 @@ export function imageFor(rng: Rng, name: string): string {
   return `${isJob && kind === 'stubborn' ? 'once' : kind}:${rng.below(4)}`
 }
 
-function updateConfig(rng: Rng): UpdateConfig {
+function updateConfig(rng: Rng, mayStartFirst: boolean): UpdateConfig {
   return {
     parallelism: rng.below(3),
     delayNs: rng.below(3) * 1e9,
     failureAction: one(rng, ['pause', 'continue', 'rollback']),
     monitorNs: rng.below(4) * 1e9,
     maxFailureRatio: one(rng, [0, 0, 0.5]),
-    order: one(rng, ['stop-first', 'start-first']),
+    order: mayStartFirst ? one(rng, ['stop-first', 'start-first', 'start-first']) : 'stop-first',
   }
 }
 
@@ -55,11 +71,13 @@ export function randomSpec(rng: Rng, name: string): ServiceSpec {
   const isReplicated = mode.kind === 'replicated'
   const hungry = isReplicated && rng.below(2) === 0
   const zone = rng.below(3) === 0 ? one(rng, ['a', 'a', 'b']) : undefined
+  const mayStartFirst = rng.below(name === 'db' ? 5 : 2) === 0
   return serviceSpec(name, {
     mode,
     task: taskSpec({
       container: containerSpec({
         image,
+        mounts: mountsOf(name),
         stopGracePeriodNs: (1 + rng.below(8)) * 1e9,
         ...((rng.below(4) === 0 || image.startsWith('sick')) && {
           healthCheck: {
@@ -94,8 +112,8 @@ export function randomSpec(rng: Rng, name: string): ServiceSpec {
       },
       networks: networks.map((target) => ({ target, aliases: [], addresses: [], driverOptions: {} })),
     }),
-    update: updateConfig(rng),
-    rollback: updateConfig(rng),
+    update: updateConfig(rng, mayStartFirst),
+    rollback: updateConfig(rng, mayStartFirst),
     endpoint: {
       mode: one(rng, ['vip', 'vip', 'dnsrr']),
       ports:

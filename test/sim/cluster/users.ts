@@ -54,6 +54,7 @@ export class Users {
     if (!control) return
     if (rng.below(6) === 0) return this.files.act(control)
     if (this.changesRoles && rng.below(5) === 0) return this.changeRole(control)
+    if (rng.below(8) === 0) return this.hurry(control, rng.below(3) === 0 ? name : 'db')
     const dice = rng.below(100)
     if (dice < 15) this.attempt(`create ${name}`, () => this.create(control, randomSpec(rng, name)))
     else if (dice < 40)
@@ -83,6 +84,39 @@ export class Users {
   lost(services: readonly Service[]): string[] {
     const present = new Set<string>(services.map(({ id }) => id))
     return [...this.created].flatMap(([id, name]) => (present.has(id) || this.doomed.has(id) ? [] : name))
+  }
+
+  /** Changes that follow each other faster than containers stop. */
+  private hurry(control: Control, name: string): void {
+    const { rng, clock } = this.cluster
+    const [kind, pauseMs, spec] = [rng.below(3), rng.below(1_500), randomSpec(rng, name)]
+    const pause = (): Promise<void> => new Promise((resolve) => void clock.setTimer(pauseMs, resolve))
+    const update = async (change: (spec: ServiceSpec) => ServiceSpec): Promise<ServiceSpec> => {
+      const { id, meta, spec: old } = await control.getService(name)
+      this.acknowledge(await control.updateService(id, meta.version, change(old), false), meta.version)
+      return old
+    }
+    const force = ({ task, ...rest }: ServiceSpec): ServiceSpec => ({
+      ...rest,
+      task: { ...task, forceUpdate: task.forceUpdate + 1 },
+    })
+    if (kind === 0)
+      this.attempt(`remove ${name} and create it again`, async () => {
+        await this.remove(control, name)
+        await this.create(control, spec)
+      })
+    else if (kind === 1)
+      this.attempt(`scale ${name} to 0 and back`, async () => {
+        const { mode } = await update((old) => ({ ...old, mode: scaled(old.mode, 0) }))
+        await pause()
+        await update((old) => ({ ...old, mode }))
+      })
+    else
+      this.attempt(`update ${name} twice`, async () => {
+        await update(force)
+        await pause()
+        await update(force)
+      })
   }
 
   private changeRole(control: Control): void {

@@ -4,6 +4,7 @@ import { nullLogger } from '#base/log.js'
 import { ContainerController } from '#agent/executor/container-controller.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session } from '#agent/session.js'
+import { StartGate } from '#agent/start-gate.js'
 import { TaskManager } from '#agent/task-manager.js'
 import { Allocations } from '#manager/allocator/allocations.js'
 import { ReleasedAddresses } from '#manager/allocator/released-addresses.js'
@@ -290,6 +291,20 @@ export const clusterFaults: readonly PlantedFault[] = [
           },
       ),
     check: life(7),
+  },
+  {
+    name: 'a task starts on a volume that a stopping task still has',
+    plant: () =>
+      replaced(
+        StartGate.prototype,
+        'obstacle',
+        (original) =>
+          function (this: StartGate, taskId: string) {
+            const obstacle = original.call(this, taskId) as string | undefined
+            return obstacle?.includes('volume') ? undefined : obstacle
+          },
+      ),
+    check: life(10),
   },
   {
     name: 'a promoted node does not become a manager',

@@ -6,6 +6,7 @@ import { TaskDb } from '#agent/task-db.js'
 import { Worker } from '#agent/worker.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
+import type { ServiceId } from '#model/ids.js'
 import type { Secret } from '#model/secret.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
@@ -217,6 +218,93 @@ describe('the worker', () => {
     assert.deepEqual(executor.calls.sort(), ['removed:shutdown', 'replaced:shutdown', 'stays:wait'])
     await give(complete(taskOf('stays'), taskOf('replaced', { desiredState: TaskState.shutdown })))
     assert.deepEqual([controller('removed').removed, forgotten], [1, ['removed']])
+  })
+
+  describe('while a task stops slowly', () => {
+    const stopped = { desiredState: TaskState.shutdown }
+    const mounting = (id: string, service: string, slot: number, source = 'data', mount = {}): Task =>
+      taskOf(
+        id,
+        { serviceId: service as ServiceId, slot },
+        { mounts: [{ type: 'volume', source, target: '/data', readOnly: false, consistency: '', ...mount }] },
+      )
+    const finish = async (id: string): Promise<void> => {
+      controller(id).settle('shutdown')
+      await settle()
+    }
+    const stopSlowly = (): void => void (executor.prepareController = (one) => (one.scripts.shutdown = ['hang']))
+    beforeEach(stopSlowly)
+
+    it('starts no other in its slot, when a node returns and gets both orders at once', async () => {
+      await give(complete(taskOf('old')))
+      await give(complete(taskOf('new'), taskOf('old', stopped), taskOf('other', { slot: 2 })))
+      assert.deepEqual(
+        [seen('new').at(-1), last('new').err, seen('other').at(-1)],
+        ['ready', 'waiting for task web.1.old to stop, which still has its slot', 'running'],
+      )
+      await finish('old')
+      assert.deepEqual([seen('new').at(-1), last('new').err], ['running', ''])
+    })
+
+    it('starts no other on its volume, also of a service that was created again', async () => {
+      await give(complete(mounting('old', 'first', 1, 'data-{{.Task.Slot}}')))
+      const tasks = [
+        mounting('new', 'second', 1, 'data-1'),
+        mounting('reader', 'third', 1, 'data-1', { readOnly: true }),
+        mounting('apart', 'fourth', 2, 'data-{{.Task.Slot}}'),
+      ]
+      // What is left of a stopped container holds nothing up.
+      controller('old').remove = () => Promise.reject(new Error('busy'))
+      await give(change({ removedTasks: ['old'], tasks }))
+      assert.deepEqual(
+        tasks.map(({ id }) => seen(id).at(-1)),
+        ['ready', 'running', 'running'],
+      )
+      assert.match(last('new').err, /web\.1\.old to stop, which still has the volume data-1$/)
+      await finish('old')
+      assert.equal(seen('new').at(-1), 'running')
+    })
+
+    it('starts no other on its folder of the host, if their services have the same name', async () => {
+      const binding = (id: string, name: string): Task => ({
+        ...mounting(id, id, 1, '/srv/db', { type: 'bind' }),
+        serviceAnnotations: { name, labels: {} },
+      })
+      await give(complete(binding('old', 'db')))
+      await give(complete(binding('again', 'db'), binding('unrelated', 'backup')))
+      assert.deepEqual([seen('again').at(-1), seen('unrelated').at(-1)], ['ready', 'running'])
+    })
+
+    it('waits for it although a third service shares the volume, and after a restart of the daemon', async () => {
+      const backup = mounting('backup', 'backup', 1)
+      await give(complete(mounting('z-old', 'first', 1), backup))
+      await give(complete(mounting('a-new', 'second', 1), backup))
+      await worker.close()
+      open()
+      stopSlowly()
+      worker.start()
+      await settle()
+      assert.equal(seen('a-new').at(-1), 'ready')
+      await finish('z-old')
+      assert.equal(seen('a-new').at(-1), 'running')
+    })
+
+    it('holds up no replica or service that shares the volume on purpose', async () => {
+      await give(complete(mounting('a1', 'a', 1), mounting('a2', 'a', 2)))
+      const tasks = [mounting('a3', 'a', 3), mounting('b1', 'b', 1)]
+      await give(change({ tasks: [...tasks, { ...mounting('a1', 'a', 1), ...stopped }, mounting('next', 'a', 1)] }))
+      assert.deepEqual(
+        ['a3', 'b1', 'next'].map((id) => seen(id).at(-1)),
+        ['running', 'running', 'ready'],
+      )
+    })
+
+    it('holds up no task that starts first', async () => {
+      await give(complete(mounting('first', 'a', 1)))
+      await give(change({ tasks: [mounting('second', 'a', 1)] }))
+      await give(change({ tasks: [{ ...mounting('first', 'a', 1), ...stopped }, mounting('third', 'a', 1)] }))
+      assert.deepEqual([seen('second').at(-1), seen('third').at(-1)], ['running', 'running'])
+    })
   })
 
   it('keeps containers when it closes, and removes them when the node leaves the cluster', async () => {
