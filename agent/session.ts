@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events'
 import { onAbort, unlessAborted } from '#base/abort.js'
 import { must } from '#base/assert.js'
-import { delay, type Clock } from '#base/clock.js'
+import { delay, TimeLimit, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { jittered, type Rng } from '#base/rng.js'
@@ -64,6 +64,9 @@ const firstHeartbeatMs = 5_000
 const beginTimeoutMs = 15_000
 const assignmentRetryMs = 500
 const reportTimeoutMs = 5_000
+/** Long enough for an election. A daemon that reaches no manager stops later by this time. */
+const goodbyeTimeoutMs = 3_000
+const goodbyeRetryMs = 100
 
 /** The state of the session, for `info`. */
 export type SessionState = { connected: true; manager: string } | { connected: false; error: string }
@@ -143,6 +146,26 @@ export class Session {
       { ...report, sessionId: this.sessionId },
       { timeoutMs: reportTimeoutMs, signal },
     )
+  }
+
+  /**
+   * Tells the managers that the daemon stops and its tasks keep running. Rejects if none has recorded it in time. End
+   * the session next, because a new one takes the goodbye back.
+   */
+  async sayGoodbye(): Promise<void> {
+    const { clock } = this.deps
+    using limit = new TimeLimit(clock, goodbyeTimeoutMs, () => new StatusError('deadline', 'no manager answered'))
+    const { signal } = limit
+    for (;;) {
+      await this.connected(signal)
+      try {
+        await this.dispatcher().heartbeat({ sessionId: this.sessionId, goodbye: true }, { signal })
+        return
+      } catch {
+        // The leader may be changing.
+        await delay(clock, goodbyeRetryMs, signal)
+      }
+    }
   }
 
   /** Keeps a session open until the signal is aborted. */

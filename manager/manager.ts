@@ -14,6 +14,7 @@ import { watchCluster } from './control/watch.js'
 import { followUnlockKey } from './keys/disk-seal.js'
 import { leaderLoops } from './leader-loops.js'
 import { LeaderTracker } from './leader-tracker.js'
+import type { ProbeNode } from './dispatcher/restarting-nodes.js'
 import { Leader } from './leader.js'
 import { grpcNetwork, type ManagerNetwork } from './manager-network.js'
 import { openRaft, type OpenRaftOptions } from './open-raft.js'
@@ -33,6 +34,8 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   ids: IdSource
   /** The network plugins of this host, which a leader asks about networks of the cluster. */
   networkPlugins?: NetworkPluginCalls
+  /** How a leader asks a node whose daemon is away whether its tasks run. */
+  probeNode?: ProbeNode
   /** gRPC with mutual TLS, unless a test passes another. */
   network?: ManagerNetwork
 }
@@ -92,7 +95,7 @@ export class Manager implements AsyncDisposable {
     const deps = { identity, store, raft, leadership, clock, rng, ids, log }
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
-    const services = createServices({ ...deps, connections: forwarding })
+    const services = createServices({ ...deps, connections: forwarding, probeNode: options.probeNode })
     const isRevoked = (nodeId: string): boolean => isBlacklisted(store.view().list('cluster')[0], nodeId)
     const server = scope.use(
       await network.listen({ address: options.listenAddress, identity, isRevoked, clock, log }, services.methods),

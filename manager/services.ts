@@ -23,6 +23,7 @@ import type { ControlDeps } from './control/deps.js'
 import { withFeatureChecks } from './control/features.js'
 import { demotionReason, refuseDemotedManagers } from './demoted-managers.js'
 import { Dispatcher } from './dispatcher/dispatcher.js'
+import type { ProbeNode } from './dispatcher/restarting-nodes.js'
 import { Health } from './health.js'
 import { createUnlockKey } from './keys/unlock-key.js'
 import type { LeaderTracker } from './leader-tracker.js'
@@ -39,6 +40,7 @@ export interface ServiceDeps {
   raft: RaftGroup
   leadership: LeaderTracker
   connections: { to(address: string): Transport }
+  probeNode?: ProbeNode | undefined
   clock: Clock
   rng: Rng
   ids: IdSource
@@ -71,6 +73,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     ids,
     log: log.child({ part: 'dispatcher' }),
     nodeId: identity.current().nodeId,
+    probeNode: deps.probeNode,
   })
   const controlDeps: ControlDeps = {
     store,

@@ -60,7 +60,7 @@ export class NodeControl {
           : 'Its demotion is under way: try again in a moment'
         throw invalid(`node ${node.id} is a cluster manager and is a member of the raft cluster. ${remedy}`)
       }
-      if (!force && node.status.state === NodeState.ready) {
+      if (!force && (node.status.state === NodeState.ready || node.status.state === NodeState.disconnected)) {
         throw invalid(
           `node ${node.id} is not down and can't be removed: shut it down or let it leave the swarm first, or use force`,
         )

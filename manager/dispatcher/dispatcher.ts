@@ -34,9 +34,11 @@ import { heartbeatPeriodMsOf, heartbeatSpacingMsOf, managersOf, reportDelayMsOf,
 import { DataPaths } from './data-paths.js'
 import { Heartbeats } from './heartbeats.js'
 import { NetworkDispatch } from './network-dispatch.js'
+import { peerOf } from './network-tables.js'
 import { NodeQuestions } from './node-questions.js'
 import { NodeUpdates, orphanTasks } from './node-updates.js'
 import { PlacementFlood } from './placement-flood.js'
+import { RestartingNodes, type ProbeNode } from './restarting-nodes.js'
 import { Sessions, type Session } from './sessions.js'
 import { StatusBatcher } from './status-batcher.js'
 
@@ -48,6 +50,8 @@ export interface DispatcherDeps {
   log: Logger
   /** The id of this manager's node. */
   nodeId: string
+  /** Without it, a node whose daemon has said goodbye is down in the usual time. */
+  probeNode?: ProbeNode | undefined
 }
 
 /**
@@ -80,6 +84,7 @@ export class Dispatcher {
   private readonly sessions: Sessions
   private readonly flood: PlacementFlood
   private readonly heartbeats: Heartbeats
+  private readonly restarting: RestartingNodes
   private readonly updates: NodeUpdates
   private readonly statuses: StatusBatcher
   private readonly networkTables: NetworkDispatch
@@ -106,6 +111,13 @@ export class Dispatcher {
       // A node waits a quarter of the spread longer for the answer to a heartbeat, and then up to all of it.
       reconnectMs: () => 1.25 * reconnectSpreadMsOf(store.view()),
       spacingMs: () => heartbeatSpacingMsOf(store.view()),
+    })
+    this.restarting = new RestartingNodes({
+      probe: deps.probeNode ?? (() => Promise.resolve(false)),
+      periodMs: () => this.periodMs,
+      onAnswer: (id) => this.heartbeats.beat(id),
+      clock,
+      log: deps.log,
     })
     this.updates = new NodeUpdates(store)
     this.statuses = new StatusBatcher(store, clock, nodeId, deps.log)
@@ -172,6 +184,7 @@ export class Dispatcher {
     running.stop.abort()
     running.events.close()
     this.heartbeats.stop()
+    this.restarting.clear()
     this.orphanTimer?.cancel()
     this.downUntil.clear()
     this.sessions.endAll(unavailable('this manager is no longer the leader'))
@@ -194,6 +207,7 @@ export class Dispatcher {
     // Questions on an earlier stream will not be answered.
     this.questions.forget(nodeId)
     this.heartbeats.arrived(nodeId)
+    this.restarting.forget(nodeId)
     this.downUntil.delete(nodeId)
     this.deps.log.info('node registered', { node: nodeId, session: session.id })
     await this.updates.ready(
@@ -225,12 +239,23 @@ export class Dispatcher {
     }
   }
 
-  private async heartbeat({ sessionId }: HeartbeatRequest, call: CallContext): Promise<HeartbeatResponse> {
+  private async heartbeat({ sessionId, goodbye }: HeartbeatRequest, call: CallContext): Promise<HeartbeatResponse> {
     const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
     this.networkTables.heard(nodeId)
     const view = this.deps.store.view()
     const { periodMs, waitMs } = this.heartbeats.beat(nodeId)
+    if (goodbye) await this.beginGrace(nodeId)
     return { periodMs, waitMs, reconnectSpreadMs: reconnectSpreadMsOf(view), reportDelayMs: reportDelayMsOf(view) }
+  }
+
+  /** Resolves when the store has the goodbye, so that the next leader knows it too. */
+  private async beginGrace(nodeId: string): Promise<void> {
+    const node = this.deps.store.view().get('node', nodeId)
+    if (!node) return
+    this.deps.log.info('the daemon of a node stops: its tasks stay while they run', { node: nodeId })
+    this.restarting.add(peerOf(node))
+    this.forgetReports(nodeId)
+    await this.updates.restarting(nodeId)
   }
 
   private async *assignments(
@@ -320,13 +345,15 @@ export class Dispatcher {
       Math.min(reconnectGraceMsMax, this.periodMs * reconnectGracePeriods) +
       reconnectSpreadMsOf(tx) +
       heartbeatSpacingMsOf(tx)
-    for (const { id, status } of tx.list('node')) {
+    for (const node of tx.list('node')) {
+      const { id, status } = node
       if (status.state === 'down') {
         this.downUntil.set(id, this.deps.clock.monotonicMs() + defaults.orphanAfterMs)
         continue
       }
       this.heartbeats.expect(id, graceMs)
-      if (status.state === 'unknown') continue
+      if (status.state === 'disconnected') this.restarting.add(peerOf(node))
+      if (status.state !== 'ready') continue
       this.ignoreLoss(this.updates.unknown(id, 'Node moved to "unknown" state due to leadership change in cluster'))
     }
   }
@@ -339,6 +366,7 @@ export class Dispatcher {
   private expire(nodeId: string): void {
     const state = this.deps.store.view().get('node', nodeId)?.status.state
     if (state === undefined || !this.running) return
+    this.restarting.forget(nodeId)
     this.deps.log.warn('node is down: it missed its heartbeats', { node: nodeId })
     this.sessions.end(nodeId, notFound(`the session of node ${nodeId} ended: its heartbeats were missed`))
     this.downUntil.set(nodeId, this.deps.clock.monotonicMs() + defaults.orphanAfterMs)
@@ -450,6 +478,7 @@ export class Dispatcher {
   private nodeChanged({ action, object, old }: Extract<StoreEvent, { table: 'node' }>): void {
     if (action === 'remove') {
       this.heartbeats.forget(object.id)
+      this.restarting.forget(object.id)
       this.downUntil.delete(object.id)
       this.forgetReports(object.id)
       this.sessions.end(object.id, new StatusError('forbidden', `node ${object.id} was removed from the swarm`))

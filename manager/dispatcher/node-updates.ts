@@ -3,7 +3,7 @@ import { csiDriversMax, type CsiDriver } from '#model/csi.js'
 import { parseSubnet } from '#model/subnet.js'
 import { deepEqual } from '#model/equality.js'
 import { encryptionKeysMax } from '#model/network-table.js'
-import { hostSubnetsMax, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
+import { hostSubnetsMax, restartGraceMs, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
 import type { Clock } from '#base/clock.js'
 import { TaskState } from '#model/task-state.js'
 import type { Store, WriteTx } from '../store/store.js'
@@ -44,6 +44,12 @@ export class NodeUpdates {
   /** The node has not reported since this manager became the leader. */
   unknown(nodeId: string, message: string): Promise<void> {
     return this.writer.add(nodeId, { status: { state: 'unknown', message } })
+  }
+
+  /** The node's daemon has said goodbye. */
+  restarting(nodeId: string): Promise<void> {
+    const message = `skepd is stopped or restarts: the node keeps its tasks for up to ${restartGraceMs / 60_000} minutes, and gets no new ones`
+    return this.writer.add(nodeId, { status: { state: 'disconnected', message } })
   }
 
   /** The node missed its heartbeats. */

@@ -131,6 +131,7 @@ export async function startDaemon(
     scope.defer(() => (withHost ? parts.engine.stopWithHost() : undefined))
     scope.use(swarm)
     await swarm.start()
+    scope.defer(() => (withHost ? undefined : sayGoodbye(swarm, agent, log)))
 
     const id = await engineId(config['data-root'], () => ids.hexId())
     const metrics = new DaemonMetrics({ parts, swarm, engineId: id, dataRoot })
@@ -218,6 +219,17 @@ export async function startDaemon(
       log.warn('stopping after a failed start failed too', { err }),
     )
     throw thrown
+  }
+}
+
+/** Asks the managers to leave this node's tasks alone while the daemon is away. */
+async function sayGoodbye({ membership }: SwarmNode, agent: LocalAgent, log: AdjustableLogger): Promise<void> {
+  if (!membership) return
+  try {
+    await agent.leaveStandIn()
+    await membership.session.sayGoodbye()
+  } catch (err) {
+    log.warn('cannot say goodbye to the managers: they replace the tasks of this node unless it is back soon', { err })
   }
 }
 

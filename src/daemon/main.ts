@@ -4,10 +4,12 @@ import { parseFlags, UsageError } from '#base/flags.js'
 import { checkHostCommand } from '#model/doctor-report.js'
 import { createLogger, type LogFormat } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
+import { systemRng } from '#sys/system-rng.js'
 import { holdYoungGeneration } from '#sys/young-generation.js'
 import { holdSocketsCommand } from './api-sockets/holder-record.js'
 import { loadConfig, type DaemonConfig } from './config.js'
 import { daemonFlags } from './flags.js'
+import { HiddenCommand } from './own-command.js'
 import { levelOf } from './reload.js'
 import { enterNamespaces } from './rootless/enter.js'
 import { readHelpers } from './rootless/helpers.js'
@@ -25,6 +27,12 @@ async function main(words: readonly string[]): Promise<number> {
   if (words[0] === holdSocketsCommand && words[1] !== undefined) {
     const { holdForNextDaemon } = await import('./api-sockets/hold-sockets.js')
     await holdForNextDaemon(words[1])
+    return 0
+  }
+  if (words[0] === HiddenCommand.answerProbes) {
+    const { answerProbes } = await import('#node/probe-stand-in.js')
+    outliveTerminal()
+    await answerProbes(systemClock, systemRng)
     return 0
   }
   if (words[0] === checkHostCommand) {
@@ -137,6 +145,11 @@ async function main(words: readonly string[]): Promise<number> {
         log.warn('cannot end the processes that keep the namespaces', { err }),
       )
   }
+}
+
+/** A process that stands in for a daemon gets the signals of that daemon's terminal too. */
+function outliveTerminal(): void {
+  for (const signal of ['SIGHUP', 'SIGINT', 'SIGQUIT'] as const) process.on(signal, () => undefined)
 }
 
 holdYoungGeneration()

@@ -16,11 +16,14 @@ export const Availability = { active: 'active', pause: 'pause', drain: 'drain' }
 export type Availability = (typeof Availability)[keyof typeof Availability]
 
 /**
- * The managers' view of a node: `unknown` before its first session, `down` without heartbeats. `disconnected` is part
- * of the Engine API, but unused.
+ * The managers' view of a node: `unknown` before its first session, `down` without heartbeats. It is
+ * `disconnected` after its daemon has said goodbye: it keeps its tasks, and gets no new ones.
  */
 export const NodeState = { unknown: 'unknown', down: 'down', ready: 'ready', disconnected: 'disconnected' } as const
 export type NodeState = (typeof NodeState)[keyof typeof NodeState]
+
+/** The longest time that a node stays `disconnected` while its tasks run. */
+export const restartGraceMs = 5 * 60_000
 
 /** Whether the leader can reach another manager through Raft. */
 export const Reachability = { unknown: 'unknown', unreachable: 'unreachable', reachable: 'reachable' } as const

@@ -2,13 +2,17 @@ import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { DataPathProbe, type ProbeResult } from '#engine/network/cluster/data-path-probe.js'
+import type { ProcessIdentity } from '#engine/kernel/process.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { hasAddress } from '#engine/network/overlay/data-path.js'
 import type { HeldPort } from '#engine/network/port-allocator.js'
 import type { SwarmPlace } from './agent-side.js'
+import { endStandIn, startStandIn } from './probe-stand-in.js'
 
 export interface DataPathWatchGiven {
   controller: NetworkController
+  /** The folder that only this daemon uses. */
+  execRoot: string
   /** Called with the nodes that cannot be reached, whenever they change. */
   onLost: (nodeIds: ReadonlySet<string>) => void
   clock: Clock
@@ -44,7 +48,18 @@ export class DataPathWatch {
     this.stopped = new AbortController()
     // The next probe does not know the last one's results.
     if (this.given.controller.tables.lost.size > 0) this.given.onLost(new Set())
+    await endStandIn(this.given.execRoot, this.given.clock)
     await this.open()
+  }
+
+  /** Starts a process that goes on answering probes after this daemon, while one of these processes runs. */
+  async handOver(processes: ProcessIdentity[]): Promise<void> {
+    const { probe, place, nodeId } = this
+    if (!probe || !place || processes.length === 0) return
+    const { execRoot, clock } = this.given
+    await startStandIn(execRoot, probe.descriptor, { nodeId, address: place.dataPathAddress, processes }, clock)
+    // The port on the host stays open for it.
+    this.exposed = undefined
   }
 
   end(): void {

@@ -10,6 +10,7 @@ import { csiQuestion, type CsiRequest } from '#model/csi.js'
 import { newestContainerField } from '#model/container-spec.js'
 import type { Network } from '#model/network.js'
 import type { Node, NodeDescription } from '#model/node.js'
+import { TaskState } from '#model/task-state.js'
 import { issuerOf } from '#pki/issuer.js'
 import { callController } from '#agent/csi/controller.js'
 import { DriverWatch } from '#agent/csi/driver-watch.js'
@@ -80,6 +81,7 @@ export class LocalAgent implements AgentSide {
     })
     this.dataPath = new DataPathWatch({
       controller: deps.parts.networks,
+      execRoot: deps.config['exec-root'],
       clock: deps.clock,
       rng: deps.rng,
       log: deps.log.child({ part: 'network' }),
@@ -124,6 +126,14 @@ export class LocalAgent implements AgentSide {
     this.worker = this.createWorker()
     this.worker.start()
     this.deps.parts.attached.follow(place.attachments)
+  }
+
+  /** Leaves a process that shows the managers that this node's tasks run while the daemon is away. */
+  async leaveStandIn(): Promise<void> {
+    const wanted = this.worker?.tasks().filter(({ desiredState }) => desiredState < TaskState.shutdown) ?? []
+    const ids = new Set(wanted.map(({ spec, status }) => spec.attachment?.containerId ?? status.container?.containerId))
+    const containers = this.deps.parts.engine.all().filter(({ id, isUp }) => isUp && ids.has(id))
+    await this.dataPath.handOver(containers.flatMap(({ record }) => record.state.process ?? []))
   }
 
   async end(): Promise<void> {

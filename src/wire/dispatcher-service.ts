@@ -49,6 +49,8 @@ export interface AnswerQuestionRequest {
 
 export interface HeartbeatRequest {
   sessionId: string
+  /** The daemon stops, and its tasks keep running. */
+  goodbye?: boolean
 }
 
 export interface HeartbeatResponse {

@@ -31,6 +31,8 @@ function nodeFindings(node: Node, answer: NodeAnswer | string | undefined): Find
         Remedy: 'start skepd there, and let it reach the managers on port 2377/tcp',
       },
     ]
+  if (status.state === 'disconnected')
+    return [{ Check: 'nodes', Level: 'warning', Message: `${name}: ${status.message}`, Remedy: 'start skepd there' }]
   const found: Finding[] = []
   if (typeof answer === 'string')
     found.push({ Check: 'nodes', Level: 'warning', Message: `${name} did not answer: ${answer}` })

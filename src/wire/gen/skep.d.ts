@@ -12968,6 +12968,9 @@ export namespace skep {
             /** HeartbeatRequest sessionId. */
             sessionId: string;
 
+            /** HeartbeatRequest goodbye. */
+            goodbye?: (boolean|null);
+
             /**
              * Creates a new HeartbeatRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -13002,6 +13005,9 @@ export namespace skep {
 
                 /** HeartbeatRequest sessionId */
                 sessionId?: (string|null);
+
+                /** HeartbeatRequest goodbye */
+                goodbye?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -19746,6 +19746,15 @@ export const skep = $root.skep = (() => {
             };
 
             HeartbeatRequest.prototype.sessionId = "";
+            HeartbeatRequest.prototype.goodbye = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(HeartbeatRequest.prototype, "_goodbye", {
+                get: $util.oneOfGetter($oneOfFields = ["goodbye"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             HeartbeatRequest.create = function(properties) {
                 return new HeartbeatRequest(properties);
@@ -19760,6 +19769,8 @@ export const skep = $root.skep = (() => {
                     throw $Error("max depth exceeded");
                 if (message.sessionId != null && message.sessionId !== "")
                     writer.uint32(10).string(message.sessionId);
+                if (message.goodbye != null)
+                    writer.uint32(16).bool(message.goodbye);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19800,6 +19811,13 @@ export const skep = $root.skep = (() => {
                                 message.sessionId = value;
                             else
                                 delete message.sessionId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            message.goodbye = reader.bool();
+                            message._goodbye = "goodbye";
                             continue;
                         }
                     }

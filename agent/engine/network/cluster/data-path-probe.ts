@@ -1,4 +1,5 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
+import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
@@ -104,6 +105,8 @@ export class DataPathProbe implements Disposable {
     private readonly socket: Socket,
     /** The address where this node answers. */
     readonly port: number,
+    /** The socket's descriptor, for a process that answers in this one's place. */
+    readonly descriptor: number,
   ) {
     this.nextLookMs = given.clock.monotonicMs() + firstPeriodMs
   }
@@ -117,10 +120,15 @@ export class DataPathProbe implements Disposable {
       if (errnoOf(thrown) !== 'EADDRINUSE') throw thrown
       fd = openAt(given, 0)
     }
+    return DataPathProbe.onSocket(fd, given)
+  }
+
+  /** The same with a socket that is already bound. */
+  static async onSocket(fd: number, given: DataPathProbeGiven): Promise<DataPathProbe> {
     const socket = createSocket(socketType(given))
     socket.on('error', (err) => given.log.debug('the data path probe had an error', { err }))
     await new Promise<void>((resolve) => socket.bind({ fd }, resolve))
-    const probe = new DataPathProbe(given, socket, socket.address().port)
+    const probe = new DataPathProbe(given, socket, socket.address().port, fd)
     socket.on('message', (message, from) => probe.hear(message, from))
     probe.schedule()
     return probe
@@ -213,9 +221,7 @@ export class DataPathProbe implements Disposable {
 
   private ask(peer: Peer): void {
     const { nodeId, address, probePort = 0 } = peer.place
-    const bytes = Buffer.alloc(8)
-    bytes.writeUInt32BE(this.given.rng.below(0x1_0000_0000), 0)
-    bytes.writeUInt32BE(this.given.rng.below(0x1_0000_0000), 4)
+    const bytes = randomNumber(this.given.rng)
     const number = bytes.toString('hex')
     peer.period = this.periods
     peer.asked = { number, atMs: this.given.clock.monotonicMs(), socket: undefined }
@@ -318,6 +324,32 @@ export class DataPathProbe implements Disposable {
     this.reported = text
     this.given.onResult(result)
   }
+}
+
+/** Sends one probe to a node. False if it has not answered when the signal is aborted. */
+export async function probeOnce(peer: NetworkPeer, rng: Rng, signal: AbortSignal): Promise<boolean> {
+  const { nodeId, address, probePort } = peer
+  if (address === '' || probePort === undefined) return false
+  const number = randomNumber(rng)
+  const socket = createSocket(`udp${familyOf(address)}`)
+  let settle = (_answered: boolean): void => undefined
+  const answered = new Promise<boolean>((resolve) => (settle = resolve))
+  using _listener = onAbort(signal, () => settle(false))
+  try {
+    socket.on('error', () => settle(false))
+    socket.on('message', (bytes) => bytes.equals(message(answer, number, nodeId)) && settle(true))
+    socket.send(message(question, number, nodeId), probePort, address)
+    return await answered
+  } finally {
+    socket.close()
+  }
+}
+
+function randomNumber(rng: Rng): Buffer {
+  const bytes = Buffer.alloc(8)
+  bytes.writeUInt32BE(rng.below(0x1_0000_0000), 0)
+  bytes.writeUInt32BE(rng.below(0x1_0000_0000), 4)
+  return bytes
 }
 
 function isAskable(place: NetworkPeer | undefined, ownId: string): boolean {

@@ -24,9 +24,7 @@ const listing: Listing<Row> = {
     Status: {
       header: 'STATUS',
       value: ({ node }) => capitalised(node.Status?.State),
-      // The node's message says what is wrong: see "node inspect --pretty".
-      cell: ({ node }) =>
-        `${capitalised(node.Status?.State)}${node.Status?.State === 'ready' && node.Status.Message ? ' (degraded)' : ''}`,
+      cell: ({ node }) => `${capitalised(node.Status?.State)}${remarkOn(node.Status)}`,
     },
     Availability: { header: 'AVAILABILITY', value: ({ node }) => capitalised(node.Spec?.Availability) },
     ManagerStatus: {
@@ -76,4 +74,10 @@ function managerStatus({ ManagerStatus: status, Spec: spec, Status: own }: Node)
   if (status?.Leader) return 'Leader'
   const joining = spec?.Role === 'manager' && own?.State !== 'down' && (status?.Reachability ?? 'unknown') === 'unknown'
   return joining ? 'Joining' : capitalised(status?.Reachability)
+}
+
+/** The node's message says more: see "node inspect --pretty". */
+function remarkOn(status: { State?: string; Message?: string } | undefined): string {
+  if (status?.State === 'disconnected') return ' (restarting)'
+  return status?.State === 'ready' && status.Message ? ' (degraded)' : ''
 }

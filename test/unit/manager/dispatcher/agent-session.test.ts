@@ -34,7 +34,7 @@ function transportTo(dispatcher: Dispatcher): Transport {
 }
 
 describe('a real agent session with the dispatcher', () => {
-  it('registers, receives tasks, reports their status, and moves to a new leader', async () => {
+  it('registers, receives tasks, reports their status, moves to a new leader, and says goodbye', async () => {
     const { store, clock, dispatcher, assign, change, ...fixture } = await dispatcherFixture(['n1'])
     await store.update((tx) => {
       const managerStatus = (raftId: number, address: string) => ({
@@ -121,6 +121,15 @@ describe('a real agent session with the dispatcher', () => {
     await store.update((tx) => tx.remove('task', 't1'))
     await pass()
     assert.deepEqual(received.at(-1)?.removedTasks, ['t1'])
+
+    // The goodbye waits for an election.
+    await next.stop()
+    const goodbye = session.sayGoodbye()
+    await pass(200)
+    await next.start()
+    for (let i = 0; i < 25; i++) await pass(100)
+    await goodbye
+    assert.equal(stateOf('n1'), 'disconnected')
 
     ended.abort()
     await pass()

@@ -77,6 +77,9 @@ export class FakeAgent {
   heartbeat(): Promise<HeartbeatResponse> {
     return this.dispatcher.handlers.heartbeat({ sessionId: this.sessionId }, this.call())
   }
+  sayGoodbye(): Promise<HeartbeatResponse> {
+    return this.dispatcher.handlers.heartbeat({ sessionId: this.sessionId, goodbye: true }, this.call())
+  }
   report(taskId: string, status: Partial<Task['status']>): Promise<unknown> {
     const update = { taskId, status: { ...task('x').status, ...status } }
     return this.dispatcher.handlers.updateTaskStatus({ sessionId: this.sessionId, updates: [update] }, this.call())

@@ -1,0 +1,96 @@
+import { readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
+import { delay, withTimeout, type Clock } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
+import { nullLogger } from '#base/log.js'
+import type { Rng } from '#base/rng.js'
+import { restartGraceMs } from '#model/node.js'
+import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
+import { identify, isAlive, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
+import { hasOutput, spawnWithFds } from '#engine/kernel/spawn.js'
+import { DataPathProbe } from '#engine/network/cluster/data-path-probe.js'
+import { HiddenCommand, ownCommand } from '#daemon/own-command.js'
+
+/**
+ * The stand-in is a process that answers probes of the data path after the daemon has said goodbye. It ends with the
+ * last task, so its answers show the managers that tasks run, and not only that the host does.
+ */
+
+/** What the stand-in reads from its standard input. It may be of a newer release than the daemon that writes this. */
+export interface StandInRequest {
+  nodeId: string
+  /** The address of the probe's socket. */
+  address: string
+  /** The first processes of the tasks' containers. */
+  processes: ProcessIdentity[]
+}
+
+const socketDescriptor = 3
+const startTimeoutMs = 5_000
+const endTimeoutMs = 1_000
+const checkEveryMs = 500
+const sigkill = 9
+
+const recordPath = (execRoot: string): string => join(execRoot, 'probe-stand-in.json')
+
+/** Starts the stand-in with the probe's socket. Resolves when it answers. */
+export async function startStandIn(
+  execRoot: string,
+  socket: number,
+  request: StandInRequest,
+  clock: Clock,
+): Promise<void> {
+  const [program, ...args] = ownCommand(HiddenCommand.answerProbes)
+  const child = spawnWithFds(program, args, { descriptors: ['input', 'output', 'ignore', socket], env: {}, cwd: '/' })
+  child.writer(0).end(JSON.stringify(request))
+  try {
+    writeBootRecord(recordPath(execRoot), { standIn: identify(child.pid) })
+  } catch (thrown) {
+    // The next daemon could not end it.
+    child.kill('SIGKILL')
+    throw thrown
+  }
+  const failed = (): Error => unavailable('the process that answers for the tasks did not start')
+  if (!(await withTimeout(clock, startTimeoutMs, hasOutput(child.reader(1)), failed))) throw failed()
+}
+
+/** Ends the last daemon's stand-in, if there is one. Resolves when its port is free. */
+export async function endStandIn(execRoot: string, clock: Clock): Promise<void> {
+  const { standIn } = readBootRecord<{ standIn?: ProcessIdentity }>(recordPath(execRoot)) ?? {}
+  if (standIn && sendSignal(standIn, sigkill)) {
+    const untilMs = clock.monotonicMs() + endTimeoutMs
+    while (!hasEnded(standIn) && clock.monotonicMs() < untilMs) await delay(clock, 5)
+  }
+  rmSync(recordPath(execRoot), { force: true })
+}
+
+/** The main thread may end before the others, and the last thread closes the descriptors. */
+function hasEnded(standIn: ProcessIdentity): boolean {
+  try {
+    return !isAlive(standIn) && readdirSync(`/proc/${standIn.pid}/task`).length <= 1
+  } catch {
+    return true
+  }
+}
+
+/** Runs in the stand-in. Resolves when no task runs, or when the managers no longer ask. */
+export async function answerProbes(clock: Clock, rng: Rng): Promise<void> {
+  const { nodeId, address, processes } = (await json(process.stdin)) as StandInRequest
+  using _probe = await DataPathProbe.onSocket(socketDescriptor, {
+    nodeId,
+    address,
+    onHost: (act) => act(),
+    peers: () => [],
+    isBusy: () => false,
+    onResult: () => undefined,
+    onLost: () => undefined,
+    clock,
+    rng,
+    log: nullLogger,
+  })
+  // The daemon may have stopped waiting for this line.
+  process.stdout.on('error', () => undefined).write('ready\n')
+  const untilMs = clock.monotonicMs() + restartGraceMs
+  while (processes.some(isAlive) && clock.monotonicMs() < untilMs) await delay(clock, checkEveryMs)
+}
