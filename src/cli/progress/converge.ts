@@ -1,10 +1,13 @@
 import { delay } from '#base/clock.js'
 import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
 import type { Context } from '../context.js'
+import { DependencyWatch } from './dependency-watch.js'
 import { FailedAttempts } from './failed-attempts.js'
 import { failureReport, reportOfMessage, reportOfRollback, reportOfStopped } from './failure-report.js'
 import { ProgressLines } from './lines.js'
+import { isJob } from './task-states.js'
 import { updaterFor, type Updater } from './updater.js'
+import { WaitingReasons } from './waiting-reasons.js'
 
 const pollPeriodMs = 200
 /** How long all tasks must keep running if the service does not set it (`--update-monitor`). */
@@ -12,14 +15,16 @@ const monitorDefaultMs = 5_000
 
 /**
  * Follows a service until its tasks match the spec for the monitoring time. Ctrl-C ends only the following. Throws,
- * with the reason, if the service does not start, or if its update is paused or rolled back. With `wantsRollback`, the
- * user asked for the rollback. Draws nothing with `quiet`.
+ * with the reason, if the service does not start, a job does not complete, or an update is paused or rolled back. With
+ * `wantsRollback`, the user asked for the rollback. Draws nothing with `quiet`. `beganMs` is when the command began to
+ * wait, by the monotonic clock.
  */
 export async function followConvergence(
   context: Context,
   serviceId: string,
   quiet: boolean,
   wantsRollback = false,
+  beganMs = context.clock.monotonicMs(),
 ): Promise<void> {
   const lines = new ProgressLines(quiet ? undefined : context.stdout)
   let interrupt = (): void => undefined
@@ -51,7 +56,9 @@ export async function followConvergence(
       reportOfMessage(context, message),
       `Use \`skep service update ${name}\` to continue${what === 'update' ? `, or \`skep service rollback ${name}\` to return to the version before` : ''}.`,
     )
-  const attempts = new FailedAttempts()
+  const attempts = new FailedAttempts(beganMs)
+  const dependencies = new DependencyWatch(context.api, beganMs)
+  const reasons = new WaitingReasons(lines)
   let name = serviceId
   /** Why the update was rolled back. */
   let rolledBack: string | undefined
@@ -103,14 +110,18 @@ export async function followConvergence(
     if (!found) return leave()
     const [tasks, nodes] = found
     const activeNodes = new Set(nodes.filter((node) => node.Status?.State !== 'down').map((node) => node.ID ?? ''))
-    converged = updater.update({ service, tasks, activeNodes, rollback })
-    const job = service.Spec?.Mode?.ReplicatedJob !== undefined || service.Spec?.Mode?.GlobalJob !== undefined
+    const snapshot = { service, tasks, activeNodes, rollback }
+    converged = updater.update(snapshot)
+    reasons.show(tasks, now)
+    const job = isJob(service)
     // During an update, the managers decide whether it has failed.
-    const hopeless = converged || job || state === 'updating' || rollback ? undefined : attempts.check(tasks, now)
+    const own = state === 'updating' || state === 'rollback_started' ? undefined : attempts.check(snapshot, now)
+    const hopeless = converged ? undefined : (own ?? (await unlessInterrupted(dependencies.check(snapshot, now))))
     if (hopeless) {
+      const headline = job ? `job ${name} does not complete` : `service ${name} does not start`
       throw await failure(
-        `service ${name} does not start: ${hopeless.text}`,
-        failureReport(context, hopeless.task),
+        `${rolledBack === undefined ? '' : `service update rolled back: ${rolledBack}\n`}${headline}: ${hopeless.text}`,
+        hopeless.task ? failureReport(context, hopeless.task) : Promise.resolve(undefined),
         `Use \`skep service ps ${name}\` to see its tasks.`,
       )
     }
@@ -146,10 +157,11 @@ export async function warnAndFollow(
 
 /** Follows services one after another, and continues after a failure. Returns the exit code: 1 if one failed. */
 export async function followAll(context: Context, serviceIds: readonly string[], quiet: boolean): Promise<number> {
+  const beganMs = context.clock.monotonicMs()
   let failed = 0
   for (const id of serviceIds) {
     try {
-      await followConvergence(context, id, quiet)
+      await followConvergence(context, id, quiet, false, beganMs)
     } catch (thrown) {
       // The other services are still worth waiting for.
       failed++

@@ -1,78 +1,135 @@
-import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import { waitsForStartOrder } from '#model/task.js'
-import { isTerminal } from './task-states.js'
+import { isDone, isJob, isWanted } from './task-states.js'
+import type { Snapshot } from './updater.js'
 
 /** A service fails to start if a slot fails at least this often, for at least this time. */
 const failuresMin = 3
 const failingMinMs = 20_000
+/** How long a slot may wait for its restart. With a long delay, three failures would take many minutes. */
+const restartWaitMaxMs = 60_000
 /** How long a task may wait for a node. A node that restarts is back by then. */
-const withoutNodeMaxMs = 120_000
+export const waitingMaxMs = 120_000
+/** How long the managers may take to create a task that is missing. */
+const missingMaxMs = 20_000
+/** Whatever ends a wait by its duration has been seen for this time at least. */
+const observedMinMs = 5_000
 
 /** States in which a task ended by itself. The tasks of a service that is not a job should run until they are stopped. */
 const failedStates = new Set(['failed', 'rejected', 'complete'])
 
-interface SlotFailures {
-  ids: Set<string>
-  firstMs: number
-}
-
-/** Why a service does not start, and the latest task to show it. */
+/** Why a service does not start, and the latest task to show it, if there is one. */
 export interface Failure {
-  task: SwarmTask
+  task?: SwarmTask
   text: string
 }
 
 /** Counts failed tasks, to end a wait that has no prospect. Times are monotonic. */
 export class FailedAttempts {
-  private readonly slots = new Map<string, SlotFailures>()
-  private withoutNodeSinceMs: number | undefined
+  /** The failed tasks of each slot. A task that runs does not clear them: in a crash loop each runs for a moment. */
+  private readonly failed = new Map<string, Set<string>>()
+  /** When each condition that holds now was first seen. */
+  private seenMs = new Map<string, number>()
+  private stillSeenMs = new Map<string, number>()
+  private firstCheckMs: number | undefined
 
-  /** `tasks` are those of the current spec, history included. Returns the failure of a service that will not start. */
-  check(tasks: readonly SwarmTask[], nowMs: number): Failure | undefined {
-    const bySlot = new Map<string, SwarmTask[]>()
-    for (const task of tasks) {
-      if (task.DesiredState === 'remove') continue
-      const key = task.Slot ? String(task.Slot) : (task.NodeID ?? '')
-      bySlot.set(key, [...(bySlot.get(key) ?? []), task])
-    }
-    for (const [key, slot] of bySlot) {
-      const failure = this.checkSlot(key, slot, nowMs)
+  /**
+   * What the first check finds counts as having lasted since `beganMs`, when the command began to wait. Otherwise a
+   * command that follows several services would wait the whole time for each.
+   */
+  constructor(private readonly beganMs: number) {}
+
+  /** Returns the failure of a service that will not start, or of a job that will not complete. */
+  check(snapshot: Snapshot, nowMs: number): Failure | undefined {
+    this.firstCheckMs ??= nowMs
+    this.seenMs = this.stillSeenMs
+    this.stillSeenMs = new Map()
+    const slots = slotsOf(snapshot)
+    for (const [key, slot] of slots) {
+      const failure = this.checkSlot(snapshot.service, key, slot, nowMs)
       if (failure) return failure
     }
-    return this.checkPlacement(tasks, nowMs)
+    if (slots.size === 0 && isGlobal(snapshot.service) && this.hasLasted('no task', missingMaxMs, nowMs))
+      return { text: 'no node that is ready and active meets its constraints, and it will start when one does' }
+    const waiting = [...slots.values()].flat().find(isWaiting)
+    if (!waiting || !this.hasLasted('waiting', waitingMaxMs, nowMs)) return undefined
+    return { task: waiting, text: waitingText(waiting) }
   }
 
-  private checkSlot(key: string, slot: readonly SwarmTask[], nowMs: number): Failure | undefined {
+  private checkSlot(service: SwarmService, key: string, slot: SwarmTask[], nowMs: number): Failure | undefined {
+    if (slot.some((task) => task.Status?.State === 'complete' && isDone(service, task))) return undefined
     const latest = latestFailure(slot)
-    if (!latest || slot.some((task) => task.Status?.State === 'running')) {
-      this.slots.delete(key)
-      return undefined
+    const wanted = slot.filter(isWanted)
+    if (wanted.length === 0) {
+      const task = newest(slot)
+      // The managers create the replacement of a failed task in the step in which they give it up.
+      const isOver = task === latest || this.hasLasted(`empty ${key}`, missingMaxMs, nowMs)
+      return isOver ? { task: latest ?? task, text: 'its tasks ended and are not restarted' } : undefined
     }
-    if (slot.every((task) => isTerminal(task.DesiredState) && isTerminal(task.Status?.State)))
-      return { task: latest, text: 'its tasks ended and are not restarted' }
-    const known = this.slots.get(key) ?? { ids: new Set(), firstMs: nowMs }
-    this.slots.set(key, known)
-    for (const task of slot) if (failedStates.has(task.Status?.State ?? '')) known.ids.add(task.ID ?? '')
-    if (known.ids.size < failuresMin || nowMs - known.firstMs < failingMinMs) return undefined
-    return { task: latest, text: `a task failed ${known.ids.size} times, and is still being restarted` }
+    // A job with a limit of attempts comes to an end by itself.
+    const { MaxAttempts: attemptsMax, Window: window } = service.Spec?.TaskTemplate?.RestartPolicy ?? {}
+    if (!latest || (isJob(service) && attemptsMax && !window)) return undefined
+
+    const ids = this.failed.get(key) ?? new Set()
+    this.failed.set(key, ids)
+    const countBefore = ids.size
+    for (const task of slot) if (failedStates.has(task.Status?.State ?? '')) ids.add(task.ID ?? '')
+    const failsForLong = this.hasLasted(`failing ${key}`, failingMinMs, nowMs)
+    const awaitsRestart = wanted.every((task) => task.DesiredState === 'ready')
+    const waitsForLong = awaitsRestart && this.hasLasted(`delayed ${key}`, restartWaitMaxMs, nowMs)
+    // An attempt that is under way may be the one that works.
+    const isBetweenAttempts = awaitsRestart || ids.size > countBefore
+    if (!waitsForLong && !(failsForLong && isBetweenAttempts && ids.size >= failuresMin)) return undefined
+    const times = ids.size === 1 ? 'once' : `${ids.size} times`
+    return { task: latest, text: `a task failed ${times}, and is still being restarted` }
   }
 
-  private checkPlacement(tasks: readonly SwarmTask[], nowMs: number): Failure | undefined {
-    const waiting = tasks.find(
-      (task) => task.Status?.State === 'pending' && !isTerminal(task.DesiredState) && task.Status.Err,
-    )
-    if (!waiting) {
-      this.withoutNodeSinceMs = undefined
-      return undefined
-    }
-    this.withoutNodeSinceMs ??= nowMs
-    if (nowMs - this.withoutNodeSinceMs < withoutNodeMaxMs) return undefined
-    const text =
-      waiting.Status?.Message === waitsForStartOrder
-        ? 'a task waits for its turn, and will start when it comes'
-        : 'a task waits for a node, and will start when there is one'
-    return { task: waiting, text }
+  /** Notes that a condition holds now. Returns whether it did at every check for `durationMs`. */
+  private hasLasted(condition: string, durationMs: number, nowMs: number): boolean {
+    const seenMs = this.seenMs.get(condition) ?? nowMs
+    this.stillSeenMs.set(condition, seenMs)
+    const sinceMs = seenMs === this.firstCheckMs ? this.beganMs : seenMs
+    return nowMs - sinceMs >= durationMs && nowMs - seenMs >= observedMinMs
   }
+}
+
+const isGlobal = ({ Spec: spec }: SwarmService): boolean => Boolean(spec?.Mode?.Global ?? spec?.Mode?.GlobalJob)
+
+/** The tasks of each slot, or of each node for a global service, with their history. Of a job, those of its last run. */
+function slotsOf({ service, tasks, activeNodes }: Snapshot): Map<string, SwarmTask[]> {
+  const global = isGlobal(service)
+  const iteration = service.JobStatus?.JobIteration?.Index ?? 0
+  const slots = new Map<string, SwarmTask[]>()
+  for (const task of tasks) {
+    if (task.DesiredState === 'remove' || (isJob(service) && (task.JobIteration?.Index ?? 0) !== iteration)) continue
+    const key = global ? (task.NodeID ?? '') : String(task.Slot ?? 0)
+    const slot = slots.get(key)
+    if (slot) slot.push(task)
+    else slots.set(key, [task])
+  }
+  if (!global) return slots
+  // A node that is down, drained or no longer meets the constraints has no part in a global service.
+  for (const [node, slot] of slots) {
+    const hasLeft = !slot.some(isWanted) && !failedStates.has(newest(slot).Status?.State ?? '')
+    if (hasLeft || !activeNodes.has(node)) slots.delete(node)
+  }
+  return slots
+}
+
+function newest(slot: readonly SwarmTask[]): SwarmTask {
+  return slot.reduce((found, task) => ((found.CreatedAt ?? '') > (task.CreatedAt ?? '') ? found : task))
+}
+
+/** Whether the task should start, and its error says why it cannot yet. */
+export function isWaiting(task: SwarmTask): boolean {
+  const { State: state = '', Err: error } = task.Status ?? {}
+  return isWanted(task) && Boolean(error) && state !== 'running' && !failedStates.has(state)
+}
+
+function waitingText({ Status: status }: SwarmTask): string {
+  if (status?.Message === waitsForStartOrder) return 'a task waits for its turn, and will start when it comes'
+  if (status?.State === 'pending') return 'a task waits for a node, and will start when there is one'
+  return 'a task is held up, and will start when the cause is gone'
 }
 
 /** The newest task of a slot that ended by itself. */

@@ -2,7 +2,16 @@ import type { SwarmTask } from '#model/engine-api/extensions.js'
 import { shortId } from '../units.js'
 import { failureText, latestFailure } from './failed-attempts.js'
 import type { ProgressLines } from './lines.js'
-import { barsMax, errorLine, isRunning, isTerminal, paddedState, runningNumber, stateNumber } from './task-states.js'
+import {
+  barsMax,
+  errorLine,
+  isDone,
+  isRunning,
+  isTerminal,
+  paddedState,
+  runningNumber,
+  stateNumber,
+} from './task-states.js'
 import type { Snapshot, Updater } from './updater.js'
 
 function overall(lines: ProgressLines, running: number, total: number, rollback: boolean): void {
@@ -38,10 +47,6 @@ export class ReplicatedUpdater implements Updater {
 
   update({ service, tasks, activeNodes, rollback }: Snapshot): boolean {
     const replicas = service.Spec?.Mode?.Replicated?.Replicas ?? 1
-    const { Condition: condition = 'any' } = service.Spec?.TaskTemplate?.RestartPolicy ?? {}
-    // A command that is not restarted after its end has done its work.
-    const isDone = (task: SwarmTask): boolean =>
-      isRunning(task) || (condition !== 'any' && task.Status?.State === 'complete')
     if (!this.started) {
       overall(this.lines, 0, replicas, rollback)
       if (replicas <= barsMax)
@@ -53,19 +58,19 @@ export class ReplicatedUpdater implements Updater {
       const slot = task.Slot ?? 0
       if (newer(task, bySlot.get(slot)) && (!task.NodeID || activeNodes.has(task.NodeID))) bySlot.set(slot, task)
     }
-    if (this.done && [...bySlot.values()].some((task) => task.Status?.State !== 'running' && !isDone(task)))
+    if (this.done && [...bySlot.values()].some((task) => task.Status?.State !== 'running' && !isDone(service, task)))
       this.done = false
     let running = 0
     for (const [slot, task] of bySlot) {
       const line = this.lineOf.get(slot) ?? this.lineOf.size + 1
       this.lineOf.set(slot, line)
-      if (isDone(task)) running++
+      if (isDone(service, task)) running++
       if (!this.done && replicas <= barsMax && line <= replicas)
         drawTask(
           this.lines,
           `${line}/${replicas}`,
           task,
-          isDone(task) ? undefined : latestFailure(tasks.filter((one) => one.Slot === task.Slot)),
+          isDone(service, task) ? undefined : latestFailure(tasks.filter((one) => one.Slot === task.Slot)),
         )
     }
     if (!this.done) {
@@ -83,24 +88,28 @@ export class GlobalUpdater implements Updater {
 
   constructor(private readonly lines: ProgressLines) {}
 
-  update({ tasks, activeNodes, rollback }: Snapshot): boolean {
+  update({ service, tasks, activeNodes, rollback }: Snapshot): boolean {
     const byNode = new Map<string, SwarmTask>()
     for (const task of tasks) if (newer(task, byNode.get(task.NodeID ?? ''))) byNode.set(task.NodeID ?? '', task)
+    // A node that is down, or whose task was stopped on purpose, has no part in the service.
+    for (const [node, task] of byNode) {
+      const isStopped = isTerminal(task.DesiredState) && stateNumber(task.Status?.State) <= stateNumber('shutdown')
+      if (!activeNodes.has(node) || (isStopped && task.Status?.State !== 'complete')) byNode.delete(node)
+    }
     // All tasks are created at once, so the suitable nodes are those with a task. Without tasks, none were created yet.
     const total = byNode.size
+    if (total === 0) {
+      this.lines.show({ id: 'overall progress', text: 'waiting for new tasks' })
+      return false
+    }
     if (!this.started) {
-      if (total === 0) {
-        this.lines.show({ id: 'overall progress', text: 'waiting for new tasks' })
-        return false
-      }
       overall(this.lines, 0, total, rollback)
       this.started = true
     }
-    if (this.done && [...byNode.values()].some((task) => task.Status?.State !== 'running')) this.done = false
+    if (this.done && [...byNode.values()].some((task) => !isDone(service, task))) this.done = false
     let running = 0
     for (const [node, task] of byNode) {
-      if (!activeNodes.has(node)) continue
-      if (isRunning(task)) running++
+      if (isDone(service, task)) running++
       if (!this.done && total <= barsMax)
         drawTask(this.lines, shortId(node), task, latestFailure(tasks.filter((one) => one.NodeID === node)))
     }

@@ -1,4 +1,4 @@
-import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 
 /** The states of a task up to running, as numbers for bars. 10 and above are final states. */
 const numbers: Record<string, number> = {
@@ -36,13 +36,31 @@ export function isRunning(task: SwarmTask): boolean {
   return !isTerminal(task.DesiredState) && task.Status?.State === 'running'
 }
 
+/** Whether the managers have not given the task up. */
+export function isWanted({ DesiredState: desired }: SwarmTask): boolean {
+  return desired !== 'shutdown' && desired !== 'remove'
+}
+
+export function isJob({ Spec: spec }: SwarmService): boolean {
+  return Boolean(spec?.Mode?.ReplicatedJob ?? spec?.Mode?.GlobalJob)
+}
+
+/** Whether the task is as its service wants it. A command that is not restarted after its end has done its work. */
+export function isDone(service: SwarmService, task: SwarmTask): boolean {
+  if (task.Status?.State !== 'complete') return isRunning(task) && !isJob(service)
+  return isJob(service) || (service.Spec?.TaskTemplate?.RestartPolicy?.Condition ?? 'any') !== 'any'
+}
+
 /** The state's name, padded to the longest. */
 export function paddedState(task: SwarmTask): string {
   return (task.Status?.State ?? '').padEnd(stateWidth)
 }
 
+/** The most characters of an error in the line of a task. */
+export const errorLengthMax = 75
+
 /** An error on one line of at most `length` characters. */
-export function errorLine(text: string, length = 75): string {
+export function errorLine(text: string, length = errorLengthMax): string {
   const line = text.replaceAll('\n', ' ')
   return line.length > length ? `${line.slice(0, length - 1)}…` : line
 }

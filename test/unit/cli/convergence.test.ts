@@ -1,9 +1,10 @@
 import { strict as assert } from 'node:assert'
 import { PassThrough } from 'node:stream'
 import { drawnBar, ProgressLines } from '#cli/progress/lines.js'
+import { waitsForStartOrder } from '#model/task.js'
 import { bufferedText } from '../../support/buffered-text.js'
 import { FakeDaemon } from './support/fake-daemon.js'
-import { runLine } from './support/run-line.js'
+import { JumpingClock, runLine } from './support/run-line.js'
 
 interface Step {
   /** The state of each slot's task, or several of its fields. */
@@ -27,13 +28,14 @@ const failedStep = { state: 'failed', desired: 'shutdown', err: 'task: non-zero 
 const because = `due to failure or early termination of task ${failedTask.ID}`
 
 /** A daemon whose service advances one step each time it is inspected, and stays at the last one. */
-function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition = 'any') {
+function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition = 'any', attempts = 0) {
   let inspected = -1
   const step = (): Step => steps[Math.min(inspected, steps.length - 1)] as Step
   return FakeDaemon.start({
     'POST /services/create': { ID: 'svc1' },
     'GET /nodes': [
       { ID: 'node1', Description: { Hostname: 'node1' }, Status: { State: 'ready' } },
+      { ID: 'node2', Status: { State: 'ready' } },
       { ID: 'gone', Status: { State: 'down' } },
     ],
     'GET /services': [{ ID: 'svc1', Spec: { Name: 'web' } }],
@@ -49,7 +51,7 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
           Name: 'web',
           Mode: mode,
           UpdateConfig: { Monitor: monitorNs },
-          TaskTemplate: { RestartPolicy: { Condition: condition } },
+          TaskTemplate: { RestartPolicy: { Condition: condition, MaxAttempts: attempts } },
         },
         JobStatus: { JobIteration: { Index: 2 } },
         ...(update && { UpdateStatus: update }),
@@ -82,9 +84,9 @@ function daemonOf(mode: object, steps: readonly Step[], monitorNs = 0, condition
 async function follow(
   mode: object,
   steps: readonly Step[],
-  { terminal = false, line = 'service create --no-resolve-image web:1', condition = 'any' } = {},
+  { terminal = false, line = 'service create --no-resolve-image web:1', condition = 'any', attempts = 0 } = {},
 ): Promise<{ code: number; lines: string[]; stderr: string }> {
-  await using daemon = await daemonOf(mode, steps, 0, condition)
+  await using daemon = await daemonOf(mode, steps, 0, condition, attempts)
   const { code, stdout, stderr } = await runLine(line, { host: daemon.host, terminal })
   return { code, lines: stdout.trimEnd().split('\n'), stderr: stderr.trimEnd() }
 }
@@ -218,6 +220,145 @@ describe('convergence of a service', () => {
       { tasks: [failed, { slot: 1, state: 'running' }] },
     ])
     assert.equal(code, 0)
+  })
+
+  /** Each task runs for `runPolls` polls, fails, and is replaced after 5 s. The slots are out of step with each other. */
+  const crashLoop = (places: object[], runPolls: number, update?: Step['update']): Step[] =>
+    Array.from({ length: 2000 }, (_, poll) => ({
+      ...(update && { update }),
+      tasks: places.flatMap((place, at) => {
+        const [period, now] = [runPolls + 25, poll + at * 9]
+        const round = Math.floor(now / period)
+        const runs = now % period < runPolls
+        const ended = runs ? round - 1 : round
+        return [
+          ...(ended < 0 ? [] : [{ ...place, ...failedStep, id: `f${at}-${ended}` }]),
+          { ...place, id: `next${at}`, ...(runs ? { state: 'running' } : { state: 'ready', desired: 'ready' }) },
+        ]
+      }),
+    }))
+  const stillRestarted = /a task failed \d times, and is still being restarted\nweb\.\w+ on node1: task: non-zero exit/
+
+  it('ends on a crash loop whose tasks run for a moment: of replicas, a global service, a job and a rollback', async () => {
+    const three = [{ slot: 1 }, { slot: 2 }, { slot: 3 }]
+    const rolledBack = { State: 'rollback_completed', Message: 'rollback completed' }
+    const results = [
+      await follow(replicated(3), crashLoop(three, 2)),
+      await follow(replicated(3), crashLoop(three, 40), { line: 'service scale svc1=3' }),
+      await follow({ Global: {} }, crashLoop([{ slot: 0 }], 2)),
+      await follow({ ReplicatedJob: {} }, crashLoop([{ slot: 0, iteration: 2 }], 2)),
+      await follow(replicated(3), crashLoop(three, 2, rolledBack), { line: 'service rollback svc1' }),
+    ]
+    for (const { code, stderr } of results) {
+      assert.match(stderr, stillRestarted)
+      assert.equal(code, 1)
+    }
+  })
+
+  it('ends when a failed task waits out a long delay', async () => {
+    const tasks = [
+      { ...failedStep, slot: 1 },
+      { slot: 1, state: 'ready', desired: 'ready' },
+    ]
+    assert.match((await follow(replicated(1), [{ tasks }])).stderr, /a task failed once, and is still being restarted/)
+  })
+
+  it('waits for a slow attempt, whatever failed before it', async () => {
+    const history = ['a', 'b', 'c'].map((id) => ({ ...failedStep, id, slot: 1 }))
+    const steps = Array.from({ length: 200 }, () => ({ tasks: [...history, { slot: 1, state: 'starting' }] }))
+    assert.equal(
+      (await follow(replicated(1), [...steps, { tasks: [...history, { slot: 1, state: 'running' }] }])).code,
+      0,
+    )
+  })
+
+  it('ends with the reason when a job has failed for good', async () => {
+    for (const mode of [{ ReplicatedJob: {} }, { GlobalJob: {} }]) {
+      const earlier = { slot: 0, state: 'complete', desired: 'complete', iteration: 1 }
+      const { code, stderr } = await follow(mode, [{ tasks: [earlier, { ...failedStep, slot: 0, iteration: 2 }] }])
+      assert.equal(code, 1)
+      assert.match(stderr, /^job web does not complete: its tasks ended and are not restarted\n.*non-zero exit \(1\)/)
+    }
+  })
+
+  it('waits for a job that is tried again, or whose earlier run failed', async () => {
+    const run = { slot: 0, desired: 'complete', iteration: 2 }
+    const failed = { ...failedStep, slot: 0, iteration: 2 }
+    const { code } = await follow({ ReplicatedJob: {} }, [
+      { tasks: [{ ...failed, iteration: 1 }] },
+      { tasks: [{ ...run, state: 'failed' }] },
+      { tasks: [failed, { ...run, state: 'running', node: 'node2' }] },
+      { tasks: [{ ...run, state: 'complete' }] },
+    ])
+    assert.equal(code, 0)
+  })
+
+  it('waits for all attempts of a job that has a limit', async () => {
+    const done = { tasks: [{ slot: 0, state: 'complete', desired: 'complete', iteration: 2 }] }
+    const steps = [...crashLoop([{ slot: 0, iteration: 2 }], 2).slice(0, 200), done]
+    assert.equal((await follow({ ReplicatedJob: {} }, steps, { attempts: 20 })).code, 0)
+  })
+
+  it('does not wait for nodes that have left a global service, and ends if no node is left', async () => {
+    const left = [
+      { slot: 0, state: 'running', desired: 'shutdown', node: 'gone' },
+      { slot: 0, state: 'shutdown', desired: 'shutdown', node: 'node2' },
+    ]
+    assert.equal((await follow({ Global: {} }, [{ tasks: [...left, { slot: 0, state: 'running' }] }])).code, 0)
+    for (const mode of [{ Global: {} }, { GlobalJob: {} }])
+      assert.match((await follow(mode, [{ tasks: left }])).stderr, /no node that is ready and active meets its/)
+  })
+
+  it('ends when a task was lost with its node and is not replaced', async () => {
+    const tasks = [{ state: 'running', desired: 'shutdown', node: 'gone' }]
+    assert.match((await follow(replicated(1), [{ tasks }], { condition: 'none' })).stderr, /are not restarted/)
+  })
+
+  it('shows the whole reason for which a task waits, while it waits and at the end', async () => {
+    const err = `node h2 holds its volume data and is drained: ${'do this or that, '.repeat(9)}or wait`
+    for (const mode of [replicated(1), { ReplicatedJob: {} }]) {
+      const tasks = [{ slot: 1, state: 'pending', node: '', err, iteration: 2 }]
+      const { code, lines, stderr } = await follow(mode, [{ tasks }])
+      assert.equal(code, 1)
+      assert.equal(lines.filter((line) => line === `A task waits: ${err}`).length, 1)
+      assert.ok(stderr.includes(`will start when there is one\nweb.1: ${err}\n`), stderr)
+    }
+  })
+
+  it('ends when an update waits for a service that keeps failing, or that does not exist', async () => {
+    const waitingFor = async (dependency: string) => {
+      const Status = { State: 'pending', Message: waitsForStartOrder, Err: `waits until ${dependency} has completed` }
+      const failures = ['a', 'b', 'c'].map((ID) => ({ ...failedTask, ID, ServiceID: 'svc2', DesiredState: 'shutdown' }))
+      const app = {
+        ID: 'svc1',
+        Spec: { Name: 's_app', Skep: { DependsOn: [{ Service: 's_migrate' }, { Service: 's_missing' }] } },
+        UpdateStatus: { State: 'updating' },
+      }
+      await using daemon: FakeDaemon = await FakeDaemon.start({
+        'GET /services/svc1': app,
+        'POST /services/svc1/update': {},
+        'GET /services': [app, { ID: 'svc2', Spec: { Name: 's_migrate', Mode: { ReplicatedJob: {} } } }],
+        'GET /nodes': [],
+        'GET /tasks': () =>
+          daemon.calls.at(-1)?.query['filters']?.includes('svc2')
+            ? [...failures, { ID: 't2', Slot: 1, DesiredState: 'ready', Status: { State: 'ready' } }]
+            : [{ ID: 't1', Slot: 1, DesiredState: 'ready', Status }],
+      })
+      return (await runLine('service update svc1', { host: daemon.host })).stderr
+    }
+    assert.match(
+      await waitingFor('migrate'),
+      /^service s_app does not start: it waits for s_migrate: a task failed 3 times/,
+    )
+    assert.match(await waitingFor('missing'), /^service s_app does not start: it waits for s_missing: there is no such/)
+  })
+
+  it('waits once, not for each service, when it follows several that find no node', async () => {
+    await using daemon = await daemonOf(replicated(1), [{ tasks: [{ state: 'pending', node: '', err: 'no node' }] }])
+    const clock = new JumpingClock()
+    const { stderr } = await runLine('service scale svc1=1 svc1=1 svc1=1', { host: daemon.host, clock })
+    assert.equal(stderr.match(/waits for a node/g)?.length, 3)
+    assert.ok(clock.monotonicMs() < 140_000, `${clock.monotonicMs()} ms`)
   })
 
   it('shows a rollback and its result', async () => {

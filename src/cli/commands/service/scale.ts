@@ -27,9 +27,10 @@ export const scale = verb({
       }
     }
     if (!flags.detach) {
+      const beganMs = context.clock.monotonicMs()
       for (const ref of scaled) {
         try {
-          await followConvergence(context, ref, false)
+          await followConvergence(context, ref, false, false, beganMs)
         } catch (thrown) {
           failed++
           context.stderr.write(`${ref}: ${messageOf(thrown)}\n`)
