@@ -1,4 +1,5 @@
 import { csiQuestion, type CsiAnswer } from '#model/csi.js'
+import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
 import type { IdentitySource } from '#wire/tls-identity.js'
 import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
@@ -19,6 +20,8 @@ import { taskReaperLoop } from './orchestrator/task-reaper.js'
 import { roleManagerLoop, type RaftMembership } from './role-manager.js'
 import { schedulerLoop } from './scheduler/scheduler.js'
 import type { LoopDeps } from './store/store-loop.js'
+import { locationCheckerLoop } from './volumes/location-checker.js'
+import { locationRecorderLoop } from './volumes/location-recorder.js'
 import { volumeLoop } from './volumes/volume-loop.js'
 
 export interface LeaderLoopDeps extends LoopDeps {
@@ -50,6 +53,10 @@ export function leaderLoops({
 }: LeaderLoopDeps): LeaderLoop[] {
   const certificates = { ...deps, log: deps.log.child({ part: 'ca' }) }
   const orchestration = { ...deps, log: deps.log.child({ part: 'orchestration' }) }
+  const askInJson = async <T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T> => {
+    const answer = await dispatcher.ask(nodeId, kind, Buffer.from(JSON.stringify(question)), signal)
+    return JSON.parse(Buffer.from(answer).toString('utf8')) as T
+  }
   return [
     signingLoop(
       certificates,
@@ -62,10 +69,12 @@ export function leaderLoops({
     allocatorLoop({ ...orchestration, networkPlugins }, released),
     volumeLoop({
       ...orchestration,
-      askDriver: async (nodeId, request, signal) => {
-        const answer = await dispatcher.ask(nodeId, csiQuestion, Buffer.from(JSON.stringify(request)), signal)
-        return JSON.parse(Buffer.from(answer).toString('utf8')) as CsiAnswer
-      },
+      askDriver: (nodeId, request, signal) => askInJson<CsiAnswer>(nodeId, csiQuestion, request, signal),
+    }),
+    locationRecorderLoop(orchestration),
+    locationCheckerLoop({
+      ...orchestration,
+      askVolumeKinds: (nodeId, names, signal) => askInJson<VolumeKind[]>(nodeId, volumeKindsQuestion, names, signal),
     }),
     schedulerLoop(orchestration),
     taskReaperLoop(orchestration),

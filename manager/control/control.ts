@@ -7,6 +7,7 @@ import { ConfigControl, SecretControl } from './files.js'
 import { NetworkControl } from './networks.js'
 import { NodeControl } from './nodes.js'
 import { ServiceControl } from './services.js'
+import { volumeRisksOf, volumeWaitsFor, volumeWaitsOf } from './volume-warnings.js'
 import { VolumeControl } from './volumes.js'
 import { watchCluster } from './watch.js'
 
@@ -69,6 +70,13 @@ export function createControl(deps: ControlDeps): Control {
     createVolume: async (spec) => volumes.create(spec),
     updateVolume: async (id, version, spec) => volumes.update(id, version, spec),
     removeVolume: async (ref, force) => volumes.remove(ref, force),
+
+    volumeWarnings: async ({ serviceId = '', nodeId }) => {
+      const view = deps.store.view()
+      if (nodeId !== undefined) return volumeWaitsFor(view, nodeId)
+      const service = resolve(view, 'service', serviceId)
+      return [...volumeRisksOf(view, service), ...volumeWaitsOf(view, service)]
+    },
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),
     serviceLogs: async function* (selector, options, signal) {

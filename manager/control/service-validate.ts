@@ -15,6 +15,7 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from '#model/service.js'
+import { checkVolumePolicy } from '#model/volume-policy.js'
 import { validateAnnotations, validateChoice, validateWhole } from './annotations-validate.js'
 import { validateContainer } from './container-validate.js'
 import { validateResources } from './resources-validate.js'
@@ -50,6 +51,7 @@ export function validateService(spec: ServiceSpec, presentName?: string): void {
   if (spec.rollback) validateUpdate('rollback', spec.rollback)
   if (spec.endpoint) validateEndpoint(spec.endpoint)
   validateProxyProtocol(spec)
+  checkVolumePolicy(spec)
 }
 
 function validateTask(task: TaskSpec): void {

@@ -40,6 +40,8 @@ export interface ReadTx {
   /** Services and tasks that use a network, secret, config or volume, including tasks that have ended. */
   servicesUsing(table: 'network' | 'secret' | 'config', id: string): Service[]
   tasksUsing(table: 'network' | 'secret' | 'config' | 'volume', id: string): Task[]
+  /** Tasks with a slot whose spec names this local volume. Templates are not filled in. */
+  tasksWithLocalVolume(name: string): Task[]
 }
 
 /**

@@ -1,3 +1,4 @@
+import { localVolumeMounts } from '#model/local-volumes.js'
 import type { Meta } from '#model/object.js'
 import type { TaskSpec } from '#model/service.js'
 import type { TableName, Tables } from './store.js'
@@ -111,6 +112,13 @@ export const taskTable = table('task', {
     node: {
       keysOf: ({ nodeId }) => (nodeId === '' ? [] : [nodeId]),
       isUnchanged: (old, next) => old.nodeId === next.nodeId,
+    },
+    localVolumes: {
+      keysOf: ({ spec, slot }) =>
+        slot === 0 || !spec.container?.mounts.length
+          ? []
+          : [...new Set(localVolumeMounts(spec).map(({ source }) => source))],
+      isUnchanged: (old, next) => old.spec === next.spec,
     },
     uses: {
       keysOf: ({ spec, networks, volumes }) =>

@@ -73,6 +73,10 @@ export class View implements ReadTx {
     return this.tasks('uses', indexKey(table, id))
   }
 
+  tasksWithLocalVolume(name: string): Task[] {
+    return this.tasks('localVolumes', name)
+  }
+
   private tasks(index: string, key: string): Task[] {
     const tasks: Task[] = []
     for (const id of idsIn(this.state, 'task', index, key)) {

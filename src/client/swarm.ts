@@ -63,6 +63,11 @@ export class NodesClient {
   remove(ref: string, force = false): Promise<void> {
     return this.client.json('DELETE', at(ref), { query: { force } })
   }
+
+  /** Says which tasks wait for the node because it holds their volumes. Since 0.2.0. */
+  async warnings(id: string): Promise<string[]> {
+    return (await this.client.json<{ Warnings: string[] }>('GET', `/skep/v1${at(id)}/warnings`)).Warnings
+  }
 }
 
 const at = (ref: string) => `/nodes/${encodeURIComponent(ref)}`

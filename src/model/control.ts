@@ -81,6 +81,12 @@ export interface Control {
   /** `force` forgets a volume that is in use, or whose driver does not delete it. */
   removeVolume(ref: string, force: boolean): Promise<void>
 
+  /**
+   * Sentences about the local volumes of a service, or about those that a node holds: data that is at risk, and tasks
+   * that wait. A leader of 0.1.0 throws `unsupported`.
+   */
+  volumeWarnings(about: { serviceId?: string; nodeId?: string }): Promise<string[]>
+
   /** Changes of the whole cluster from now on, until the signal is aborted. For events and progress. */
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>
   /** Logs of services and tasks, collected from their nodes. Returns as many messages at a time as there are. */

@@ -12,7 +12,10 @@ export interface TemplateNode {
   platform: { os: string; architecture: string }
 }
 
-export function taskTemplateValues(task: Task, node: TemplateNode): TaskTemplateValues {
+export function taskTemplateValues(
+  task: Pick<Task, 'id' | 'serviceId' | 'serviceAnnotations' | 'annotations' | 'slot' | 'nodeId'>,
+  node: TemplateNode,
+): TaskTemplateValues {
   return {
     Service: {
       ID: task.serviceId,

@@ -24,6 +24,9 @@ export interface VolumeLocation {
   kind: 'unchecked' | 'local' | 'mounted'
 }
 
+/** The first release whose managers keep these records, and whose nodes answer `volumeKindsQuestion`. */
+export const volumeLocationsSince = '0.2.0'
+
 /** Without a service, the start of the ids of all records of that volume. No volume has a slash in its name. */
 export function volumeLocationId(volume: string, serviceName = ''): string {
   return `${volume}/${serviceName}`

@@ -61,6 +61,8 @@ export function controlClient(client: Client<ControlMethods>): Control {
     updateVolume: (id, version, spec) => client.updateVolume({ id, version, spec }),
     removeVolume: (ref, force) => done(client.removeVolume({ ref, force })),
 
+    volumeWarnings: async (about) => (await client.volumeWarnings(about)).warnings,
+
     watch: async function* (signal) {
       for await (const { events } of client.watch({}, { signal })) yield* events
     },

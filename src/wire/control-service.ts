@@ -102,6 +102,13 @@ export const controlService = service('Control', {
 
   plan: unary(codec<ChangeRequest>(skep.v1.ChangeRequest), codec<ChangePlan>(skep.v1.ChangePlan), managers, readOnly),
 
+  volumeWarnings: unary(
+    codec<{ serviceId?: string; nodeId?: string }>(skep.v1.VolumeWarningsRequest),
+    codec<{ warnings: string[] }>(skep.v1.VolumeWarningsResponse),
+    managers,
+    readOnly,
+  ),
+
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
   createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers, onceOnly),
@@ -178,6 +185,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     removeTask: ({ ref }) => done(control.removeTask(ref)),
 
     plan: (changes) => control.plan(changes),
+    volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
 
     listNetworks: () => parts(control.listNetworks()),
     getNetwork: ({ ref }) => control.getNetwork(ref),

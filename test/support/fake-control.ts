@@ -226,6 +226,10 @@ export class FakeControl implements Control {
     this.volumes.delete(volume.id)
   }
 
+  async volumeWarnings() {
+    return []
+  }
+
   async plan() {
     return { id: 'p', changes: [], errors: [] }
   }

@@ -15,6 +15,7 @@ import { replicatedLoop } from '#manager/orchestrator/replicated/loop.js'
 import { startOrderLoop } from '#manager/orchestrator/start-order/loop.js'
 import { taskReaperLoop } from '#manager/orchestrator/task-reaper.js'
 import { schedulerLoop } from '#manager/scheduler/scheduler.js'
+import { locationRecorderLoop } from '#manager/volumes/location-recorder.js'
 import type { MemoryStore } from '#manager/store/memory-store.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import { FakeAgent } from './fake-agent.js'
@@ -61,6 +62,7 @@ export class TestManager implements AsyncDisposable {
     const { deps } = this
     this.loops = [
       allocatorLoop(deps, this.released),
+      locationRecorderLoop(deps),
       schedulerLoop(deps),
       constraintEnforcerLoop(deps),
       taskReaperLoop(deps),

@@ -251,6 +251,11 @@ export class VolumeStore {
     return folder
   }
 
+  /** Whether this host knows the volume. Plugins are not asked. */
+  has(name: string): boolean {
+    return this.records.has(name)
+  }
+
   /** Whether it is a folder in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean {
     const record = this.records.get(name)

@@ -13,6 +13,7 @@ export function nodeRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'GET', path: '/nodes/:id', handle: handlers.inspect },
     { method: 'POST', path: '/nodes/:id/update', handle: handlers.update },
     { method: 'DELETE', path: '/nodes/:id', handle: handlers.remove },
+    { method: 'GET', path: '/skep/v1/nodes/:id/warnings', handle: handlers.warnings },
   ]
 }
 
@@ -49,7 +50,12 @@ function nodeHandlers(swarm: SwarmBackend) {
     exchange.empty(200)
   }
 
-  return { list, inspect, update, remove }
+  /** Takes the full id only, because the node may have been removed. */
+  const warnings: Handler = async (exchange) => {
+    exchange.json(200, { Warnings: await swarm.control().volumeWarnings({ nodeId: exchange.param('id') }) })
+  }
+
+  return { list, inspect, update, remove, warnings }
 }
 
 function checkWords(filters: Filters, key: string, words: readonly string[]): void {

@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { deepEqual } from '#model/equality.js'
 import { serviceSpec, type Service } from '#model/service.js'
 import type { Filters } from '../filters.js'
 import { givenAuth, withAuth } from '../registry-auth.js'
@@ -7,6 +8,7 @@ import type { SwarmBackend } from '../swarm/backend.js'
 import type { ApiDeps } from '../backends.js'
 import { encodeService, withDefaults } from './encode.js'
 import { serviceLogHandlers } from './log-handlers.js'
+import { volumeWarningsOf } from './volume-warnings.js'
 
 export function serviceRoutes({ swarm, randomName }: Pick<ApiDeps, 'swarm' | 'randomName'>): Route[] {
   const handlers = serviceHandlers(swarm, randomName)
@@ -59,7 +61,8 @@ function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
     const control = swarm.control()
     const spec = withAuth(await exchange.readJson(serviceSpec.fromJson), givenAuth(exchange.headers))
     const created = await control.createService(spec.name === '' ? { ...spec, name: randomName() } : spec)
-    exchange.json(201, { ID: created.id })
+    const warnings = await volumeWarningsOf(control, created)
+    exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
   }
 
   /** `version` prevents lost updates. `rollback=previous` restores the previous spec. */
@@ -81,8 +84,9 @@ function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
     // Without new credentials, the service keeps its own.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = givenAuth(exchange.headers) ?? known?.task.container?.registryAuth
-    await control.updateService(service.id, version, withAuth(spec, auth), rollback === 'previous')
-    exchange.json(200, { Warnings: [] })
+    const updated = await control.updateService(service.id, version, withAuth(spec, auth), rollback === 'previous')
+    const isUnchanged = deepEqual(service.spec, updated.spec)
+    exchange.json(200, { Warnings: isUnchanged ? [] : await volumeWarningsOf(control, updated) })
   }
 
   const remove: Handler = async (exchange) => {

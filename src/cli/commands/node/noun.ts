@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
-import { noun, verb, type Invocation, type Verb } from '../../command.js'
+import { noun, verb, type Verb } from '../../command.js'
+import type { Context } from '../../context.js'
 import { forEachArgument, inspectEach } from '../../each.js'
 import { flag } from '#base/flags.js'
 import { inspectFormatHelp, printInspect } from '../../formatter.js'
@@ -42,7 +43,7 @@ const update = verb({
     role: flag.string('Role of the node ("worker", "manager")'),
   },
   async run({ context, args: [ref = ''], flags }) {
-    await change(context.api.nodes, ref, (spec) => {
+    const id = await change(context.api.nodes, ref, (spec) => {
       if (flags.availability !== undefined) spec.Availability = availabilityOf(flags.availability)
       if (flags.role !== undefined) {
         if (flags.role !== 'worker' && flags.role !== 'manager')
@@ -56,17 +57,25 @@ const update = verb({
       }
       spec.Labels = labels
     })
+    if (flags.availability !== undefined) await warnOfWaitingTasks(context, id)
     context.stdout.write(`${ref}\n`)
   },
 })
 
-type Nodes = Invocation<Record<never, never>>['context']['api']['nodes']
+/** The change of the node has been made, so a daemon that cannot tell is no reason to fail. */
+async function warnOfWaitingTasks({ api, stderr }: Context, id: string): Promise<void> {
+  for (const warning of await api.nodes.warnings(id).catch(() => [])) stderr.write(`WARNING: ${warning}\n`)
+}
 
-async function change(nodes: Nodes, ref: string, edit: (spec: NodeSpec, node: Node) => void): Promise<void> {
+type Nodes = Context['api']['nodes']
+
+/** Returns the node's id. */
+async function change(nodes: Nodes, ref: string, edit: (spec: NodeSpec, node: Node) => void): Promise<string> {
   const node = await nodes.inspect(ref)
   const spec = structuredClone(node.Spec ?? {})
   edit(spec, node)
   await nodes.update(node.ID ?? ref, node.Version?.Index ?? 0, spec)
+  return node.ID ?? ref
 }
 
 function roleVerb(name: 'promote' | 'demote', role: 'manager' | 'worker', summary: string, done: string): Verb {
@@ -111,7 +120,9 @@ const rm = verb({
   flags: { force: flag.bool('Force remove a node from the swarm', { short: 'f' }) },
   run: ({ context, args, flags }) =>
     forEachArgument(context, args, async (ref) => {
+      const { ID: id = ref } = await context.api.nodes.inspect(ref)
       await context.api.nodes.remove(ref, flags.force)
+      await warnOfWaitingTasks(context, id)
       return ref
     }),
 })

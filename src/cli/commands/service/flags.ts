@@ -87,6 +87,9 @@ const commonFlags = {
     { valueName: 'uint' },
   ),
   user: flag.string('Username or UID (format: <name|uid>[:<group|gid>])', { short: 'u' }),
+  'volume-policy': flag.string(
+    'Wait for the node that holds a local volume, or start anywhere ("stay", "fresh") (default "stay")',
+  ),
   'with-registry-auth': flag.bool('Send registry authentication details to swarm agents'),
   workdir: flag.string('Working directory inside the container', { short: 'w' }),
 } as const

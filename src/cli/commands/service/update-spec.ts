@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { preferLabel, proxyProtocolLabelPrefix } from '#model/network-table.js'
+import { volumePolicyLabel } from '#model/volume-policy.js'
 import { environmentOf, labelsOf, pairsOf } from '../../options/key-value.js'
 import { parsePublish } from '#model/publication.js'
 import { parseServicePort, proxyProtocolLabels } from '../../options/port.js'
@@ -43,6 +44,7 @@ export function updatedSpec(
     ...labelsOf(flags['label-add']),
     ...proxyProtocolLabels(flags['publish-add']),
     ...(flags['prefer-local'] && { [preferLabel]: 'local' }),
+    ...(flags['volume-policy'] !== undefined && { [volumePolicyLabel]: flags['volume-policy'] }),
   }
   spec.Labels = editRecord(spec.Labels, addedLabels, [
     ...flags['label-rm'],

@@ -1,0 +1,97 @@
+import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/local-volumes.js'
+import { UpdateOrder, type Service } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
+import { volumeLocationsSince } from '#model/volume-location.js'
+import { volumePolicyOf } from '#model/volume-policy.js'
+import { listWithReleases, managersBefore } from '../store/releases.js'
+import type { ReadTx } from '../store/store.js'
+import { boundVolumes, homeProblem, ownLocation, VolumeHomes } from '../store/volume-homes.js'
+
+/** Warnings look at the first slots of a service only. */
+const slotsMax = 20
+
+/** Says where the service's spec puts the data of its local volumes at risk. */
+export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
+  const { spec, previousSpec } = service
+  const first = volumeUserOf(service, 1)
+  const volumes = localVolumesOf(first)
+  if (volumePolicyOf(spec) === 'fresh') {
+    if (!previousSpec || volumePolicyOf(previousSpec) === 'fresh') return []
+    return volumes.flatMap(({ name }) => {
+      const record = ownLocation(tx, service, name)
+      if (!record || record.kind === 'mounted') return []
+      return `with the volume policy fresh, new tasks of ${spec.name} may start without the data of the volume ${name}, which is on ${record.nodeName}. Set --volume-policy stay once they run where they should`
+    })
+  }
+  const warnings: string[] = []
+  const replicas = slotCountOf(spec) ?? 0
+  for (const { name, isPerSlot, readOnly } of volumes) {
+    if (ownLocation(tx, service, name)?.kind === 'mounted') continue
+    if (replicas > 1 && !isPerSlot)
+      warnings.push(
+        `the ${replicas} replicas of ${spec.name} share the name of the local volume ${name}: each node has its own data under that name, and replicas on one node have it open together. Put {{.Task.Slot}} into the name, or set --volume-policy fresh if it is a cache`,
+      )
+    const order = (['update', 'rollback'] as const).find((kind) => spec[kind]?.order === UpdateOrder.startFirst)
+    if (order && !readOnly)
+      warnings.push(
+        `with start-first, two tasks of ${spec.name} will have the volume ${name} open at the same time, which damages most databases. Use --${order}-order stop-first`,
+      )
+  }
+  const homes = new VolumeHomes(tx)
+  for (const { volume, nodeName } of uniqueVolumes(firstTasks(tx, service).flatMap((task) => homes.leftBehindBy(task))))
+    warnings.push(
+      `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}: its constraints exclude that node`,
+    )
+  const older = boundVolumes(tx, service, first).length > 0 ? managersBefore(tx, volumeLocationsSince) : []
+  if (older.length > 0)
+    warnings.push(
+      `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade ${listWithReleases(older)}`,
+    )
+  return warnings
+}
+
+/** Says which tasks of the service wait for the node with their volume, and what can be done. */
+export function volumeWaitsOf(tx: ReadTx, service: Service): string[] {
+  return describeWaits(tx, firstTasks(tx, service))
+}
+
+/** Says which tasks wait for this node because it holds their volumes. The node may have been removed. */
+export function volumeWaitsFor(tx: ReadTx, nodeId: string): string[] {
+  const records = tx.list('volumeLocation').filter((record) => record.nodeId === nodeId)
+  const tasks = tx.tasksByNode(nodeId).filter(({ spec }) => localVolumeMounts(spec).length > 0)
+  const slots = new Map(
+    [...records, ...tasks].map(({ serviceId, slot }) => [`${serviceId} ${slot}`, { serviceId, slot }]),
+  )
+  const users = [...slots.values()].flatMap(({ serviceId, slot }) => {
+    const service = tx.get('service', serviceId)
+    return service && wantedSlots(tx.tasksBySlot(serviceId, slot)).length > 0 ? volumeUserOf(service, slot) : []
+  })
+  return describeWaits(tx, users, nodeId)
+}
+
+function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: string): string[] {
+  const volumeHomes = new VolumeHomes(tx)
+  return tasks.flatMap((task) => {
+    const homes = volumeHomes.of(task)
+    const nodeId = homes[0]?.nodeId
+    if (nodeId === undefined || nodeId !== (onlyNodeId ?? nodeId)) return []
+    const problem = homeProblem(homes, tx.get('node', nodeId), task)
+    return problem === undefined ? [] : `new tasks of ${task.serviceAnnotations.name}.${task.slot} wait: ${problem}`
+  })
+}
+
+/** The slots that the service has, and those that it is about to fill. */
+function firstTasks(tx: ReadTx, service: Service): VolumeUser[] {
+  const count = Math.min(slotsMax, slotCountOf(service.spec) ?? 0)
+  const slots = new Set(wantedSlots(tx.tasksByService(service.id)))
+  for (let slot = 1; slots.size < count; slot++) slots.add(slot)
+  return [...slots].slice(0, count).map((slot) => volumeUserOf(service, slot))
+}
+
+function wantedSlots(tasks: readonly { slot: number; desiredState: TaskState }[]): number[] {
+  return tasks.filter(({ desiredState }) => desiredState <= TaskState.running).map(({ slot }) => slot)
+}
+
+function uniqueVolumes<T extends { volume: string }>(items: readonly T[]): T[] {
+  return [...new Map(items.map((item) => [item.volume, item])).values()]
+}

@@ -1,0 +1,118 @@
+import type { Timer } from '#base/clock.js'
+import { NodeState } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import { volumeLocationsSince, type VolumeKind, type VolumeLocation } from '#model/volume-location.js'
+import { batch } from '../store/batch.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import type { ReadTx } from '../store/store.js'
+
+export interface LocationCheckerDeps extends LoopDeps {
+  /** Asks a node about its volumes. The answer has the order of the names. */
+  askVolumeKinds(nodeId: string, names: string[], signal: AbortSignal): Promise<VolumeKind[]>
+}
+
+/** How often nodes are asked whether they still have the volumes of removed services, or asked again after a failure. */
+const checkPeriodMs = 60_000
+/** Keeps a question far below the limit of its size. */
+const namesMax = 1_000
+
+/**
+ * Asks nodes about the volumes of the records. A new record may turn out to be for a share that was created on the node.
+ * The record of a removed service is deleted once the volume or its node is gone.
+ */
+class LocationChecker implements LoopHandler {
+  readonly name = 'volume location checker'
+  /** Ids of records that are unchecked or whose service may have been removed. */
+  private readonly due = new Set<string>()
+  /** Nodes that have not answered yet. */
+  private readonly asked = new Set<string>()
+  private readonly answers: { record: VolumeLocation; kind: VolumeKind | undefined }[] = []
+  private readonly stopped = new AbortController()
+  private timer: Timer | undefined
+
+  constructor(
+    private readonly deps: LocationCheckerDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(tx: ReadTx): void {
+    this.due.clear()
+    this.noteAll(tx)
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'volumeLocation' && change.object.kind === 'unchecked') this.due.add(change.object.id)
+    else if (change.table === 'node' && change.action === 'remove') this.noteAll(this.deps.store.view())
+  }
+
+  stop(): void {
+    this.timer?.cancel()
+    this.stopped.abort(new Error('this manager no longer leads'))
+  }
+
+  async run(): Promise<void> {
+    const { store, clock } = this.deps
+    const view = store.view()
+    if (view.count('volumeLocation') > 0)
+      this.timer ??= clock.setTimer(checkPeriodMs, () => {
+        this.timer = undefined
+        this.noteAll(store.view())
+        this.wake()
+      })
+    this.askNodes(view)
+    await batch(store, this.answers.splice(0), (tx, { record, kind }) => {
+      const current = tx.get('volumeLocation', record.id)
+      if (current?.meta.version !== record.meta.version) return
+      if (kind === 'missing' && isOfRemovedService(tx, record)) tx.remove('volumeLocation', record.id)
+      else if (kind !== undefined && record.kind === 'unchecked')
+        tx.update('volumeLocation', { ...record, kind: kind === 'mounted' ? 'mounted' : 'local' })
+    })
+  }
+
+  private noteAll(tx: ReadTx): void {
+    for (const record of tx.list('volumeLocation'))
+      if (record.kind === 'unchecked' || isOfRemovedService(tx, record)) this.due.add(record.id)
+  }
+
+  private askNodes(view: ReadTx): void {
+    const byNode = new Map<string, VolumeLocation[]>()
+    for (const id of this.due) {
+      const record = view.get('volumeLocation', id)
+      const others = (record && byNode.get(record.nodeId)) ?? []
+      if (record && (this.asked.has(record.nodeId) || others.length >= namesMax)) continue
+      this.due.delete(id)
+      if (!record) continue
+      const node = view.get('node', record.nodeId)
+      if (!node) this.answers.push({ record, kind: 'missing' })
+      else if (node.status.state === NodeState.ready && runsAtLeast(node, volumeLocationsSince)) {
+        others.push(record)
+        byNode.set(node.id, others)
+      }
+    }
+    for (const [nodeId, records] of byNode) void this.askNode(nodeId, records)
+  }
+
+  /** In the background, so that a slow node delays no other. */
+  private async askNode(nodeId: string, records: VolumeLocation[]): Promise<void> {
+    this.asked.add(nodeId)
+    try {
+      const names = records.map(({ volume }) => volume)
+      const kinds = await this.deps.askVolumeKinds(nodeId, names, this.stopped.signal)
+      this.answers.push(...records.map((record, at) => ({ record, kind: kinds[at] })))
+    } catch (thrown) {
+      this.deps.log.debug('cannot ask a node about its volumes', { node: nodeId, err: thrown })
+    }
+    this.asked.delete(nodeId)
+    this.wake()
+  }
+}
+
+function isOfRemovedService(tx: ReadTx, { serviceId }: VolumeLocation): boolean {
+  return tx.get('service', serviceId) === undefined
+}
+
+/** The loop that compares the records of local volumes with the nodes. Start it while leading. */
+export function locationCheckerLoop(deps: LocationCheckerDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new LocationChecker(deps, () => loop.wake()))
+  return loop
+}

@@ -1,0 +1,19 @@
+import { ErrorKind, kindOf } from '#base/errors.js'
+import type { Control } from '#model/control.js'
+import { localVolumeMounts } from '#model/local-volumes.js'
+import type { Service } from '#model/service.js'
+import { volumeLocationsSince } from '#model/volume-location.js'
+
+/** The warnings for a service that was just written. The write has succeeded, so a failure is a warning too. */
+export async function volumeWarningsOf(control: Control, { id, spec }: Service): Promise<string[]> {
+  if (localVolumeMounts(spec.task).length === 0) return []
+  try {
+    return await control.volumeWarnings({ serviceId: id })
+  } catch (thrown) {
+    if (kindOf(thrown) !== ErrorKind.unsupported)
+      return [`cannot check the volumes of ${spec.name}: see "skep service ps ${spec.name}"`]
+    return [
+      `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade them, "skep node ls" shows which`,
+    ]
+  }
+}

@@ -1,0 +1,15 @@
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { VolumeKind } from '#model/volume-location.js'
+
+/** Answers the managers' question about this host's volumes: see `volumeKindsQuestion`. */
+export async function answerVolumeKinds(
+  volumes: Pick<VolumeStore, 'has' | 'isPlainFolder'>,
+  body: Uint8Array,
+): Promise<Uint8Array> {
+  const names = JSON.parse(Buffer.from(body).toString('utf8')) as string[]
+  const kindOf = (name: string): VolumeKind => {
+    if (!volumes.has(name)) return 'missing'
+    return volumes.isPlainFolder(name) ? 'local' : 'mounted'
+  }
+  return Buffer.from(JSON.stringify(names.map(kindOf)))
+}
