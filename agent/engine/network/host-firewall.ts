@@ -3,6 +3,7 @@ import type { Logger } from '#base/log.js'
 import { readSysctl } from '../kernel/sysctl.js'
 import { Forwarding, type Family } from './forwarding.js'
 import type { HostKernel } from './host-kernel.js'
+import { keepHalfClosedConnections } from './lb/half-closed.js'
 import { HostTable } from './lb/host-table.js'
 import { ingressDevice } from './lb/ingress-ruleset.js'
 import { TableGuard } from './lb/table-guard.js'
@@ -64,6 +65,7 @@ export class HostFirewall implements Disposable {
   /** Keeps the rules in force, and forwarding on for the families that `forwarded` returns. */
   async start(forwarded: () => readonly Family[]): Promise<void> {
     this.guard.start()
+    this.given.kernel.run(keepHalfClosedConnections)
     this.forwarding.keepOn(forwarded)
     await this.others.start()
   }

@@ -1,4 +1,5 @@
 import type { Logger } from '#base/log.js'
+import { deepEqual } from '#model/equality.js'
 import { LinkBatch, Links } from '../../kernel/link.js'
 import { Netns } from '../../kernel/netns.js'
 import type { Route, Rule } from '../../kernel/netlink-route.js'
@@ -12,6 +13,7 @@ import type { Protocol } from '../types.js'
 import { entryAddressOf } from './entry-address.js'
 import { entryTables, fullEntryTable, nearEntry } from './entry-ruleset.js'
 import type { TaskIngress } from './entry-ruleset.js'
+import { keepHalfClosedConnections } from './half-closed.js'
 
 /** Before the main table, after the local one. */
 const rulePriority = 100
@@ -34,6 +36,7 @@ interface Task {
   path: string
   ingress: Endpoint
   outside: string[]
+  own: TaskIngress['own']
   /** Its endpoint on a bridge of this host, which has its default route. */
   near: Endpoint | undefined
   /** The nodes that it has routes for, by address. */
@@ -81,13 +84,17 @@ export class EntryRoutes {
     )
     const before = this.tasks.get(containerId)
     const same = before?.ingress.endpointId === ingress.endpointId && before.near?.endpointId === near?.endpointId
-    if (same && before.outside.join() === outside.join()) return
+    const own = endpoints.flatMap(({ ipv4Address, ipv4PrefixLength }) =>
+      ipv4Address === '' ? [] : [{ address: ipv4Address, prefixLength: ipv4PrefixLength }],
+    )
+    if (same && before.outside.join() === outside.join() && deepEqual(before.own, own)) return
     // The kernel removes routes with their interface.
     const kept = before?.ingress.endpointId === ingress.endpointId ? before.routed : new Set<string>()
     this.tasks.set(containerId, {
       path,
       ingress,
       outside,
+      own,
       near,
       routed: kept,
       closed: before?.closed ?? [],
@@ -126,7 +133,7 @@ export class EntryRoutes {
   }
 
   private bring(task: Task): void {
-    const { path, ingress, outside, routed } = task
+    const { path, ingress, outside, own, routed } = task
     const nodes = this.given.nodes()
     // Unknown yet: after a start of the daemon, the rules stay until the managers send them.
     if (nodes.length === 0) return
@@ -172,7 +179,14 @@ export class EntryRoutes {
     )
     this.bringPorts(task, links, index)
     const entries = nodes.map((node) => ({ mac: macOfNode(node), mark: markOfNode(node), zone: zoneOfNode(node) }))
-    this.bringRules(task, netns, { device, addresses, outside, entries, ...(near && { near: near.interfaceName }) })
+    this.bringRules(task, netns, {
+      device,
+      addresses,
+      outside,
+      own,
+      entries,
+      ...(near && { near: near.interfaceName }),
+    })
   }
 
   /** Existing flows continue: there is a table at every moment, and an equal one is not replaced. */
@@ -185,6 +199,7 @@ export class EntryRoutes {
     const present = elements.tables()
     const table = entryTables.find((name) => !present.includes(name)) ?? entryTables[0]
     this.load(nft, table, rules)
+    netns.run(keepHalfClosedConnections)
     const outdated = entryTables.filter((name) => name !== table && present.includes(name))
     if (outdated.length > 0) nft.run(outdated.map((name) => `delete table inet ${name}`).join('\n'))
     task.rules = text

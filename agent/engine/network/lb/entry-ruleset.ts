@@ -1,3 +1,5 @@
+import { addressText, lastAddress, parseSubnet, prefixText } from '#model/subnet.js'
+
 /** The text of the nftables table in a task's namespace, for the ingress network. */
 
 /** A node that flows come in through. */
@@ -14,6 +16,8 @@ export interface TaskIngress {
   addresses: readonly string[]
   /** Its addresses on the networks of its default routes. */
   outside: readonly string[]
+  /** Its IPv4 addresses on all its networks. */
+  own: readonly { address: string; prefixLength: number }[]
   entries: readonly Entry[]
   /** The device by which its own host sends flows to the first of the addresses. */
   near?: string
@@ -34,7 +38,7 @@ export const entryTables = ['skep-entry', 'skep-entry2'] as const
 /** Replaces the table of this name. Marks of existing flows stay. */
 export function fullEntryTable(
   table: string,
-  { device, addresses, outside, entries, near, apart }: TaskIngress,
+  { device, addresses, outside, own, entries, near, apart }: TaskIngress,
 ): string {
   const elements =
     entries.length === 0
@@ -51,6 +55,13 @@ export function fullEntryTable(
           `    iifname "${device}" ${ipv6 ? 'ip6' : 'ip'} daddr ${address} meta l4proto udp dnat ${ipv6 ? 'ip6' : 'ip'} to ${other}`,
         ]
   })
+  // For a client whose address is in one of the task's subnets, it chooses the task's address in that subnet.
+  const here = addresses.find((one) => !one.includes(':'))
+  if (here !== undefined) {
+    const inSubnet = ({ address, prefixLength }: TaskIngress['own'][number]): string =>
+      `    iifname "${device}" ip daddr ${here} ip saddr ${prefixText(parseSubnet(`${address}/${prefixLength}`))} meta l4proto udp dnat ip to ${address}`
+    handed.unshift(...own.map(inSubnet))
+  }
   const datagrams =
     handed.length === 0
       ? ''
@@ -59,7 +70,6 @@ export function fullEntryTable(
 ${handed.join('\n')}
   }`
   // Add these for all networks of the task, because the client's address may be in one of them.
-  const here = addresses.find((one) => !one.includes(':'))
   const fromHost = `iifname "${near ?? ''}" ip daddr ${here ?? ''}`
   const handedOver =
     near === undefined || here === undefined
@@ -81,8 +91,41 @@ table inet ${table} {
     ct mark != 0 meta mark set ct mark
   }
   ${datagrams}
+  ${here === undefined ? '' : standIns(near === undefined ? [device] : [device, near], here, own)}
   ${apart ? zones(device, entries, near === undefined || here === undefined ? undefined : fromHost) : ''}
 }`
+}
+
+/** RFC 3927 reserves the last 256 link-local addresses, so no real client has one. */
+const standInPrefix = '169.254.255.'
+const standInsMax = 254
+
+/**
+ * A client in a far network may have an address that means the task itself or a broadcast here. The task sees such a client under a
+ * stand-in address. The kernel checks the source before it could translate it for the flow, so each packet is
+ * rewritten, outside of connection tracking.
+ */
+function standIns(devices: readonly string[], here: string, own: TaskIngress['own']): string {
+  // Before Linux 5.14, the first address of a subnet is a broadcast address too.
+  const unanswerable = own.flatMap(({ address, prefixLength }) => {
+    const subnet = parseSubnet(`${address}/${prefixLength}`)
+    return [address, addressText(4, subnet.base), addressText(4, lastAddress(subnet))]
+  })
+  const pairs = [...new Set(unanswerable)]
+    .slice(0, standInsMax)
+    .map((client, i) => [client, `${standInPrefix}${i + 1}`])
+  if (pairs.length === 0) return ''
+  const names = devices.map((name) => `"${name}"`).join(', ')
+  return `map stand-ins { type ipv4_addr : ipv4_addr; elements = { ${pairs.map((pair) => pair.join(' : ')).join(', ')} }; }
+  map clients { type ipv4_addr : ipv4_addr; elements = { ${pairs.map((pair) => pair.toReversed().join(' : ')).join(', ')} }; }
+  chain to-stand-in {
+    type filter hook prerouting priority raw - 1; policy accept;
+    ip daddr ${here} iifname { ${names} } ip saddr set ip saddr map @stand-ins
+  }
+  chain to-client {
+    type filter hook postrouting priority srcnat + 1; policy accept;
+    ip daddr ${standInPrefix}0/24 ip daddr set ip daddr map @clients
+  }`
 }
 
 /**

@@ -11,6 +11,7 @@ import type { ClusterTables } from '../cluster/cluster-tables.js'
 import type { SandboxWatcher } from '../sandbox-watchers.js'
 import type { Endpoint } from '../endpoint.js'
 import { backendsOf, usualSizes } from './backends.js'
+import { keepHalfClosedConnections } from './half-closed.js'
 import { StaleFlows } from './stale-flows.js'
 import { addSize, changeVips, emptyVipTable, vipTables } from './vip-ruleset.js'
 import type { VirtualIp } from './vip-ruleset.js'
@@ -190,6 +191,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
     // The new table is complete before the old one is removed, so that every flow finds rules.
     const table = vipTables.find((name) => !present.includes(name)) ?? vipTables[0]
     nftRun(client.path, [emptyVipTable(table), ...[...sizes].map((size) => addSize(table, size))])
+    inNetns(client.path, keepHalfClosedConnections)
     client.outdated = vipTables.filter((name) => name !== table && present.includes(name))
     client.table = table
     client.loaded = new Map()
