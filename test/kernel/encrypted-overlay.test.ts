@@ -148,6 +148,21 @@ describe('encrypted overlay networks in the kernel', function () {
     })
   }
 
+  it('work over devices with an MTU of 1280, which leaves less than IPv6 needs in the tunnels', async () => {
+    for (const netns of [hosts.host, hosts.client]) {
+      using links = inNetns(netns, () => Links.open())
+      for (const { index, kind } of links.list())
+        if (kind === 'veth') links.apply(new LinkBatch().setLink(index, { mtu: 1_280 }))
+    }
+    const [one, two] = await begin()
+    const [a, b] = [await one.container('s0', secret, '10.0.1.3'), await two.container('s1', secret, '10.0.1.4')]
+    const large = word.repeat(3_000)
+    await listen(b, 80, (socket) => socket.end(large))
+    assert.equal(await hosts.ask(a, '10.0.1.4', 80), large)
+    using links = inNetns(a, () => Links.open())
+    assert.equal(links.find('eth0')?.mtu, 1_216 - 70)
+  })
+
   it('combine packets of a stream, which the program decrypts one by one', async () => {
     const [one] = await begin()
     await one.container('s0', secret, '10.0.1.3')

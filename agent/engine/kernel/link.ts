@@ -23,6 +23,7 @@ import {
   RouteType,
   ruleBody,
   setLinkBody,
+  vxlanSourceBody,
 } from './netlink-route.js'
 import type { NetlinkRequest } from './netlink-socket.js'
 import type {
@@ -71,6 +72,10 @@ export class LinkBatch {
     return Object.keys(others).length > 0
       ? this.push(`change link ${index}`, RouteType.newLink, 0, setLinkBody(index, others))
       : this
+  }
+  /** The address must have the family of the one before. */
+  setVxlanSource(index: number, address: string): this {
+    return this.push(`send from ${address} on link ${index}`, RouteType.newLink, 0, vxlanSourceBody(index, address))
   }
   setBridgePort(index: number, port: BridgePortSettings): this {
     return this.push(`change bridge port ${index}`, RouteType.setLink, 0, bridgePortBody(index, port))

@@ -251,6 +251,18 @@ export function setLinkBody(index: number, settings: LinkSettings): (writer: Net
   }
 }
 
+/** RTM_NEWLINK, to change the source address of a VXLAN device's outer packets (IFLA_VXLAN_LOCAL, IFLA_VXLAN_LOCAL6). */
+export function vxlanSourceBody(index: number, address: string): (writer: NetlinkWriter) => void {
+  return (writer) => {
+    const local = parseAddress(address)
+    linkHeader(writer, index, undefined)
+    writer.nested(18, () => {
+      writer.attributeString(1, 'vxlan')
+      writer.nested(2, () => writer.attribute(local.length === 4 ? 4 : 17, local))
+    })
+  }
+}
+
 /** RTM_SETLINK for a device as a bridge port (AF_BRIDGE). */
 export function bridgePortBody(index: number, port: BridgePortSettings): (writer: NetlinkWriter) => void {
   return (writer) => {

@@ -61,10 +61,12 @@ export class ClusterNetworking implements Disposable {
     controller.encryption.listen({ announce: () => given.announce?.(), moved: () => this.forwardEncrypted() })
   }
 
-  /** Sets this node's address on the data path, or undefined when it leaves its swarm. */
-  async begin(nodeId: string, address: string): Promise<void> {
+  /** Sets this node's addresses on the data path, as in `DataPath`. Called again when they change. */
+  async begin(nodeId: string, address: string, publicAddress?: string): Promise<void> {
     const { controller } = this.given
-    await controller.setDataPath({ nodeId, address, port: controller.dataPath?.port ?? 0 })
+    const port = controller.dataPath?.port ?? 0
+    await controller.setDataPath({ nodeId, address, port, ...(publicAddress !== undefined && { publicAddress }) })
+    this.ingress.followAddress()
   }
 
   /** Removes all networks, after the node left its swarm and its tasks are gone. */

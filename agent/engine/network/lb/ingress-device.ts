@@ -1,11 +1,12 @@
 import { familyOf } from '../../kernel/address-bytes.js'
 import { LinkBatch } from '../../kernel/link.js'
+import type { Address } from '../../kernel/netlink-route.js'
 import { readSysctl, writeSysctl, writeSysctlIfPresent } from '../../kernel/sysctl.js'
 import { loopbackAnswers } from '../bridge/bridge-driver.js'
 import type { StoredNetwork } from '../endpoint.js'
 import type { Family } from '../forwarding.js'
 import type { HostKernel } from '../host-kernel.js'
-import { macOfNode } from '../overlay/data-path.js'
+import { hostAddresses, macOfNode, type DataPath } from '../overlay/data-path.js'
 import type { OverlayDriver } from '../overlay/overlay-driver.js'
 import { entryAddressOf } from './entry-address.js'
 import { ingressDevice, ingressMark } from './ingress-ruleset.js'
@@ -20,31 +21,31 @@ const bridgeEnd = 'host'
 
 /** The host's own device on the ingress network. Packets leave by it with the client's address. */
 export class IngressDevice {
-  private plugged: string | undefined
+  private plugged: { networkId: string; mac: string; ipv4: string | undefined } | undefined
 
   constructor(
     private readonly kernel: HostKernel,
     private readonly driver: OverlayDriver,
   ) {}
 
-  /**
-   * Creates the device, or adopts an existing one. `address` is the node's on the data path. Returns the families that
-   * the host must now forward, or none for an existing device.
-   */
-  plug(network: StoredNetwork, address: string): Family[] {
-    if (this.plugged === network.id) return []
+  isPluggedInto(networkId: string): boolean {
+    return this.plugged?.networkId === networkId
+  }
+
+  /** The device's IPv4 address. Without one it would accept no packets, so it has a copy of one of the host's. */
+  get ipv4(): string | undefined {
+    return this.plugged?.ipv4
+  }
+
+  /** Creates the device, or updates an existing one. Returns the families that the host must now forward. */
+  plug(network: StoredNetwork, dataPath: DataPath): Family[] {
     const { kernel } = this
-    const entry = entryAddressOf(address)
-    this.driver.plugHost(network, {
-      name: ingressDevice,
-      mac: macOfNode(address),
-      bridgeEnd,
-      addresses: [...new Set([address, entry])],
-    })
-    this.plugged = network.id
-    const index = kernel.links.find(ingressDevice)?.index ?? 0
-    // Without an address of the family, the device would accept no packets. Use one that the host already has.
-    const ipv4 = address.includes(':') ? this.ipv4Beside(address) : address
+    const address = dataPath.publicAddress ?? dataPath.address
+    const [mac, entry, ipv4] = [macOfNode(address), entryAddressOf(address), this.chooseIpv4(dataPath)]
+    this.driver.plugHost(network, { name: ingressDevice, mac, bridgeEnd, addresses: [...new Set([address, entry])] })
+    this.plugged = { networkId: network.id, mac, ipv4 }
+    const device = kernel.links.find(ingressDevice)
+    const index = device?.index ?? 0
     const ipv6 = kernel.run(() => {
       // Answers to connections from 127.0.0.1 come back by this device.
       writeSysctl(`net/ipv4/conf/${ingressDevice}/route_localnet`, '1')
@@ -54,6 +55,8 @@ export class IngressDevice {
       return network.enableIpv6 && readSysctl(`net/ipv6/conf/${ingressDevice}/disable_ipv6`) === '0'
     })
     const batch = new LinkBatch().setLink(index, { linkLocalIpv6: false })
+    if (device?.mac !== mac) batch.setLink(index, { mac })
+    for (const old of this.addresses()) if (old.address !== ipv4 && old.address !== entry) batch.deleteAddress(old)
     if (ipv4 !== undefined) batch.addAddress({ index, address: ipv4, prefixLength: 32 })
     if (ipv6) batch.addAddress({ index, address: entry, prefixLength: 64 })
     batch.setLink(index, { up: true })
@@ -76,9 +79,34 @@ export class IngressDevice {
     return ipv6 ? [4, 6] : [4]
   }
 
-  /** An IPv4 address of the device that has this one, else of any other except loopback. */
-  private ipv4Beside(address: string): string | undefined {
-    const addresses = this.kernel.links.addresses()
+  /** Whether the device was plugged for other addresses than the host has now. */
+  isOutdated(dataPath: DataPath): boolean {
+    const { plugged } = this
+    if (!plugged) return false
+    return (
+      plugged.mac !== macOfNode(dataPath.publicAddress ?? dataPath.address) ||
+      plugged.ipv4 !== this.chooseIpv4(dataPath)
+    )
+  }
+
+  /** Removes the copy of an address that the host has lost, or the host would answer ARP for another machine. */
+  dropLostAddress(dataPath: DataPath): void {
+    const copies = this.addresses().filter(({ address }) => !address.includes(':'))
+    if (copies.length === 0) return
+    const wanted = this.chooseIpv4(dataPath)
+    for (const copy of copies) if (copy.address !== wanted) this.kernel.links.apply(new LinkBatch().deleteAddress(copy))
+  }
+
+  private addresses(): Address[] {
+    const index = this.kernel.links.find(ingressDevice)?.index
+    return index === undefined ? [] : this.kernel.links.addresses().filter((one) => one.index === index)
+  }
+
+  /** The data path's address, else an IPv4 address of its device, else of any other except loopback. */
+  private chooseIpv4({ address }: DataPath): string | undefined {
+    const addresses = hostAddresses(this.kernel.links)
+    const isOwn = this.kernel.isOutside(address) || addresses.some((one) => one.address === address)
+    if (isOwn && !address.includes(':')) return address
     const device = addresses.find((one) => one.address === address)?.index
     const ipv4 = addresses.filter((one) => !one.address.includes(':') && !one.address.startsWith('127.'))
     return (ipv4.find(({ index }) => index === device) ?? ipv4[0])?.address
@@ -90,7 +118,7 @@ export class IngressDevice {
       if (family === 4 || this.kernel.run(() => readSysctl('net/ipv6/conf/all/forwarding')) !== undefined)
         batch.deleteRule(ruleOf(family))
     this.kernel.links.apply(batch)
-    if (this.plugged !== undefined) this.driver.unplugHost(this.plugged, bridgeEnd)
+    if (this.plugged) this.driver.unplugHost(this.plugged.networkId, bridgeEnd)
     this.plugged = undefined
   }
 }

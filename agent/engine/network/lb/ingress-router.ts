@@ -1,4 +1,4 @@
-import type { Clock } from '#base/clock.js'
+import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
@@ -22,6 +22,9 @@ import { IngressTable } from './ingress-table.js'
 import { NearRoutes } from './near-routes.js'
 import { StaleFlows } from './stale-flows.js'
 
+/** How often to check that the host still has the address of its device on the ingress network. */
+const addressCheckMs = 3_000
+
 /**
  * The routing mesh on this node: published ports of services lead to their tasks on any node. Packets enter the ingress
  * network unchanged, so tasks see the client's own address.
@@ -37,6 +40,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   private readonly device: IngressDevice
   private readonly table: IngressTable
   private loaded = false
+  private addressCheck: Timer | undefined
   /** Runs changes one after another. */
   private readonly work = new Sequencer()
   private datagrams: { table: ClusterNetwork; version: number; byAddress: Map<string, DatagramPort[]> } | undefined
@@ -100,7 +104,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     return this.bringNow(() => true)
   }
 
-  /** Restores the rules after another program changed them. */
+  /** Restores the device and the rules, after another program changed them or the host's address. */
   restore(): void {
     this.work
       .run(async () => {
@@ -110,6 +114,20 @@ export class IngressRouter implements SandboxWatcher, Disposable {
         await this.bring(table)
       })
       .catch((err: unknown) => this.given.log.error('cannot restore the rules of published ports', { err }))
+  }
+
+  /** Follows the host's addresses, now and from now on, also while no manager sends tables. */
+  followAddress(): void {
+    const { dataPath } = this.controller
+    this.addressCheck?.cancel()
+    if (!dataPath) return
+    this.addressCheck = this.given.clock.setTimer(addressCheckMs, () => this.followAddress())
+    try {
+      this.device.dropLostAddress(dataPath)
+      if (this.device.isOutdated(dataPath)) this.restore()
+    } catch (err) {
+      this.given.log.warn('cannot check the address of the device for published ports', { err })
+    }
   }
 
   /** Stops publishing all ports on this node. */
@@ -140,6 +158,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
 
   /** Closes sockets. The rules stay. */
   [Symbol.dispose](): void {
+    this.addressCheck?.cancel()
     this.held.end(true)
     this.table[Symbol.dispose]()
   }
@@ -154,11 +173,11 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     if (!dataPath || dataPath.port === 0) return
     // Nothing is created before the first published port. Then it stays for later ones.
     if (published.size === 0 && !this.loaded) return
-    await this.plug(table)
+    if (!this.loaded || !this.device.isPluggedInto(table.network.id)) await this.plug(table)
     const wanted = this.held.hold(published)
     const fresh = !this.loaded
     if (fresh) {
-      await this.table.load([...wanted.values()], dataPath.address, (name) => this.callers.changes(name, true))
+      await this.table.load([...wanted.values()], this.device.ipv4, (name) => this.callers.changes(name, true))
     } else {
       const gone = [...this.ports].flatMap(([key, port]) => (sameText(port, wanted.get(key)) ? [] : [port]))
       const come = [...wanted].flatMap(([key, port]) => (sameText(port, this.ports.get(key)) ? [] : [port]))
@@ -178,7 +197,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     const { dataPath } = controller
     if (!dataPath) return
     const stored = storedNetwork(network)
-    await controller.firewall.forwarding.allow(this.device.plug(stored, dataPath.address))
+    await controller.firewall.forwarding.allow(this.device.plug(stored, dataPath))
     // Store it, so that the next daemon keeps the devices.
     if (!controller.networks.get(stored.id)) {
       controller.networks

@@ -40,8 +40,8 @@ const nearText = '0x04000000'
 /** The table's two names. A new table is complete before the old one is removed. */
 export const ingressTables = ['skep-ingress', 'skep-ingress2'] as const
 
-/** Replaces the table of a host by one without ports. `local` is the node's own address on the data path. */
-export function emptyIngressTable(table: string, local: string): string {
+/** Replaces the table of a host by one without ports. `local` is the IPv4 address of its ingress device. */
+export function emptyIngressTable(table: string, local: string | undefined): string {
   return [`table inet ${table}`, `delete table inet ${table}`, hostSkeleton(table, local)].join('\n')
 }
 
@@ -152,9 +152,8 @@ export const markChains = `  chain mark-prerouting {
     ct direction original ct mark and ${markText} == ${markText} meta mark set meta mark or ${markText}
   }`
 
-function hostSkeleton(table: string, local: string): string {
-  // The host has at least one address of the family that its data path does not use.
-  const loopback4 = local.includes(':') ? 'masquerade' : `snat ip to ${local}`
+function hostSkeleton(table: string, local: string | undefined): string {
+  const loopback4 = local === undefined ? 'masquerade' : `snat ip to ${local}`
   return `table inet ${table} {
   map ports4 { type inet_proto . inet_service : verdict; }
   map ports6 { type inet_proto . inet_service : verdict; }

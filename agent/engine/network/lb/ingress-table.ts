@@ -30,7 +30,7 @@ export class IngressTable implements Disposable {
    */
   async load(
     ports: readonly IngressPort[],
-    local: string,
+    local: string | undefined,
     more: (table: string) => readonly ElementChange[],
   ): Promise<void> {
     const elements = (this.elements ??= this.kernel.run(() => new NftElements()))

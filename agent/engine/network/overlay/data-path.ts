@@ -1,12 +1,16 @@
 import { parseAddress } from '../../kernel/address-bytes.js'
 import { formatMac } from '../../kernel/address-bytes.js'
 import type { Links } from '../../kernel/link.js'
+import type { Address } from '../../kernel/netlink-route.js'
+import { ingressDevice } from '../lb/ingress-ruleset.js'
 
 /** Where this node receives packets of overlay networks. */
 export interface DataPath {
   nodeId: string
   /** One of this host's addresses. */
   address: string
+  /** The address that other nodes send to, if a router translates it into `address`. */
+  publicAddress?: string
   /** The UDP port. */
   port: number
 }
@@ -14,6 +18,8 @@ export interface DataPath {
 /** The length of the headers that VXLAN adds to a frame: outer IP, UDP, VXLAN and inner Ethernet. */
 const overheadBytes = { ipv4: 50, ipv6: 70 }
 const defaultMtu = 1500
+/** RFC 8200: the kernel has no IPv6 on a device with a smaller MTU. */
+export const ipv6MtuMin = 1280
 
 /** The MTU of overlay networks over a device with this MTU and address. */
 export function overlayMtu(deviceMtu: number, address: string): number {
@@ -22,7 +28,7 @@ export function overlayMtu(deviceMtu: number, address: string): number {
 
 /** The MTU of the device with this address. */
 export function underlayMtu(links: Links, address: string): number {
-  const at = links.addresses().find((one) => one.address === address)
+  const at = hostAddresses(links).find((one) => one.address === address)
   const mtu = (at && links.findIndex(at.index)?.mtu) ?? defaultMtu
   // Loopback devices, in a test lab or with a /32 address, have a larger MTU than the wire.
   return Math.min(mtu, 9_216)
@@ -33,9 +39,15 @@ export function encryptedOverlayMtu(tunnelMtu: number): number {
   return tunnelMtu - overheadBytes.ipv6
 }
 
+/** The addresses of this host, without the copy that its device on the ingress network has. */
+export function hostAddresses(links: Links): Address[] {
+  const copies = links.find(ingressDevice)?.index
+  return links.addresses().filter(({ index }) => index !== copies)
+}
+
 /** Whether this host has the address. */
 export function hasAddress(links: Links, address: string): boolean {
-  return links.addresses().some((one) => one.address === address)
+  return hostAddresses(links).some((one) => one.address === address)
 }
 
 /**

@@ -47,6 +47,7 @@ export class ForwardingTable {
 
   /** Adds an endpoint on this host, which works when this returns. Throws the kernel's error. */
   setLocal(key: string, place: Reachable): void {
+    if (this.locals.get(key)?.mac !== place.mac) this.deleteLocal(key)
     this.locals.set(key, place)
     this.localByMac.set(place.mac, place)
     this.bring([place.mac])

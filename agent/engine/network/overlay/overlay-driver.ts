@@ -15,16 +15,18 @@ import type { NetworkSpec } from '../types.js'
 import { isEncrypted } from '#model/encrypted-option.js'
 import type { Encryption } from '../wireguard/encryption.js'
 import { tunnelMtu } from '../wireguard/tunnel.js'
-import { encryptedOverlayMtu, hasAddress, overlayMtu } from './data-path.js'
+import { encryptedOverlayMtu, hasAddress, ipv6MtuMin, overlayMtu } from './data-path.js'
 import type { DataPath } from './data-path.js'
 import type { Reachable } from './forwarding.js'
 import type { ForwardingTable } from './forwarding-table.js'
 import { removeSegment, Segment } from './segment.js'
+import { limitSegmentSize } from './segment-size.js'
 
 /** A network while it has devices on this host. */
 interface Active {
   segment: Segment
   table: ForwardingTable
+  network: StoredNetwork
 }
 
 /**
@@ -54,7 +56,9 @@ export class OverlayDriver implements NetworkDriver {
   }
 
   setDataPath(dataPath: DataPath | undefined): void {
+    const moved = dataPath?.address !== this.dataPath?.address
     this.dataPath = dataPath
+    if (moved) for (const { segment, network } of this.active.values()) this.updateSource(segment, network)
   }
 
   deviceNames(_network: StoredNetwork, endpointId: string): { containerPrefix: string; host: string } {
@@ -117,6 +121,10 @@ export class OverlayDriver implements NetworkDriver {
         batch.setRoute({ family, destination: subnet, index })
     }
     sandbox.links.apply(batch)
+    if (network.enableIpv6 && segment.mtu === ipv6MtuMin) {
+      const fitting = this.fittingMtu(network)
+      if (fitting < segment.mtu) limitSegmentSize(sandbox, endpoint.interfaceName, fitting)
+    }
     const place: Reachable = {
       mac: endpoint.macAddress,
       addresses: addresses.map(([address]) => address).filter((one) => one !== ''),
@@ -141,11 +149,11 @@ export class OverlayDriver implements NetworkDriver {
     this.unplugged(network.id, endpoint.endpointId)
   }
 
-  /** Adds a port for the host itself, under its own name, and returns the network's MTU. May be repeated. */
+  /** Adds a port for the host itself, under its own name. May be repeated, also with other addresses. */
   plugHost(
     network: StoredNetwork,
     port: { name: string; mac: string; bridgeEnd: string; addresses: readonly string[] },
-  ): number {
+  ): void {
     const active = this.activate(network)
     using netns = this.kernel.run(() => Netns.current())
     const index = active.segment.plug(port.bridgeEnd, macOfHex('00000001', '06:42'), {
@@ -156,7 +164,6 @@ export class OverlayDriver implements NetworkDriver {
     })
     active.table.setLocal(port.bridgeEnd, { mac: port.mac, addresses: port.addresses, via: { port: index } })
     this.settle(network.id, active)
-    return active.segment.mtu
   }
 
   unplugHost(networkId: string, bridgeEnd: string): void {
@@ -226,9 +233,10 @@ export class OverlayDriver implements NetworkDriver {
     if (present) return present
     const path = join(this.folder, network.id)
     const known = this.remotes.get(network.id)
-    const segment = Segment.adopt(path, network.id) ?? this.createSegment(path, network)
+    const segment = this.adoptSegment(path, network) ?? this.createSegment(path, network)
     const active: Active = {
       segment,
+      network,
       table: segment.forwarding(known ?? new Map<string, Reachable>(), known !== undefined),
     }
     this.active.set(network.id, active)
@@ -255,10 +263,41 @@ export class OverlayDriver implements NetworkDriver {
     if (!hasAddress(this.kernel.links, this.kernel.localAddress(dataPath.address))) {
       throw new StatusError(
         'unavailable',
-        `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; leave the swarm and join again with --data-path-addr`,
+        `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; run "swarm join" there again with --data-path-addr`,
       )
     }
     return dataPath
+  }
+
+  private adoptSegment(path: string, network: StoredNetwork): Segment | undefined {
+    const segment = Segment.adopt(path, network.id)
+    if (!segment) return undefined
+    // Release 0.1.0 made devices that were too small for IPv6, so that no container could join them.
+    if (segment.mtu < mtuMinOf(network)) return void segment.close()
+    this.updateSource(segment, network)
+    return segment
+  }
+
+  /** Devices outlast the address that the host had when they were made. Inside of tunnels, the route decides. */
+  private updateSource(segment: Segment, network: StoredNetwork): void {
+    if (!this.dataPath || isEncrypted(network.options)) return
+    try {
+      segment.sendFrom(this.kernel.localAddress(this.dataPath.address))
+    } catch (err) {
+      this.log.error('a network keeps the old address of this host until its containers here have stopped', {
+        network: network.name,
+        err,
+      })
+    }
+  }
+
+  /** The MTU that the user asked for, or else the largest one whose outer packets fit the host's device. */
+  private fittingMtu(network: StoredNetwork): number {
+    const asked = network.options[mtuOption]
+    if (asked !== undefined && asked !== '' && asked !== '0') return Number(asked)
+    if (isEncrypted(network.options)) return encryptedOverlayMtu(this.encryption.inside().mtu)
+    const address = this.dataPath?.address ?? ''
+    return overlayMtu(this.kernel.underlayMtu(address), address)
   }
 
   private createSegment(path: string, network: StoredNetwork): Segment {
@@ -266,11 +305,10 @@ export class OverlayDriver implements NetworkDriver {
     const inside = isEncrypted(network.options) ? this.encryption.inside() : undefined
     const vni = Number(network.options[vniOption])
     if (!Number.isInteger(vni) || vni < 1) throw invalid(`network ${network.name} has no VXLAN network identifier`)
-    const asked = network.options[mtuOption]
-    const usual = inside ? encryptedOverlayMtu(inside.mtu) : overlayMtu(this.kernel.underlayMtu(address), address)
-    const mtu = asked === undefined || asked === '' || asked === '0' ? usual : Number(asked)
-    if (!Number.isInteger(mtu) || mtu < mtuMin || mtu > mtuMax)
-      throw invalid(`invalid ${mtuOption}: "${String(asked)}"`)
+    const fitting = this.fittingMtu(network)
+    if (!Number.isInteger(fitting) || fitting < mtuMin || fitting > mtuMax)
+      throw invalid(`invalid ${mtuOption}: "${String(network.options[mtuOption])}"`)
+    const mtu = Math.max(fitting, mtuMinOf(network))
     this.log.debug('making the devices of a network', { network: network.name, vni, mtu })
     const outer = inside?.space.links ?? this.kernel.links
     const local = inside ? '::' : this.kernel.localAddress(address)
@@ -288,6 +326,11 @@ export class OverlayDriver implements NetworkDriver {
         this.log.warn('cannot reach some endpoints of a network yet', { network: networkId, err }),
       )
   }
+}
+
+/** A link that cannot carry IPv6's smallest MTU has to send such packets in fragments (RFC 8200, section 5). */
+function mtuMinOf({ enableIpv6 }: StoredNetwork): number {
+  return enableIpv6 && hasIpv6() ? ipv6MtuMin : mtuMin
 }
 
 function closeActive({ segment, table }: Active): void {

@@ -4,6 +4,7 @@ import { LinkBatch, Links } from '../../kernel/link.js'
 import { createNetns, deleteNetns, isNetns, Netns } from '../../kernel/netns.js'
 import { writeSysctlIfPresent } from '../../kernel/sysctl.js'
 import { macOfHex } from '../endpoint.js'
+import { ipv6MtuMin } from './data-path.js'
 import { presentEntries } from './forwarding.js'
 import type { Reachable } from './forwarding.js'
 import { ForwardingTable } from './forwarding-table.js'
@@ -22,8 +23,6 @@ export interface SegmentSettings {
 
 const bridgeName = 'br0'
 const vxlanName = 'vxlan0'
-/** RFC 8200: the kernel has no IPv6 on a device with a smaller MTU. */
-const ipv6MtuMin = 1280
 /** About the time of some packets in a fast stream, and too short to matter elsewhere. */
 const gatherNs = 50_000
 
@@ -107,6 +106,11 @@ export class Segment implements Disposable {
       using attributes = DeviceAttributes.open()
       attributes.write(vxlanName, 'gro_flush_timeout', String(gatherNs))
     })
+  }
+
+  /** Sets this node's source address for outer packets. Throws the kernel's error. */
+  sendFrom(address: string): void {
+    this.links.apply(new LinkBatch().setVxlanSource(this.vxlan, address))
   }
 
   /** Removes the pair, and waits until the kernel has. */

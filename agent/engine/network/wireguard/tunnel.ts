@@ -23,9 +23,15 @@ const overheadBytes = { ipv4: 60, ipv6: 80 }
 const usualPort = 51_820
 const portsTried = 20
 
-/** The MTU of tunnels over a device with this MTU. */
+/** Interfaces accept the outer packets of a network with IPv6's smallest MTU, even if those then travel in fragments. */
+const interfaceMtuMin = 1280 + 70
+/** WireGuard pads packets to a multiple of this, unless they would exceed the interface's MTU. */
+const paddingBytes = 16
+
+/** The largest packet in a tunnel that crosses a device with this MTU in one piece. */
 export function tunnelMtu(underlayMtu: number, address: string): number {
-  return underlayMtu - (address.includes(':') ? overheadBytes.ipv6 : overheadBytes.ipv4)
+  const mtu = underlayMtu - (address.includes(':') ? overheadBytes.ipv6 : overheadBytes.ipv4)
+  return mtu < interfaceMtuMin ? mtu - (mtu % paddingBytes) : mtu
 }
 
 /**
@@ -66,7 +72,7 @@ export class Tunnel implements OpenTunnel {
         'this kernel runs without IPv6, which is needed inside of tunnels: start it without ipv6.disable=1',
       )
     try {
-      const tunnel = await Tunnel.make(key, name, mtu, given)
+      const tunnel = await Tunnel.make(key, name, Math.max(mtu, interfaceMtuMin), given)
       await tunnel.device.configure({ settings: { privateKey: key.privateKey, port: key.port } })
       given.space.bringUp(name, tunnel.address)
       if (tunnel.ended) await widenSockets(name, key.port, given)

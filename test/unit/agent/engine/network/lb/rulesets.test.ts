@@ -91,7 +91,7 @@ describe('load balancing rules', () => {
     )
     assert.match(addIngressSize('t', 1), /meta mark set 0x01000000 /)
     assert.match(emptyIngressTable('t', '192.0.2.1'), /snat ip to 192\.0\.2\.1/)
-    assert.match(emptyIngressTable('t', 'fd00::1'), /ip saddr 127\.0\.0\.0\/8 masquerade/)
+    assert.match(emptyIngressTable('t', undefined), /ip saddr 127\.0\.0\.0\/8 masquerade/)
   })
 
   it('identify each node by its MAC address, and mark its flows', () => {
@@ -103,6 +103,7 @@ describe('load balancing rules', () => {
       device: 'eth1',
       addresses: ['10.0.0.3', 'fd00::3'],
       outside: ['172.18.0.2'],
+      own: [],
       entries: [{ mac: '06:42:c0:00:02:01', mark: 0xc0000201, zone: 17 }],
       apart: true,
     })
@@ -112,13 +113,21 @@ describe('load balancing rules', () => {
     assert.doesNotMatch(table, /fd00::3/)
     assert.doesNotMatch(table, /0x4000000/)
     assert.doesNotMatch(
-      fullEntryTable('t', { device: 'eth1', addresses: ['10.0.0.3'], outside: [], entries: [], apart: false }),
+      fullEntryTable('t', {
+        device: 'eth1',
+        addresses: ['10.0.0.3'],
+        outside: [],
+        own: [],
+        entries: [],
+        apart: false,
+      }),
       /dnat|elements|zone/,
     )
     const near = fullEntryTable('t', {
       device: 'eth1',
       addresses: ['fd00::3', '10.0.0.3'],
       outside: [],
+      own: [],
       entries: [],
       near: 'eth2',
       apart: true,
