@@ -15,6 +15,7 @@ import {
   type Prefix,
 } from '#model/subnet.js'
 import { familyOf } from '#model/address-text.js'
+import { noFreeAddressIn } from '#model/task.js'
 
 /** A released address rests for this long, until entries that point to it have expired. */
 export const addressRestMs = 10_000
@@ -69,7 +70,7 @@ export class Subnet {
     const resting = restingCount > 0 ? `, ${restingCount} to be free again within ${addressRestMs / 1000} s` : ''
     throw new StatusError(
       ErrorKind.exhausted,
-      `no address is free in subnet ${prefixText(this.block)} (${usedCount} in use${resting})`,
+      `${noFreeAddressIn(prefixText(this.block))} (${usedCount} in use${resting})`,
     )
   }
 

@@ -284,6 +284,9 @@ export function peerOf({ id, description, status }: Node): NetworkPeer {
 /** A task's rows, one per cluster network. */
 export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] {
   if (!isPlaced(task)) return []
+  // A task that waits for its turn must not draw the packets for a fixed MAC address away from its predecessor.
+  if (task.desiredState === TaskState.ready && task.networks.some(({ macAddress }) => macAddress !== undefined))
+    return []
   const serving = isServing(task)
   return task.networks
     .filter(({ network, addresses }) => addresses.length > 0 && isOverlay(network))

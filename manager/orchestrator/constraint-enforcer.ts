@@ -25,7 +25,9 @@ function misfits(node: Node, tasks: readonly Task[], serviceOf: (id: string) => 
   return [...tasks].sort(byCreation).filter((task) => {
     if (task.desiredState < TaskState.assigned || task.desiredState > TaskState.complete) return false
     if (task.status.state < TaskState.assigned || task.status.state >= TaskState.complete) return false
-    return !matchesPlacement(placementOf(task, serviceOf(task.serviceId)), node) || !free.take(task)
+    if (!matchesPlacement(placementOf(task, serviceOf(task.serviceId)), node)) return true
+    // Until it starts, such a task uses the reservation of the one that it replaces.
+    return !(task.inPlace && task.desiredState === TaskState.ready) && !free.take(task)
   })
 }
 

@@ -4,6 +4,7 @@ import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
+import { wantedBeside } from '../store/slot-tasks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import type { LoopDeps, LoopHandler, StoreChange } from '../store/store-loop.js'
@@ -179,6 +180,10 @@ export class ServiceLoop implements LoopHandler {
     const service = view.get('service', serviceId)
     if (service && this.kind.verdict(service, task, view.get('node', task.nodeId)) !== 'keep')
       this.changedTasks.add(task.id)
+    // After a failure that an update tolerated, a later attempt has got its image. A rollout has to stop the old task.
+    const isPrepared = task.desiredState === TaskState.ready && task.status.state === TaskState.ready
+    if (isPrepared && !this.updates.isReplacing(serviceId, task) && wantedBeside(view, task).length > 0)
+      this.dirty.add(serviceId)
   }
 
   /** Without `old`, the node is new or gone. */

@@ -4,7 +4,7 @@ import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import type { TaskId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
-import { UpdateState, type Service, type TaskSpec } from '#model/service.js'
+import { mayStart, UpdateState, type Service, type TaskSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { pendingScheduling, type Task } from '#model/task.js'
 import { matchesPlacement } from './placement.js'
@@ -92,11 +92,17 @@ function needsAllocation({ spec, endpoint }: Service): boolean {
 
 /**
  * The service whose task replaces `task`. While an update is paused, its version has failed, so a task of the version
- * before is replaced by one like it: a node that restarts must not spread the failed version.
+ * before is replaced by one like it: a node that restarts must not spread the failed version. So it is while the new
+ * version waits for other services, which may take for ever.
  */
 export function serviceForReplacement(service: Service, task: Task): Service {
   const state = service.updateStatus?.state
-  if (state !== UpdateState.paused && state !== UpdateState.rollbackPaused) return service
+  const isPaused = state === UpdateState.paused || state === UpdateState.rollbackPaused
+  return isPaused || !mayStart(service, service.specVersion) ? serviceInVersionOf(service, task) : service
+}
+
+/** The service with the spec that the task was made from. */
+export function serviceInVersionOf(service: Service, task: Task): Service {
   const endpoint = task.endpoint?.spec ?? service.spec.endpoint
   const spec = { ...service.spec, task: task.spec, ...(endpoint && { endpoint }) }
   return { ...service, spec, specVersion: task.specVersion }

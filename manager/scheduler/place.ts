@@ -14,7 +14,7 @@ import type { VolumeSet } from './volume-set.js'
 
 /** The node for a task, or why there is none. */
 export type Decision =
-  | { task: Task; nodeId: NodeId; generic: GenericResource[]; volumes?: VolumeAttachment[] }
+  | { task: Task; nodeId: NodeId; generic: GenericResource[]; volumes?: VolumeAttachment[]; inPlace?: boolean }
   /** `message`: the status of the task, if it does not wait for a node. */
   | { task: Task; nodeId: undefined; why: string; message?: string }
 
@@ -141,16 +141,6 @@ export function confirm(
   return pipeline.accepts(node)
     ? settle(task, node, volumes)
     : { task, nodeId: undefined, why: pipeline.explain([node]) }
-}
-
-/** Whether the task would fit on the node if `old` had left it. */
-export function fitsWithout(task: Task, old: Pick<Task, 'id'>, node: NodeInfo, filters: readonly Filter[]): boolean {
-  const placed = node.tasks.get(old.id)
-  if (!placed) return false
-  node.remove(old.id)
-  const fits = new Pipeline(task, filters).accepts(node)
-  node.add(placed)
-  return fits
 }
 
 function settle(task: Task, node: NodeInfo, volumes: VolumeSet | undefined): Decision {

@@ -18,8 +18,9 @@ import type { Filter } from './filters/filter.js'
 import { volumesFilter } from './filters/volumes.js'
 import { NodeSet } from './node-set.js'
 import { defaultFilters } from './pipeline.js'
-import { confirm, fitsWithout, place, type Decision } from './place.js'
+import { confirm, place, type Decision } from './place.js'
 import { ReturningNodes } from './returning-nodes.js'
+import { Succession } from './succession.js'
 import { inTurns } from './turns.js'
 import { VolumeSet } from './volume-set.js'
 
@@ -125,20 +126,24 @@ export class Scheduler implements LoopHandler {
       const bound = waiting.filter((task) => task.nodeId !== '')
       for (const batch of chunks(bound)) {
         await this.decide(batch, (tasks) =>
-          tasks.map((task) => confirm(task, this.nodes.get(task.nodeId), this.filters, this.volumes)),
+          this.succession().place(tasks, (filters) =>
+            tasks.map((task) => confirm(task, this.nodes.get(task.nodeId), filters, this.volumes)),
+          ),
         )
       }
       const free = waiting.filter((task) => task.nodeId === '')
       for (const batch of chunks(inTurns(free, (serviceId) => this.nodes.loads.serviceCount(serviceId)))) {
         await this.decide(batch, (tasks) =>
-          place(
-            tasks,
-            this.nodes.all(),
-            this.filters,
-            this.deps.clock.monotonicMs(),
-            this.deps.rng,
-            this.nodes.loads,
-            this.volumes,
+          this.succession().place(tasks, (filters) =>
+            place(
+              tasks,
+              this.nodes.all(),
+              filters,
+              this.deps.clock.monotonicMs(),
+              this.deps.rng,
+              this.nodes.loads,
+              this.volumes,
+            ),
           ),
         )
       }
@@ -259,7 +264,8 @@ export class Scheduler implements LoopHandler {
     const timestampMs = this.deps.clock.nowMs()
     if (decision.nodeId === undefined) {
       const message =
-        decision.message ?? (this.fitsAfterPredecessor(tx, task) ? waitsForPredecessor : pendingScheduling)
+        decision.message ??
+        (this.succession(tx).fitsOnlyAfterPredecessor(task) ? waitsForPredecessor : pendingScheduling)
       if (task.status.err === decision.why && task.status.message === message) return true
       tx.update('task', {
         ...task,
@@ -289,23 +295,13 @@ export class Scheduler implements LoopHandler {
       status,
       assignedGenericResources: decision.generic,
       ...(volumes.length > 0 && { volumes: { attachments: volumes } }),
+      ...(decision.inPlace && { inPlace: true }),
     })
     return true
   }
 
-  /** Whether the only thing in the task's way is the running task that it is to replace. */
-  private fitsAfterPredecessor(tx: ReadTx, task: Task): boolean {
-    if (task.serviceId === '') return false
-    const { serviceId, slot, nodeId } = task
-    const inSlot =
-      slot > 0
-        ? tx.tasksBySlot(serviceId, slot)
-        : tx.tasksByNode(nodeId).filter((other) => other.serviceId === serviceId)
-    return inSlot.some((old) => {
-      const node = old.desiredState <= TaskState.complete ? this.nodes.get(old.nodeId) : undefined
-      if (!node || old.id === task.id) return false
-      return this.volumes.without(old, () => fitsWithout(task, old, node, this.filters))
-    })
+  private succession(tx: ReadTx = this.deps.store.view()): Succession {
+    return new Succession(tx, this.nodes, this.filters, this.volumes)
   }
 
   private newReturning(): ReturningNodes {

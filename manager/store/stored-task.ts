@@ -6,7 +6,7 @@ type Optional<T> = { [K in keyof T]-?: undefined extends T[K] ? K : never }[keyo
 
 /** The compiler refuses these if the model has a field more, which the functions below would lose. */
 type Lists<T, Names extends Optional<T>> = Optional<T> extends Names ? T : never
-type CopiedTask = Lists<Task, 'endpoint' | 'logDriver' | 'jobIteration' | 'volumes'>
+type CopiedTask = Lists<Task, 'endpoint' | 'logDriver' | 'jobIteration' | 'volumes' | 'inPlace'>
 type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs'>
 
 /** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */
@@ -33,6 +33,7 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.logDriver) stored.logDriver = task.logDriver
   if (task.jobIteration !== undefined) stored.jobIteration = task.jobIteration
   if (task.volumes) stored.volumes = task.volumes
+  if (task.inPlace) stored.inPlace = true
   return stored
 }
 

@@ -33,6 +33,8 @@ export interface Task {
   jobIteration?: number
   /** The cluster volumes that the managers chose for its mounts. Absent without any. */
   volumes?: { attachments: VolumeAttachment[] }
+  /** The task got the room of the one that it replaces, such as a host port, and starts only after that has stopped. */
+  inPlace?: boolean
 }
 
 /** The observed state. It belongs to the manager up to `assigned`, then to the agent. */
@@ -53,11 +55,14 @@ export interface TaskStatus {
 
 /** The message of a pending task without a node. */
 export const pendingScheduling = 'pending task scheduling'
-/** Its message if it would fit on the node of the task that it is to replace, once that one has stopped. */
+/** Its message if it can get a node only once the task that it is to replace has stopped. */
 export const waitsForPredecessor = 'waiting for the room of the task that it replaces'
 
 /** Its message if something else has to happen before it starts. The error says what. */
 export const waitsForStartOrder = 'waiting for its turn to start'
+
+/** The beginning of its error if a subnet is full. */
+export const noFreeAddressIn = (subnet: string): string => `no address is free in subnet ${subnet}`
 
 export interface ContainerStatus {
   containerId: string

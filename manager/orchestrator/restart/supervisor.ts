@@ -6,11 +6,13 @@ import { defaults } from '#model/defaults.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { wantedBeside } from '../../store/slot-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 import { isGlobal, isInvalidNode, isJob, isWanted, runState, slotKey, type SlotKey } from '../slots.js'
-import { newTask, serviceForReplacement, type TaskFactory } from '../task-factory.js'
+import { newTask, serviceForReplacement, serviceInVersionOf, type TaskFactory } from '../task-factory.js'
 import type { PastEnd, PastRestart } from '../init-tasks.js'
+import { HeldStarts, taskInTheWay } from './held-starts.js'
 import { RestartHistory } from './history.js'
 import { conditionAllows, hasWindow, restartDelayMs, shouldRestart } from './policy.js'
 
@@ -34,6 +36,7 @@ export class RestartSupervisor {
   readonly history = new RestartHistory()
   private readonly delays = new Map<TaskId, DelayedStart>()
   private readonly waiters = new Map<TaskId, Set<TaskId>>()
+  private readonly held = new HeldStarts()
   private due = new Set<TaskId>()
   /** Since when tasks run whose restarts are limited within a window, by the monotonic clock. */
   private readonly runningSinceMs = new Map<TaskId, number>()
@@ -50,6 +53,7 @@ export class RestartSupervisor {
     for (const delay of this.delays.values()) delay.timers.forEach((timer) => timer.cancel())
     this.delays.clear()
     this.waiters.clear()
+    this.held.clear()
     this.due.clear()
     this.runningSinceMs.clear()
     this.history.clear()
@@ -78,7 +82,7 @@ export class RestartSupervisor {
   }
 
   get hasDue(): boolean {
-    return this.due.size > 0
+    return this.due.size > 0 || this.held.hasChanged
   }
 
   /**
@@ -102,11 +106,14 @@ export class RestartSupervisor {
 
     const place = isGlobal(service) ? { nodeId: task.nodeId } : { slot: task.slot }
     const delayMs = lost ? 0 : restartDelayMs(task)
-    const waits = this.mustStopFirst(tx, task)
+    const others = wantedBeside(tx, task)
+    const waits = this.mustStopFirst(tx, task) || others.length > 0
+    // The task's successor has yet to show that it can start, so the slot keeps the version that worked.
+    const hasSuccessor = others.some(({ desiredState }) => desiredState === TaskState.ready)
     const replacement = newTask(
       this.factory,
       cluster,
-      serviceForReplacement(service, task),
+      hasSuccessor ? serviceInVersionOf(service, task) : serviceForReplacement(service, task),
       place,
       delayMs === 0 && !waits ? runState(service) : TaskState.ready,
     )
@@ -115,7 +122,10 @@ export class RestartSupervisor {
     if (replacement.desiredState === TaskState.ready) this.delayStart(tx, replacement.id, delayMs, task)
   }
 
-  /** Starts the task after `delayMs`, and after `old` has stopped if given. */
+  /**
+   * Starts the task after `delayMs`, and after `old` has stopped if given. A task that may not run beside its predecessor
+   * also waits until the rollout has stopped that one.
+   */
   delayStart(tx: ReadTx, taskId: TaskId, delayMs: number, old?: Task): void {
     this.cancel(taskId)
     const delay: DelayedStart = { elapsed: delayMs <= 0, timers: [] }
@@ -142,6 +152,7 @@ export class RestartSupervisor {
   observe(change: StoreChange): void {
     if (change.table === 'task') {
       const task = change.object
+      this.held.observe(task, change.action === 'remove')
       if (change.action === 'remove') this.cancel(task.id)
       if (change.action === 'remove' || !isWanted(task)) this.runningSinceMs.delete(task.id)
       else if (task.status.state === TaskState.running && !this.runningSinceMs.has(task.id)) this.noteRunning(task, 0)
@@ -163,6 +174,10 @@ export class RestartSupervisor {
   startDue(tx: WriteTx, limit: number): { started: number; ended: TaskId[] } {
     const ended: TaskId[] = []
     let started = 0
+    for (const { taskId, predecessorId } of this.held.takeChanged()) {
+      const old = tx.get('task', predecessorId)
+      this.delayStart(tx, taskId, 0, old && !isWanted(old) ? old : undefined)
+    }
     for (const taskId of this.due) {
       if (started >= limit) break
       this.cancel(taskId)
@@ -170,6 +185,11 @@ export class RestartSupervisor {
       if (!task || task.desiredState >= TaskState.running) continue
       if (task.status.state > TaskState.running) {
         ended.push(taskId)
+        continue
+      }
+      const old = taskInTheWay(tx, task)
+      if (old) {
+        this.held.hold(taskId, old.id)
         continue
       }
       const desiredState = task.jobIteration === undefined ? TaskState.running : TaskState.complete
@@ -182,6 +202,7 @@ export class RestartSupervisor {
   private cancel(taskId: TaskId): void {
     const delay = this.delays.get(taskId)
     this.due.delete(taskId)
+    this.held.release(taskId)
     if (!delay) return
     delay.timers.forEach((timer) => timer.cancel())
     this.forgetWaiter(taskId, delay)

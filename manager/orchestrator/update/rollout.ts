@@ -1,10 +1,12 @@
-import { defaults, defaultUpdateConfig } from '#model/defaults.js'
+import { must } from '#base/assert.js'
+import { defaults } from '#model/defaults.js'
 import type { TaskId } from '#model/ids.js'
-import { FailureAction, UpdateOrder, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
+import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { waitsForPredecessor, waitsForStartOrder, type Task } from '#model/task.js'
+import { waitsForStartOrder, type Task } from '#model/task.js'
 import { isWanted, type Slot, type SlotKey } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
+import { reasonToStopOld, rolloutConfigOf } from './order.js'
 
 /** The newest state of the service's tasks, as a rollout sees it. */
 export interface RolloutView {
@@ -24,7 +26,7 @@ export interface RolloutView {
 export type RolloutAction =
   | { kind: 'create'; task: NewTask; cause: string }
   | { kind: 'shutdown'; task: Task; cause: string }
-  /** Starts a `ready` task, after `old` has stopped if there is one. */
+  /** Starts a `ready` task as soon as the order of the update allows it, and after `old` has stopped if there is one. */
   | { kind: 'start'; taskId: TaskId; old?: Task; cause: string }
   | { kind: 'begin'; message: string }
   | { kind: 'complete' }
@@ -32,9 +34,7 @@ export type RolloutAction =
   | { kind: 'rollback'; message: string }
 
 /** The progress of one slot. */
-type SlotWork =
-  /** `stopOthers`: other tasks of the slot stop when the new one runs. */
-  { phase: 'starting'; taskId: TaskId; stopOthers: boolean } | { phase: 'resting'; untilMs: number }
+type SlotWork = { phase: 'starting'; taskId: TaskId } | { phase: 'resting'; untilMs: number }
 
 /** A task of the rollout, with times of the clock given to `step`. */
 interface MadeTask {
@@ -53,11 +53,12 @@ const unplacedMaxMs = 120_000
  * One rolling update or rollback of one service, as a state machine without clock or store: `step` reads the tasks and
  * returns what to do next. It behaves as SwarmKit does: `parallelism` slots at once, `delay` after each, every new task
  * is monitored for `monitor` after it started, and the failure action runs as soon as the ratio of failed tasks exceeds
- * the limit.
+ * the limit. Unlike there, an old task runs on until its replacement has a node and its image.
  */
 export class Rollout {
   private readonly config: UpdateConfig
   private readonly rollingBack: boolean
+  private readonly isOver: boolean
   private readonly all: Set<SlotKey>
   private readonly waiting: Set<SlotKey>
   private readonly active = new Map<SlotKey, SlotWork>()
@@ -83,11 +84,11 @@ export class Rollout {
   ) {
     const state = service.updateStatus?.state
     this.rollingBack = state === UpdateState.rollbackStarted
-    const config = (this.rollingBack ? service.spec.rollback : service.spec.update) ?? defaultUpdateConfig
+    const config = rolloutConfigOf(service)
     // After an update has ended, it only remains to replace what it left: tasks that it tolerated to fail, or those of a
     // node that was paused. Their failures must not undo the update.
-    const isOver = state === UpdateState.completed || state === UpdateState.rollbackCompleted
-    this.config = isOver ? { ...config, failureAction: FailureAction.continue } : config
+    this.isOver = state === UpdateState.completed || state === UpdateState.rollbackCompleted
+    this.config = this.isOver ? { ...config, failureAction: FailureAction.continue } : config
     this.waiting = new Set(slots)
     this.all = new Set(slots)
   }
@@ -115,6 +116,11 @@ export class Rollout {
     return atMs === Infinity ? undefined : atMs
   }
 
+  /** Whether the rollout waits for a new task of the slot to run. */
+  isStarting(key: SlotKey): boolean {
+    return this.active.get(key)?.phase === 'starting'
+  }
+
   /** A task of the slot was created, changed or removed. */
   slotChanged(key: SlotKey): void {
     if (this.made.has(key)) this.watched.add(key)
@@ -124,7 +130,7 @@ export class Rollout {
   include(slots: SlotKey[]): void {
     for (const key of slots) {
       // Replace the remains of a tolerated failure after the rollout, which would not end otherwise.
-      if (this.active.has(key) || this.waiting.has(key) || this.failedSlots.has(key)) continue
+      if (this.active.has(key) || this.waiting.has(key) || (this.failedSlots.has(key) && !this.isOver)) continue
       this.all.add(key)
       this.waiting.add(key)
       this.monitorUntilMs = undefined
@@ -265,15 +271,19 @@ export class Rollout {
   }
 
   /**
-   * Leaves one task in each slot of a paused update. With start-first, the old task still runs beside a new one that
-   * fails: without this, both would run once the new one can, and each further attempt would add one.
+   * Leaves one task in each slot of a paused update. The old task may still run beside a new one that fails: without
+   * this, both would stay, and each further attempt would add one.
    */
   private settle(view: RolloutView, actions: RolloutAction[]): void {
     for (const key of this.all) {
       const wanted = view.slot(key).filter(isWanted)
       const running = wanted.filter((task) => task.status.state === TaskState.running)
-      const keep = running.find((task) => !view.isDirty(task)) ?? running[0]
-      if (keep) this.shutDownOthers(wanted, keep, 'the update is paused, and another task of its slot runs', actions)
+      const keep =
+        running.find((task) => !view.isDirty(task)) ?? running[0] ?? wanted.find((task) => view.isDirty(task))
+      if (!keep) continue
+      for (const task of wanted)
+        if (task !== keep)
+          actions.push({ kind: 'shutdown', task, cause: 'the update is paused, and its slot has another task' })
     }
   }
 
@@ -300,14 +310,10 @@ export class Rollout {
       return
     }
     const task = view.task(work.taskId)
-    if (task && isWanted(task) && task.status.state < TaskState.running && !this.failed.has(task.id)) {
-      // With no room for both, the old task stops first.
-      if (work.stopOthers && task.status.message === waitsForPredecessor)
-        this.shutDownOthers(view.slot(key), task, 'there is no room for its replacement beside it', actions)
-      if (!isUnplaced(task) || this.lacksNode(task, key, view)) return
-    }
-    if (work.stopOthers && task?.status.state === TaskState.running) {
-      this.shutDownOthers(view.slot(key), task, 'its replacement runs', actions)
+    if (task && isWanted(task) && !this.failed.has(task.id)) {
+      const olds = view.slot(key).filter((other) => other.id !== task.id && isWanted(other))
+      this.stopOlds(task, olds, actions)
+      if (task.status.state < TaskState.running && (!isUnplaced(task) || this.lacksNode(task, key, view))) return
     }
     const delayMs = this.config.delayNs / 1e6
     // The delay separates slots, so there is none after the last.
@@ -324,66 +330,41 @@ export class Rollout {
 
   private enter(key: SlotKey, view: RolloutView, nowMs: number, actions: RolloutAction[]): void {
     const slot = view.slot(key)
-    let wanted = slot.filter(isWanted)
+    const wanted = slot.filter(isWanted)
     const like = wanted[0] ?? slot.at(-1)
     // The slot was removed, or somebody else has replaced its task.
     if (!like || (wanted.length === 1 && !view.isDirty(like))) return
-    const running = wanted.filter((task) => task.status.state === TaskState.running)
-    // A task that does not run has nothing to hand over.
-    const startFirst = this.config.order === UpdateOrder.startFirst && running.length > 0
     const clean = wanted.filter((task) => !view.isDirty(task))
     const live = clean.filter((task) => task.status.state <= TaskState.running)
     const existing = live.find((task) => task.desiredState === TaskState.running) ?? live[0] ?? clean[0]
-    if (startFirst) {
-      // Tasks of earlier attempts in the slot must not pile up.
-      const left = wanted.filter((task) => task !== existing && !running.includes(task))
-      for (const task of left) actions.push({ kind: 'shutdown', task, cause: 'left by an earlier update' })
-      wanted = wanted.filter((task) => !left.includes(task))
-    }
-    if (existing) {
-      // Nothing may change any more of a task without a node, so its time runs from now.
-      this.watch({ taskId: existing.id, slot: key, ...(isUnplaced(existing) && { unplacedSinceMs: nowMs }) })
-      return this.useExisting(key, existing, wanted, startFirst, actions)
-    }
+    const cause = existing ? 'of the wanted version already' : `task ${like.id} is out of date`
+    // The slot may have a task of the new spec already, from a restart or from the last leader.
+    const made = existing ? undefined : view.make(key, like)
+    const taskId = must(existing ?? made, 'a task exists or was made').id
+    if (made) actions.push({ kind: 'create', task: made, cause })
+    // Nothing may change any more of a task without a node, so its time runs from now.
+    this.watch({ taskId, slot: key, ...(existing && isUnplaced(existing) && { unplacedSinceMs: nowMs }) })
+    this.active.set(key, { phase: 'starting', taskId })
 
-    const task = view.make(key, like)
-    this.watch({ taskId: task.id, slot: key })
-    const cause = `task ${like.id} is out of date`
-    actions.push({ kind: 'create', task, cause })
-    // With stop-first, the image is pulled while the old task stops.
-    const old = startFirst ? undefined : this.shutDownOthers(wanted, task, 'out of date', actions)
-    actions.push({ kind: 'start', taskId: task.id, ...(old ? { old } : {}), cause })
-    this.active.set(key, { phase: 'starting', taskId: task.id, stopOthers: startFirst })
-  }
-
-  /** The slot has a task of the new spec already, from a restart or from the last leader. */
-  private useExisting(key: SlotKey, existing: Task, wanted: Slot, startFirst: boolean, actions: RolloutAction[]): void {
-    // The scheduler may have said long ago that there is no room for both, and will not say it again.
-    const waitsToRun =
-      startFirst && existing.status.state !== TaskState.running && existing.status.message !== waitsForPredecessor
-    const old = waitsToRun ? undefined : this.shutDownOthers(wanted, existing, 'replaced already', actions)
+    // A task that does not run has nothing to lose, and those of earlier attempts must not pile up.
+    const others = wanted.filter(({ id }) => id !== taskId)
+    const olds = others.filter((task) => task.status.state === TaskState.running)
+    const idle = others.filter((task) => !olds.includes(task))
+    for (const task of idle) actions.push({ kind: 'shutdown', task, cause: 'out of date, and does not run' })
+    // The scheduler or the node may have reported long ago, and will not do it again.
+    const stopped = existing && this.stopOlds(existing, olds, actions) ? olds : []
     // A task that has ended is restarted after its delay.
-    if (existing.desiredState < TaskState.running && existing.status.state <= TaskState.running) {
-      actions.push({
-        kind: 'start',
-        taskId: existing.id,
-        ...(old ? { old } : {}),
-        cause: 'of the wanted version already',
-      })
-    }
-    this.active.set(key, { phase: 'starting', taskId: existing.id, stopOthers: waitsToRun })
+    if (existing && (existing.desiredState >= TaskState.running || existing.status.state > TaskState.running)) return
+    const old = [...idle, ...stopped].at(-1)
+    actions.push({ kind: 'start', taskId, ...(old && { old }), cause })
   }
 
-  /** Returns one of the tasks that it stops, for which the new task has to wait. */
-  private shutDownOthers(
-    tasks: Slot,
-    keep: Pick<Task, 'id'>,
-    cause: string,
-    actions: RolloutAction[],
-  ): Task | undefined {
-    const others = tasks.filter((task) => task.id !== keep.id && isWanted(task))
-    for (const task of others) actions.push({ kind: 'shutdown', task, cause })
-    return others.at(-1)
+  /** Stops the old tasks if their replacement has come far enough. Returns whether it has. */
+  private stopOlds(task: Task, olds: Slot, actions: RolloutAction[]): boolean {
+    const cause = reasonToStopOld(task, olds, this.config)
+    if (cause === undefined) return false
+    for (const old of olds) actions.push({ kind: 'shutdown', task: old, cause })
+    return true
   }
 }
 

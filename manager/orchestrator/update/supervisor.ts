@@ -83,6 +83,12 @@ export class UpdateSupervisor {
     this.ready.add(serviceId)
   }
 
+  /** Whether a rollout is at work in the task's slot. */
+  isReplacing(serviceId: ServiceId, task: Task): boolean {
+    const rollout = this.rollouts.get(serviceId)?.rollout
+    return rollout?.isStarting(slotKey(rollout.service, task)) ?? false
+  }
+
   /** Advances the rollouts that have something to do, by about `limit` actions. */
   step(tx: WriteTx, cluster: Cluster | undefined, limit: number): void {
     let left = limit

@@ -94,6 +94,20 @@ describe('cluster volumes', () => {
     await manager.quiet()
   }
 
+  it('stay with the old task of an update until the new one has its image, and move if the new one has to', async () => {
+    await create('data')
+    await run('db', 'data')
+    const [old] = manager.running('db')
+    manager.agent.behave = ({ spec }) => (spec.forceUpdate === 1 ? 'reject' : 'run')
+    await manager.updateSpec('db', (spec) => ({ ...spec, task: { ...spec.task, forceUpdate: 1 } }))
+    assert.deepEqual([manager.service('db').updateStatus?.state, manager.running('db')], ['paused', [old]])
+    const placement = { constraints: [`node.id!=${old?.nodeId}`], preferences: [], maxReplicas: 0, platforms: [] }
+    await manager.updateSpec('db', (spec) => ({ ...spec, task: { ...spec.task, forceUpdate: 2, placement } }))
+    const [moved] = manager.running('db')
+    assert.notEqual(moved?.nodeId, old?.nodeId)
+    assert.deepEqual(states('data'), [`${moved?.nodeId} ${PublishState.published}`])
+  })
+
   it('are created, attached for tasks, detached after them, and deleted', async () => {
     await create('data')
     await run('db', 'data')

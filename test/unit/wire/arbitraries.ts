@@ -228,11 +228,13 @@ export const anyTask = record<Task>(
     volumes: record<NonNullable<Task['volumes']>>({
       attachments: list(record<VolumeAttachment>({ id, source: text, target: text })),
     }),
+    inPlace: fc.boolean(),
   },
   'endpoint',
   'logDriver',
   'jobIteration',
   'volumes',
+  'inPlace',
 )
 
 export const anyNode = record<Node>(

@@ -112,11 +112,11 @@ describe('a rollout', () => {
     assert.deepEqual(
       play(new SteppedRollout(2, {}), 'look', 'b1 ready', 'b1 running', '+1s', 'b2 running', '+4.9s', '+0.1s'),
       [
-        'look: begin "update in progress", create b1, shutdown a1, start b1 after a1',
-        'b1 ready: -',
-        'b1 running: create b2, shutdown a2, start b2 after a2',
+        'look: begin "update in progress", create b1, start b1',
+        'b1 ready: shutdown a1',
+        'b1 running: create b2, start b2',
         '+1s: -',
-        'b2 running: - (wakes at 6 s)',
+        'b2 running: shutdown a2 (wakes at 6 s)',
         '+4.9s: - (wakes at 6 s)',
         '+0.1s: complete done',
       ],
@@ -137,8 +137,8 @@ describe('a rollout', () => {
 
   it('pauses at the first failure, also of a task that never ran', () => {
     assert.deepEqual(play(new SteppedRollout(2, {}), 'look', 'b1 rejected'), [
-      'look: begin "update in progress", create b1, shutdown a1, start b1 after a1',
-      'b1 rejected: pause "update paused due to failure or early termination of task b1" done',
+      'look: begin "update in progress", create b1, start b1',
+      'b1 rejected: shutdown b1, pause "update paused due to failure or early termination of task b1" done',
     ])
   })
 
@@ -161,15 +161,18 @@ describe('a rollout', () => {
       'b1 failed: rollback "update rolled back due to failure or early termination of task b1" done',
     )
     assert.deepEqual(play(new SteppedRollout(1, config, back), 'look', 'b1 failed'), [
-      'look: create b1, shutdown a1, start b1 after a1',
-      'b1 failed: pause "rollback paused due to failure or early termination of task b1" done',
+      'look: create b1, start b1',
+      'b1 failed: shutdown b1, pause "rollback paused due to failure or early termination of task b1" done',
     ])
   })
 
   it('compares the number of failures with that of all slots', () => {
     assert.deepEqual(
       play(new SteppedRollout(4, { maxFailureRatio: 0.25, parallelism: 4 }), 'look', 'b1 failed', 'b2 failed').slice(1),
-      ['b1 failed: -', 'b2 failed: pause "update paused due to failure or early termination of task b2" done'],
+      [
+        'b1 failed: -',
+        'b2 failed: shutdown b1, shutdown b2, shutdown b3, shutdown b4, pause "update paused due to failure or early termination of task b2" done',
+      ],
     )
   })
 
@@ -196,7 +199,7 @@ describe('a rollout', () => {
     const rollout = new SteppedRollout(1, { order: 'start-first' })
     rollout.put('x', 1, TaskState.preparing, TaskState.running, 1)
     assert.deepEqual(play(rollout, 'look', 'b1 failed'), [
-      'look: begin "update in progress", shutdown x1, create b1, start b1',
+      'look: begin "update in progress", create b1, shutdown x1, start b1 after x1',
       'b1 failed: shutdown b1, pause "update paused due to failure or early termination of task b1" done',
     ])
   })
@@ -212,10 +215,7 @@ describe('a rollout', () => {
   it('skips slots that were removed by scaling down', () => {
     const rollout = new SteppedRollout(2, {})
     rollout.tasks.delete('a1')
-    assert.equal(
-      play(rollout, 'look')[0],
-      'look: begin "update in progress", create b2, shutdown a2, start b2 after a2',
-    )
+    assert.equal(play(rollout, 'look')[0], 'look: begin "update in progress", create b2, start b2')
     assert.ok([...rollout.tasks.values()].filter(isWanted).every(({ slot }) => slot === 2))
   })
 

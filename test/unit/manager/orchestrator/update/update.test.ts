@@ -306,9 +306,9 @@ describe('a rolling update', () => {
     manager.agent.behave = (task) => (task.spec.container?.image === 'b' ? 'reject' : 'run')
     await manager.updateSpec('web', toImage('b'))
     assert.equal(status(manager), 'paused: update paused due to failure or early termination of task X')
-    assert.equal(images(manager), 'a a')
+    assert.equal(images(manager), 'a a a')
     await manager.pass(5000)
-    assert.equal(images(manager), 'a a')
+    assert.equal(images(manager), 'a a a')
   })
 
   for (const order of ['stop-first', 'start-first'] as const) {
@@ -424,7 +424,8 @@ describe('a rolling update', () => {
 
   it('pauses a rollback that fails', async () => {
     await using manager = await web(2, config({ failureAction: 'rollback' }), config())
-    manager.agent.behave = () => 'reject'
+    const first = new Set(manager.running('web').map(({ id }) => id))
+    manager.agent.behave = ({ id }) => (first.has(id) ? 'run' : 'fail')
     await manager.updateSpec('web', toImage('b'))
     await manager.pass(2000)
     assert.equal(status(manager), 'rollback_paused: rollback paused due to failure or early termination of task X')
