@@ -4,6 +4,8 @@ import type { FilterValues } from '#client/filters.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Context } from './context.js'
 import { filterValues, listFormatHelp, printListing, type Listing } from './formatter.js'
+import { isWaiting } from './progress/failed-attempts.js'
+import { isWanted } from './progress/task-states.js'
 import { ago, ellipsis, shortId } from './units.js'
 
 interface Row {
@@ -67,7 +69,7 @@ async function printTasks(
       compare(a.ServiceID, b.ServiceID) ||
       (a.Slot ?? 0) - (b.Slot ?? 0) ||
       compare(a.Slot ? '' : a.NodeID, b.Slot ? '' : b.NodeID) ||
-      Number(isGivenUp(a)) - Number(isGivenUp(b)) ||
+      Number(isWanted(b)) - Number(isWanted(a)) ||
       compare(b.CreatedAt, a.CreatedAt),
   )
   const rows: Row[] = []
@@ -79,7 +81,9 @@ async function printTasks(
     const slot = `${service}.${task.Slot ? String(task.Slot) : (task.NodeID ?? '')}`
     const name = task.Name || slot
     const status = task.Status ?? {}
-    const error = status.Err ? `"${options.noTrunc ? status.Err : ellipsis(status.Err, 30)}"` : ''
+    // The first words of why a task waits are always the same, and the last say what to do.
+    const isWhole = options.noTrunc || isWaiting(task)
+    const error = status.Err ? `"${isWhole ? status.Err : ellipsis(status.Err, 30)}"` : ''
     rows.push({
       id: options.noTrunc || options.quiet ? (task.ID ?? '') : shortId(task.ID ?? ''),
       name: slot === previous && inTable ? ` \\_ ${name}` : name,
@@ -113,8 +117,6 @@ const listing: Listing<Row> = {
   table: ['ID', 'Name', 'Image', 'Node', 'DesiredState', 'CurrentState', 'Error', 'Ports'],
   quiet: 'ID',
 }
-
-const isGivenUp = ({ DesiredState: desired }: SwarmTask): boolean => desired === 'shutdown' || desired === 'remove'
 
 function compare(a = '', b = ''): number {
   return a < b ? -1 : a > b ? 1 : 0

@@ -46,6 +46,16 @@ describe('listings of a swarm', () => {
     assert.equal(stdout, 'lost=\npromoted=Joining\n')
   })
 
+  it('show the whole reason for which a task waits', async () => {
+    const Err = 'no suitable node (the node h2 holds its volume, and is drained)'
+    const tasks = ['pending', 'rejected'].map((State, at) => ({ Slot: at + 1, Status: { State, Err } }))
+    const service = { ID: 'svc1', Spec: { Name: 'web' } }
+    const answers = { 'GET /tasks': tasks, 'GET /services': [service], 'GET /services/web': service }
+    await using daemon = await FakeDaemon.start(answers)
+    const { stdout } = await runLine('service ps --format {{.Error}} web', { host: daemon.host })
+    assert.equal(stdout, `"${Err}"\n"no suitable node (the node h2…"\n`)
+  })
+
   it('show the task that survived a rollback above those that failed', async () => {
     const tasks = ['running', 'shutdown', 'shutdown'].map((DesiredState, at) => ({
       ID: `t${at}`,
