@@ -4,6 +4,8 @@ export interface DoctorReport {
   Hosts: HostReport[]
   /** Findings that only a comparison of hosts shows. Empty unless a manager was asked. */
   Between: Finding[]
+  /** Findings about services. Absent unless a manager was asked, and before 0.2.0. */
+  Services?: Finding[]
 }
 
 export interface HostReport {

@@ -4,6 +4,7 @@ import { Semaphore } from '#base/semaphore.js'
 import type { DoctorReport, Finding, HostReport } from '#model/doctor-report.js'
 import { listOf, oneOf, shape, text, whole } from '#model/json-check.js'
 import type { Node } from '#model/node.js'
+import type { Service } from '#model/service.js'
 import { containerMark } from '#engine/network/lb/host-ruleset.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import type { DaemonConfig } from '../config.js'
@@ -12,6 +13,7 @@ import type { HostParts } from '../host-parts.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
 import { certificateFinding, firewallFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
+import { serviceFindings } from './service-findings.js'
 
 interface DoctorGiven {
   config: DaemonConfig
@@ -21,15 +23,15 @@ interface DoctorGiven {
   clock: Clock
 }
 
-/** The most nodes to ask at once. */
+/** The most nodes to ask, or services to look at, at once. */
 const askedAtOnce = 16
 const answerBytesMax = 256 * 1024
 
-/** Looks for faults of this host, and between the hosts of the swarm. */
+/** Looks for faults of this host, between the hosts of the swarm, and of its services. */
 export class Doctor {
   constructor(private readonly given: DoctorGiven) {}
 
-  /** Asks every other node too, if this one is a manager. */
+  /** Asks every other node and looks at the services too, if this one is a manager. */
   async examineAll(signal: AbortSignal): Promise<DoctorReport> {
     const { swarm } = this.given
     const own = await this.examine()
@@ -53,7 +55,25 @@ export class Doctor {
       const answer = answers.get(id)
       return answer === undefined || typeof answer === 'string' ? [] : [answer.report]
     })
-    return { Hosts: [own, ...reports], Between: betweenHosts(nodes, answers) }
+    const services = await this.examineServices(nodes, signal).catch((thrown: unknown): Finding[] => [
+      { Check: 'services', Level: 'problem', Message: `cannot list services and tasks: ${messageOf(thrown)}` },
+    ])
+    return { Hosts: [own, ...reports], Between: betweenHosts(nodes, answers), Services: services }
+  }
+
+  /** Takes a few services at a time, because all tasks of a large swarm would need much memory. */
+  private async examineServices(list: readonly Node[], signal: AbortSignal): Promise<Finding[]> {
+    const { swarm, clock } = this.given
+    const nodes = new Map(list.map((node) => [node.id as string, node]))
+    const services = [...(await swarm.control().listServices())].sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
+    const turns = new Semaphore(askedAtOnce)
+    const examine = async (service: Service): Promise<Finding[]> => {
+      const tasks = await swarm.control().listTasks({ serviceId: service.id })
+      return serviceFindings({ service, nodes, nowMs: clock.nowMs() }, tasks)
+    }
+    const found = (await Promise.all(services.map((service) => turns.run(() => examine(service), signal)))).flat()
+    if (found.length > 0 || services.length === 0) return found
+    return [{ Check: 'tasks', Level: 'ok', Message: 'every service runs as it should' }]
   }
 
   /** Answers for questions of other nodes, by their kind. */

@@ -11,9 +11,9 @@ import type { Context } from '../../context.js'
 export const doctor = verb({
   name: 'doctor',
   topLevel: 'doctor',
-  summary: 'Find out what is wrong on this host and between hosts, and what to do',
+  summary: 'Find out what is wrong with hosts, between them and with services, and what to do',
   details:
-    'Checks the host of the daemon, also when the daemon does not run. On a manager, asks every node of the swarm and compares them. Ends with 1 if there is a problem. Warnings do not change the exit code.',
+    'Checks the host of the daemon, also when the daemon does not run. On a manager, asks every node of the swarm, compares them, and looks at the tasks and the update of every service. Ends with 1 if there is a problem. Warnings do not change the exit code.',
   flags: { format: flag.string('Format the output: "text" or "json"', { default: 'text' }) },
   async run({ context, flags }) {
     if (flags.format !== 'text' && flags.format !== 'json')
@@ -47,17 +47,19 @@ async function examineHere(environment: NodeJS.ProcessEnv): Promise<HostReport> 
   return JSON.parse(await execOk(program, [checkHostCommand], { env: environment })) as HostReport
 }
 
-const findingsOf = ({ Hosts: hosts, Between: between }: DoctorReport): Finding[] => [
+const findingsOf = ({ Hosts: hosts, Between: between, Services: services = [] }: DoctorReport): Finding[] => [
   ...hosts.flatMap(({ Findings: findings }) => findings),
   ...between,
+  ...services,
 ]
 
 /** The report for people. Each finding has a line, and its remedy another. */
 export function doctorText(report: DoctorReport): string {
-  const { Hosts: hosts, Between: between } = report
+  const { Hosts: hosts, Between: between, Services: services = [] } = report
   const sections = [
     ...hosts.map(({ Hostname: name, Findings: findings }) => section(`Host ${name}`, findings)),
     ...(between.length === 0 ? [] : [section('Between hosts', between)]),
+    ...(services.length === 0 ? [] : [section('Services', services)]),
   ]
   return `${sections.join('\n')}\n${summary(findingsOf(report))}\n`
 }

@@ -1,0 +1,154 @@
+import type { Finding } from '#model/doctor-report.js'
+import type { Node } from '#model/node.js'
+import { RestartCondition, UpdateState, type Service } from '#model/service.js'
+import { waitsForStartOrder, type Task } from '#model/task.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
+
+/** A task that has run this long has left its crash loop. A service may take as long to start before it is a problem. */
+const settleMs = 60_000
+/** Older failures do not count against a task that runs. */
+const recentMs = 600_000
+
+/** What is wrong with one slot. */
+interface Trouble {
+  /** In the order of how much they tell. */
+  kind: (typeof kinds)[number]
+  reason: string
+  remedy: string
+  /** Whether it is likely to pass by itself. */
+  isPassing: boolean
+}
+const kinds = ['ended', 'crashing', 'waiting', 'starting'] as const
+
+/** The tasks of a slot, or of a node for a global service, the newest first. */
+type Slot = [Task, ...Task[]]
+
+interface Given {
+  service: Service
+  nodes: ReadonlyMap<string, Node>
+  nowMs: number
+}
+
+/** What is wrong with a service, whose tasks are given with their history. Empty if it runs as it should. */
+export function serviceFindings(given: Given, tasks: readonly Task[]): Finding[] {
+  const { service } = given
+  if (service.pendingDelete) return []
+  return [...updateFindings(service), ...taskFindings(given, slotsOf(given, tasks))]
+}
+
+function updateFindings({ spec: { name }, updateStatus: status }: Service): Finding[] {
+  if (status?.state !== UpdateState.paused && status?.state !== UpdateState.rollbackPaused) return []
+  const back =
+    status.state === UpdateState.paused ? `, "skep service rollback ${name}" returns to the version before` : ''
+  const remedy = `"skep service update ${name}" tries again${back}`
+  return [{ Check: 'update', Level: 'problem', Message: `${name}: ${status.message}`, Remedy: remedy }]
+}
+
+/** One finding for all slots, with the trouble that tells the most. */
+function taskFindings(given: Given, slots: readonly Slot[]): Finding[] {
+  const { name, mode } = given.service.spec
+  const [trouble] = slots
+    .flatMap((slot) => troubleOf(given, slot) ?? [])
+    .sort((a, b) => Number(a.isPassing) - Number(b.isPassing) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
+  const finding = (check: string, state: string, { reason, remedy, isPassing }: Trouble): Finding[] => [
+    { Check: check, Level: isPassing ? 'warning' : 'problem', Message: `${name} ${state}: ${reason}`, Remedy: remedy },
+  ]
+  if (isJob(given.service)) {
+    if (!trouble || trouble.kind === 'starting') return []
+    return finding('job', trouble.kind === 'ended' ? 'has failed' : 'has not completed', trouble)
+  }
+  if (mode.kind === 'global' && slots.length === 0) {
+    const reason = 'no node that is ready and active meets its constraints'
+    const remedy = `compare "skep node ls" with "skep service inspect --pretty ${name}"`
+    return finding('tasks', 'is down', { kind: 'waiting', reason, remedy, isPassing: false })
+  }
+  if (!trouble) return []
+  const wanted = mode.kind === 'replicated' ? mode.replicas : slots.length
+  const running = slots.filter((slot) => slot.some((task) => runs(given, task))).length
+  return finding('tasks', running === 0 ? 'is down' : `runs ${running} of ${wanted} tasks`, trouble)
+}
+
+function troubleOf(given: Given, slot: Slot): Trouble | undefined {
+  const { service, nowMs } = given
+  const { name } = service.spec
+  const logs = `"skep service logs ${name}" and "skep service ps --no-trunc ${name}" show more`
+  const current = slot.find(isWanted)
+  if (isDone(service, current ?? slot[0])) return undefined
+  if (!current) {
+    const reason = `${describe(given, slot[0])} ended and is not restarted: ${endOf(slot[0])}`
+    const remedy = `${logs}; "skep service update --force ${name}" starts it again`
+    return { kind: 'ended', reason, remedy, isPassing: false }
+  }
+  const { state, err, message, timestampMs } = current.status
+  const isNew = nowMs - current.meta.createdAtMs < settleMs
+  if (state < TaskState.running && err !== '') {
+    const forTurn = message === waitsForStartOrder
+    const remedy = forTurn
+      ? 'mend what it waits for: it then starts by itself'
+      : `it starts by itself once that has changed: see "skep node ls" and "skep service inspect --pretty ${name}"`
+    // The task that it is to replace may still serve.
+    const isPassing = isNew && (forTurn || slot.some((task) => runs(given, task)))
+    return { kind: 'waiting', reason: `${describe(given, current)} waits: ${err}`, remedy, isPassing }
+  }
+  const isRunning = runs(given, current)
+  const failures = slot.filter((task) => hasFailed(task) && task.specVersion === current.specVersion)
+  const recent = failures.filter(({ status }) => nowMs - status.timestampMs < recentMs)
+  const [last] = failures
+  const isLoop = recent.length > 1 && !(isRunning && nowMs - timestampMs >= settleMs)
+  if (last && (isLoop || (!isRunning && slot.indexOf(last) <= slot.indexOf(current) + 1))) {
+    const reason = `${describe(given, last)} ${isLoop ? 'keeps failing' : 'failed'}: ${endOf(last)}`
+    return { kind: 'crashing', reason, remedy: logs, isPassing: !isLoop && isNew }
+  }
+  if (slot.some((task) => runs(given, task))) return undefined
+  const activity = isDown(given, current.nodeId) ? 'on a node that is down' : `still ${taskStateName(state)}`
+  const remedy = `"skep service ps --no-trunc ${name}" shows how far it is`
+  return { kind: 'starting', reason: `${describe(given, current)} is ${activity}`, remedy, isPassing: isNew }
+}
+
+function slotsOf(given: Given, tasks: readonly Task[]): Slot[] {
+  const { spec, jobStatus } = given.service
+  const isGlobal = spec.mode.kind === 'global' || spec.mode.kind === 'globalJob'
+  const slots = new Map<string | number, Slot>()
+  for (const task of [...tasks].sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)) {
+    if (task.desiredState === TaskState.remove || task.jobIteration !== jobStatus?.jobIteration) continue
+    const key = isGlobal ? task.nodeId : task.slot
+    const slot = slots.get(key)
+    if (slot) slot.push(task)
+    else slots.set(key, [task])
+  }
+  // A node that is down, drained or no longer meets the constraints has no part in a global service.
+  const takesPart = (slot: Slot): boolean =>
+    !isDown(given, slot[0].nodeId) && (slot.some(isWanted) || hasFailed(slot[0]))
+  return [...slots.values()].filter((slot) => !isGlobal || takesPart(slot))
+}
+
+const isJob = ({ spec: { mode } }: Service): boolean => mode.kind === 'replicatedJob' || mode.kind === 'globalJob'
+const isWanted = (task: Task): boolean => task.desiredState <= TaskState.complete
+const isDown = ({ nodes }: Given, nodeId: string): boolean =>
+  nodeId !== '' && (nodes.get(nodeId)?.status.state ?? 'down') === 'down'
+
+function runs(given: Given, task: Task): boolean {
+  return isWanted(task) && task.status.state === TaskState.running && !isDown(given, task.nodeId)
+}
+
+/** Whether the task ended by itself. */
+function hasFailed({ status: { state } }: Task): boolean {
+  return state === TaskState.failed || state === TaskState.rejected || state === TaskState.complete
+}
+
+/** A command that is not restarted after its end has done its work. */
+function isDone(service: Service, task: Task): boolean {
+  const { condition = RestartCondition.any } = task.spec.restart ?? {}
+  return task.status.state === TaskState.complete && (isJob(service) || condition !== RestartCondition.any)
+}
+
+/** `a task on h2`. */
+function describe({ nodes }: Given, { nodeId }: Task): string {
+  return nodeId === '' ? 'a task' : `a task on ${nodes.get(nodeId)?.description?.hostname ?? nodeId}`
+}
+
+function endOf({ status }: Task): string {
+  if (status.err !== '') return status.err
+  if (status.state === TaskState.complete) return 'the command ended (exit code 0), but a service has to keep running'
+  return 'it was stopped, or lost with its node'
+}

@@ -1,0 +1,119 @@
+import { strict as assert } from 'node:assert'
+import { serviceFindings } from '#daemon/doctor/service-findings.js'
+import type { Node } from '#model/node.js'
+import type { Service, ServiceMode } from '#model/service.js'
+import { waitsForStartOrder, type Task } from '#model/task.js'
+import { TaskState, type TaskStateName } from '#model/task-state.js'
+import { node, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
+
+const nowMs = 10_000_000
+const nodes = new Map([
+  ['h1', node('h1') as Node],
+  ['h2', node('h2') as Node],
+  ['gone', node('gone', { status: { state: 'down', message: '', address: '' } }) as Node],
+])
+
+/** Parses `slot1 h1 failed>shutdown 30s: the error`: slot, node, state, desired state, age and error. */
+function parse(line: string, over: Partial<Task> = {}): Task {
+  const [, slot, nodeId, state, desired, age, err = ''] = /^slot(\d) (\S+) (\w+)>(\w+) (\d+)s(?:: (.*))?$/.exec(line)!
+  const atMs = nowMs - Number(age) * 1000
+  const made = task(line, { slot: Number(slot), desiredState: TaskState[desired as TaskStateName] })
+  const message = err.startsWith('waits until') ? waitsForStartOrder : ''
+  return {
+    ...made,
+    nodeId: nodeId === '-' ? '' : nodeId,
+    meta: { version: 1, createdAtMs: atMs, updatedAtMs: atMs },
+    status: { ...made.status, state: TaskState[state as TaskStateName], timestampMs: atMs, err, message },
+    ...over,
+  } as Task
+}
+
+function findings(mode: ServiceMode | number, tasks: (string | Task)[], over: Partial<Service> = {}): string[] {
+  const spec = serviceSpec('db', { mode: typeof mode === 'number' ? { kind: 'replicated', replicas: mode } : mode })
+  const given = { service: service('db', { spec, ...over }) as Service, nodes, nowMs }
+  const found = serviceFindings(
+    given,
+    tasks.map((one) => (typeof one === 'string' ? parse(one) : one)),
+  )
+  for (const { Remedy: remedy } of found) assert.ok(remedy)
+  return found.map(({ Level: level, Message: message }) => `${level}: ${message}`)
+}
+
+describe('findings about a service', () => {
+  const up = 'slot1 h1 running>running 900s'
+  const crashes = ['slot1 h1 failed>shutdown 110s: exit (1)', 'slot1 h1 failed>shutdown 100s: exit (2)']
+
+  it('are none if it runs, has recovered, was mended, is scaled to 0 or has done its work', () => {
+    assert.deepEqual(findings(1, [up]), [])
+    assert.deepEqual(findings(1, [...crashes, 'slot1 h1 running>running 90s']), [])
+    assert.deepEqual(findings(1, [...crashes, parse('slot1 h1 running>running 2s', { specVersion: 9 })]), [])
+    assert.deepEqual(findings(1, [up, 'slot1 h2 preparing>running 2s']), [])
+    assert.deepEqual(findings(0, ['slot1 h1 failed>remove 9s: exit (1)']), [])
+    const spec = taskSpec({ restart: { condition: 'on-failure', maxAttempts: 0, windowNs: 0 } })
+    assert.deepEqual(findings(1, [parse('slot1 h1 complete>shutdown 9s', { spec })]), [])
+  })
+
+  it('give the whole reason for which a task waits', () => {
+    const reason = `h2 holds its volume data ${'and is drained '.repeat(30)}`
+    assert.deepEqual(findings(1, [`slot1 - pending>running 1s: ${reason}`]), [
+      `problem: db is down: a task waits: ${reason}`,
+    ])
+    assert.deepEqual(findings(3, [up, 'slot2 h1 preparing>running 1s', 'slot3 - new>running 1s: no address']), [
+      'problem: db runs 1 of 3 tasks: a task waits: no address',
+    ])
+  })
+
+  it('only warn of a start for its first minute', () => {
+    const levelOf = (...tasks: string[]): string | undefined => findings(1, tasks)[0]?.split(':')[0]
+    assert.equal(levelOf('slot1 - pending>running 5s: waits until a is healthy'), 'warning')
+    assert.equal(levelOf('slot1 - pending>running 90s: waits until a is healthy'), 'problem')
+    assert.equal(levelOf('slot1 h1 failed>shutdown 9s: exit (1)', 'slot1 h1 ready>ready 2s'), 'warning')
+    assert.equal(levelOf('slot1 h1 preparing>running 5s'), 'warning')
+    assert.deepEqual(findings(1, ['slot1 h1 preparing>running 90s']), [
+      'problem: db is down: a task on h1 is still preparing',
+    ])
+  })
+
+  it('name a crash loop, also in the moment in which its task runs', () => {
+    assert.deepEqual(findings(1, [...crashes, 'slot1 h2 ready>ready 1s']), [
+      'problem: db is down: a task on h1 keeps failing: exit (2)',
+    ])
+    assert.deepEqual(findings(1, [...crashes, 'slot1 h2 running>running 1s']), [
+      'problem: db runs 1 of 1 tasks: a task on h1 keeps failing: exit (2)',
+    ])
+  })
+
+  it('name a task that is not restarted', () => {
+    assert.deepEqual(findings(1, crashes), ['problem: db is down: a task on h1 ended and is not restarted: exit (2)'])
+  })
+
+  it('count the nodes that take part in a global service', () => {
+    const left = ['slot0 gone running>shutdown 9s', 'slot0 h2 shutdown>shutdown 9s']
+    assert.deepEqual(findings({ kind: 'global' }, [...left, up]), [])
+    assert.deepEqual(findings({ kind: 'global' }, [up, 'slot0 h2 rejected>shutdown 9s: no image']), [
+      'problem: db runs 1 of 2 tasks: a task on h2 ended and is not restarted: no image',
+    ])
+    assert.deepEqual(findings({ kind: 'global' }, left), [
+      'problem: db is down: no node that is ready and active meets its constraints',
+    ])
+  })
+
+  it('name a paused update, even if the old tasks run', () => {
+    assert.deepEqual(findings(1, [up], { updateStatus: { state: 'paused', message: 'update paused due to x' } }), [
+      'problem: db: update paused due to x',
+    ])
+  })
+
+  it('judge a job by its last run', () => {
+    const job = (...tasks: [string, number][]): string[] =>
+      findings(
+        { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 },
+        tasks.map(([line, jobIteration]) => parse(line, { jobIteration })),
+        { jobStatus: { jobIteration: 2, lastExecutionMs: 0 } },
+      )
+    const failed = 'slot1 h1 failed>shutdown 9s: exit (3)'
+    assert.deepEqual(job([failed, 2]), ['problem: db has failed: a task on h1 ended and is not restarted: exit (3)'])
+    assert.deepEqual(job([failed, 1], ['slot1 h1 preparing>complete 1s', 2]), [])
+    assert.deepEqual(job([failed, 2], ['slot1 h1 complete>complete 1s', 2]), [])
+  })
+})
