@@ -7,6 +7,7 @@ import { deepEqual } from '#model/equality.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { AddressForecast } from './address-forecast.js'
+import { volumeRisksOf } from './control/volume-warnings.js'
 import { exclusionReason } from './orchestrator/global/reconcile.js'
 import { unmetDependencies } from './orchestrator/start-order/conditions.js'
 import { groupBySlot, isGlobal, isJob, isWanted, slotKey, type Slot } from './orchestrator/slots.js'
@@ -200,7 +201,7 @@ export class Forecast {
     const { differences = [], replaced = 0, started = 0, stopped = 0, problem = '', waitsFor = '' } = counts
     return {
       ...{ kind: 'service', name, action, differences, replaced, started, stopped, problem, waitsFor },
-      warnings: [],
+      warnings: action === 'remove' ? [] : volumeRisksOf(this.after, service),
       parallelism: update.parallelism,
       startFirst: startsFirst(service),
       hasVolumes: replaced + stopped > 0 && (task.container?.mounts ?? []).some(({ type }) => type === 'volume'),

@@ -8,7 +8,13 @@ type Change = ChangePlanJson['Changes'][number]
  */
 export function planText({ Changes: changes, Errors: errors, Id: id }: ChangePlanJson, prefix = ''): string {
   const short = (text: string): string => (prefix === '' ? text : text.replaceAll(prefix, ''))
-  const lines = [...changes.map(changeLine), ...errors.map((error) => `error: ${error}`)].map(short)
+  // Managers of 0.1.0 give no warnings.
+  const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
+  const lines = [
+    ...changes.map((change) => changeLine(change, short)),
+    ...warnings,
+    ...errors.map((error) => short(`error: ${error}`)),
+  ]
   if (lines.length === 0) return 'Nothing to do.\n'
   return `${lines.join('\n')}\n${errors.length > 0 ? '' : `Plan ${id}: --if-plan ${id} deploys it if nothing changes until then.\n`}`
 }
@@ -18,14 +24,15 @@ export function needsConsent({ Changes: changes }: ChangePlanJson): boolean {
   return changes.some(({ Action: action, HasVolumes: hasVolumes }) => action === 'remove' || hasVolumes)
 }
 
-function changeLine(change: Change): string {
+/** The problem keeps its full names, because it may contain a command to paste. */
+function changeLine(change: Change, short: (text: string) => string): string {
   const { Kind: kind, Name: name, Action: action, Differences: differences, Problem: problem } = change
-  if (kind !== 'service') return `${kind} ${name}: ${action === 'create' ? 'new' : 'new content'}`
+  if (kind !== 'service') return short(`${kind} ${name}: ${action === 'create' ? 'new' : 'new content'}`)
   const what = action === 'create' ? 'new' : action === 'remove' ? 'removed' : differencesText(change)
   const effects = effectsOf(change)
   const only = effects.length === 0 && differences.length === 1 ? ' only' : ''
   const effect = effects.length > 0 ? `: ${effects.join(', ')}` : `${only}, no task is replaced`
-  return `${name}: ${what}${effect}${problem === '' ? '' : `; but tasks will wait: ${problem}`}`
+  return `${short(`${name}: ${what}${effect}`)}${problem === '' ? '' : `; but tasks will wait: ${problem}`}`
 }
 
 function differencesText({ Differences: differences }: Change): string {
