@@ -28,6 +28,7 @@ class LocationChecker implements LoopHandler {
   private readonly asked = new Set<string>()
   private readonly answers: { record: VolumeLocation; kind: VolumeKind | undefined }[] = []
   private readonly stopped = new AbortController()
+  private areAllDue = false
   private timer: Timer | undefined
 
   constructor(
@@ -35,14 +36,14 @@ class LocationChecker implements LoopHandler {
     private readonly wake: () => void,
   ) {}
 
-  reset(tx: ReadTx): void {
+  reset(): void {
     this.due.clear()
-    this.noteAll(tx)
+    this.areAllDue = true
   }
 
   observe(change: StoreChange): void {
     if (change.table === 'volumeLocation' && change.object.kind === 'unchecked') this.due.add(change.object.id)
-    else if (change.table === 'node' && change.action === 'remove') this.noteAll(this.deps.store.view())
+    else if (change.table === 'node' || change.table === 'service') this.areAllDue ||= change.action === 'remove'
   }
 
   stop(): void {
@@ -56,9 +57,10 @@ class LocationChecker implements LoopHandler {
     if (view.count('volumeLocation') > 0)
       this.timer ??= clock.setTimer(checkPeriodMs, () => {
         this.timer = undefined
-        this.noteAll(store.view())
+        this.areAllDue = true
         this.wake()
       })
+    if (this.areAllDue) this.noteAll(view)
     this.askNodes(view)
     await batch(store, this.answers.splice(0), (tx, { record, kind }) => {
       const current = tx.get('volumeLocation', record.id)
@@ -70,6 +72,7 @@ class LocationChecker implements LoopHandler {
   }
 
   private noteAll(tx: ReadTx): void {
+    this.areAllDue = false
     for (const record of tx.list('volumeLocation'))
       if (record.kind === 'unchecked' || isOfRemovedService(tx, record)) this.due.add(record.id)
   }
