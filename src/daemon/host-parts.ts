@@ -55,6 +55,7 @@ import { cdiFolders } from './cdi-folders.js'
 import type { HostTools } from './host-check.js'
 import { serveMetrics as startMetrics, type MetricsText } from './metrics/server.js'
 import { networkOptions } from './network-options.js'
+import { HiddenCommand, ownCommand } from './own-command.js'
 import { NameServers } from './rootless/name-servers.js'
 import { openRouter } from './rootless/router.js'
 import type { RootlessSession } from './rootless/session.js'
@@ -270,8 +271,14 @@ export async function openHostParts(
       ...(router && { outside: router, forwardNoDrop: true }),
     },
     plugins,
+    dnsStandby: {
+      folder: execRoot,
+      command: ownCommand(HiddenCommand.serveNames),
+      onProcess: (pid) => void unitGroup.release(pid),
+    },
   })
   scope.use(networks)
+  scope.defer(() => networks.handOverNames())
   opened.networks = networks
   if (router) scope.use(router)
   const attached = new AttachedNetworks({ controller: networks, clock, log: log.child({ part: 'network' }) })

@@ -6,7 +6,6 @@ import { createLogger, type LogFormat } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { holdYoungGeneration } from '#sys/young-generation.js'
-import { holdSocketsCommand } from './api-sockets/holder-record.js'
 import { loadConfig, type DaemonConfig } from './config.js'
 import { daemonFlags } from './flags.js'
 import { HiddenCommand } from './own-command.js'
@@ -24,7 +23,7 @@ const stopContainersCommand = 'stop-containers'
 
 /** Parses the command line, starts the daemon, and stops it on SIGTERM or SIGINT. */
 async function main(words: readonly string[]): Promise<number> {
-  if (words[0] === holdSocketsCommand && words[1] !== undefined) {
+  if (words[0] === HiddenCommand.holdSockets && words[1] !== undefined) {
     const { holdForNextDaemon } = await import('./api-sockets/hold-sockets.js')
     await holdForNextDaemon(words[1])
     return 0
@@ -33,6 +32,14 @@ async function main(words: readonly string[]): Promise<number> {
     const { answerProbes } = await import('#node/probe-stand-in.js')
     outliveTerminal()
     await answerProbes(systemClock, systemRng)
+    return 0
+  }
+  if (words[0] === HiddenCommand.serveNames && words[1] !== undefined) {
+    const { serveSavedNames } = await import('#engine/network/dns/standby-server.js')
+    outliveTerminal()
+    const replaced = new AbortController()
+    process.on('SIGTERM', () => replaced.abort())
+    await serveSavedNames(words[1], systemClock, systemRng, replaced.signal)
     return 0
   }
   if (words[0] === checkHostCommand) {

@@ -1,7 +1,11 @@
 import { must } from '#base/assert.js'
 
 /** The hidden commands of skepd, for processes that go on while no daemon runs. */
-export const HiddenCommand = { answerProbes: 'answer-probes', serveNames: 'serve-names' } as const
+export const HiddenCommand = {
+  answerProbes: 'answer-probes',
+  holdSockets: 'hold-sockets',
+  serveNames: 'serve-names',
+} as const
 
 /** The program and arguments that run a hidden command. After an upgrade, they run the new skepd. */
 export function ownCommand(command: string): [string, ...string[]] {

@@ -8,7 +8,8 @@ import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { nullLogger } from '#base/log.js'
 import { openApiSockets } from '#daemon/api-sockets/api-sockets.js'
-import { holdSocketsCommand, readHolderRecord } from '#daemon/api-sockets/holder-record.js'
+import { readHolderRecord } from '#daemon/api-sockets/holder-record.js'
+import { HiddenCommand } from '#daemon/own-command.js'
 import { childrenOf, isAlive, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
@@ -40,7 +41,7 @@ describe('the sockets of a daemon that stays away', function () {
       group: '',
       execRoot: folder,
       nextDaemonSeconds,
-      command: [process.execPath, '--import', tsx, daemon, holdSocketsCommand],
+      command: [process.execPath, '--import', tsx, daemon, HiddenCommand.holdSockets],
       clock: systemClock,
       log: nullLogger,
     })

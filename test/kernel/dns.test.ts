@@ -382,6 +382,28 @@ describe('names in containers', function () {
     assert.deepEqual(dataOf(await ask('printer')), ['203.0.113.7'])
   })
 
+  it('are not denied by a daemon that has no tables yet, and are answered when those arrive', async () => {
+    await upstream(one, ({ questions }) =>
+      questions?.[0]?.name === 'example.org'
+        ? { answers: [address('example.org', '198.51.100.7')] }
+        : { flags: codes.noSuchName },
+    )
+    await serveNames([one])
+    cluster[Symbol.dispose]()
+    controller[Symbol.dispose]()
+    controller = await hosts.controller()
+    await controller.recover(new Set(['c']))
+    cluster = new ClusterNetworking({ controller, clock: hosts.clock, log: nullLogger })
+    assert.deepEqual(dataOf(await ask('example.org')), ['198.51.100.7'])
+    assert.equal(codeOf(await ask('tasks.web')), codes.serverFailure)
+    const timers = hosts.clock.pendingTimers
+    const early = ask('web')
+    await eventually('the query waits', () => hosts.clock.pendingTimers > timers)
+    await cluster.apply('complete', rows(), 4789)
+    assert.deepEqual(dataOf(await early), ['10.0.1.2'])
+    assert.equal(codeOf(await ask('tasks.other')), codes.noSuchName)
+  })
+
   it('are answered in the case in which they were asked', async () => {
     await serveNames([])
     const answer = await ask('wEb')

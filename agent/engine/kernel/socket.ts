@@ -40,6 +40,9 @@ const socket = syscall<[number, number, number]>('int socket(int domain, int typ
 const bind = syscall<[number, Uint8Array, number]>('int bind(int fd, const void *address, unsigned int length)')
 const listen = syscall<[number, number]>('int listen(int fd, int backlog)')
 const shutdown = syscall<[number, number]>('int shutdown(int fd, int how)')
+const sendto = syscall<[number, Uint8Array, number, number, Uint8Array, number]>(
+  'long sendto(int fd, const void *data, size_t size, int flags, const void *address, unsigned int length)',
+)
 const fcntl = syscall<[number, number, number]>('int fcntl(int fd, int command, long argument)')
 
 const inet = 2
@@ -131,7 +134,7 @@ export class PortSocket implements Disposable {
       setReuseAddress(this.fd, true)
       listen(this.fd, servingBacklog)
     }
-    return fcntl(this.fd, duplicateCloexec, 0)
+    return duplicateSocket(this.fd)
   }
 
   close(): void {
@@ -142,6 +145,17 @@ export class PortSocket implements Disposable {
   [Symbol.dispose](): void {
     this.close()
   }
+}
+
+/** Another descriptor of the socket. The caller closes it. */
+export function duplicateSocket(fd: number): number {
+  return fcntl(fd, duplicateCloexec, 0)
+}
+
+/** Sends a datagram from a socket that Node.js must not read. Throws `SystemCallError`. */
+export function sendDatagram(fd: number, data: Uint8Array, address: string, port: number): void {
+  const target = socketAddress(parseAddress(address), port)
+  sendto(fd, data, data.length, 0, target, target.length)
 }
 
 function setReuseAddress(fd: number, on: boolean): void {

@@ -12,6 +12,7 @@ import { ContainerConnections } from './container-connections.js'
 import { ContainerPorts, createPublisher } from './container-ports.js'
 import { ContainerSandboxes } from './container-sandboxes.js'
 import { DnsService, type ResolverSettings } from './dns/dns-service.js'
+import { DnsStandby, type DnsStandbyOptions } from './dns/standby.js'
 import { EndpointTable } from './endpoint-table.js'
 import { memberOf, publicEndpoint } from './endpoint-view.js'
 import type { Endpoint, Sandbox } from './endpoint.js'
@@ -60,6 +61,8 @@ export interface NetworkControllerOptions {
   options?: NetworkOptions
   /** The host's plugins. By default there are none. */
   plugins?: Plugins
+  /** Without it, names resolve in containers only while this controller is open. */
+  dnsStandby?: DnsStandbyOptions
 }
 
 /**
@@ -75,6 +78,7 @@ export class NetworkController implements Disposable {
   readonly encryption: Encryption
   private readonly plugins: NetworkPlugins | undefined
   private readonly dns: DnsService
+  private readonly dnsStandby: DnsStandby | undefined
   private readonly watchers: SandboxWatchers
   private readonly addresses: AddressBook
   private readonly endpoints: EndpointTable
@@ -127,14 +131,21 @@ export class NetworkController implements Disposable {
     }
     this.connections = new ContainerConnections(parts)
     this.sandboxes = new ContainerSandboxes({ ...parts, connections: this.connections })
+    this.dnsStandby = given.dnsStandby && new DnsStandby({ ...given, ...given.dnsStandby, tables: this.tables })
     this.dns = new DnsService({
       ...given,
+      inherited: this.dnsStandby?.inherited,
+      onChange: () => this.dnsStandby?.namesChanged(),
       tables: this.tables,
       network: (id) => this.networks.get(id),
       endpointsOf: (id) => this.endpoints.ofNetwork(id),
       onHost: (act) => this.kernel.run(act),
     })
     this.watchers.add(this.dns)
+    this.tables.onChange = () => {
+      this.dns.tablesChanged()
+      this.dnsStandby?.tablesChanged()
+    }
     this.networks.overlayDriver.setDataPath(this.dataPath)
   }
 
@@ -205,6 +216,8 @@ export class NetworkController implements Disposable {
     await Promise.all(work)
     await this.networks.overlayDriver.removeEncryptionLeftovers(this.networks.all().filter(({ ingress }) => ingress))
     await this.networks.followOptions()
+    await Promise.all([...liveContainers].map((containerId) => this.dns.ready(containerId)))
+    this.dnsStandby?.begin(this.dns)
   }
 
   /**
@@ -375,8 +388,15 @@ export class NetworkController implements Disposable {
     return this.ports.published(containerId)
   }
 
+  /** Leaves the containers' queries to the standby, without losing one. Dispose the controller next. */
+  async handOverNames(): Promise<void> {
+    this.dnsStandby?.end()
+    await this.dns.drain()
+  }
+
   /** Closes sockets. Networks, containers and rules stay as they are. */
   [Symbol.dispose](): void {
+    this.dnsStandby?.end()
     this.dns[Symbol.dispose]()
     this.firewall[Symbol.dispose]()
     this.ports.close()

@@ -5,9 +5,6 @@ import { writeFileAtomic } from '#sys/atomic-file.js'
 import type { ProcessIdentity } from '#engine/kernel/process.js'
 import { bootId, readSysctl } from '#engine/kernel/sysctl.js'
 
-/** The hidden skepd command that a holder runs if no daemon follows the last one. */
-export const holdSocketsCommand = 'hold-sockets'
-
 /** The descriptor of the first socket in its holder. The others follow. */
 export const firstSocket = 3
 

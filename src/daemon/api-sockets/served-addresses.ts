@@ -1,13 +1,12 @@
-import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Scope } from '#base/scope.js'
 import { describe, parseListenAddress, type ListenAddress, type ServedAddress } from '#api/listen.js'
 import { defaultHost } from '#client/host.js'
 import type { DaemonConfig } from '../config.js'
+import { HiddenCommand, ownCommand } from '../own-command.js'
 import { activatedSockets, plainPath } from './activated-sockets.js'
 import { openApiSockets } from './api-sockets.js'
-import { holdSocketsCommand } from './holder-record.js'
 
 /** Longer than an upgrade or a restart by the service manager takes. */
 const nextDaemonSeconds = 10
@@ -36,7 +35,7 @@ export async function openServedAddresses(
     group: config.group,
     execRoot: config['exec-root'],
     nextDaemonSeconds,
-    command: [process.execPath, ...process.execArgv, '--', must(process.argv[1], 'a program runs'), holdSocketsCommand],
+    command: ownCommand(HiddenCommand.holdSockets),
     clock,
     log,
   })

@@ -50,6 +50,10 @@ export class ClusterTables {
   nodeCount = 0
   /** The parts of the tables that this node could not apply. Set by the code that updates the kernel. */
   troubles: () => readonly Trouble[] = () => []
+  /** False after a start of the daemon, until the managers have sent all tables. */
+  isComplete = false
+  /** Called after each change. */
+  onChange: () => void = () => undefined
   private readonly lostNodes = new Set<string>()
 
   /** The nodes that do not answer this one on the data path. New flows avoid them while other nodes have tasks. */
@@ -80,6 +84,7 @@ export class ClusterTables {
     }
     this.lostNodes.clear()
     for (const id of nodeIds) this.lostNodes.add(id)
+    this.onChange()
     return touched
   }
 
@@ -89,6 +94,8 @@ export class ClusterTables {
     if (kind === 'complete') this.clear(touched)
     for (const row of rows) this.take(row, touched)
     for (const id of this.networks.keys()) touched.gone.delete(id)
+    this.isComplete ||= kind === 'complete'
+    this.onChange()
     return touched
   }
 

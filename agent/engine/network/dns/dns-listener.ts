@@ -1,12 +1,13 @@
 import { createSocket } from 'node:dgram'
 import type { Socket as UdpSocket } from 'node:dgram'
+import { closeSync } from 'node:fs'
 import { createServer } from 'node:net'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import { errnoOf } from '#base/errors.js'
 import { inNetns } from '../../kernel/netns.js'
 import { Nft } from '../../kernel/nft.js'
-import { openSocket } from '../../kernel/socket.js'
+import { duplicateSocket, openSocket, sendDatagram } from '../../kernel/socket.js'
 import { LengthPrefixed, withLength } from './tcp-frames.js'
 
 /** The name server's address in containers. */
@@ -24,9 +25,21 @@ const tcpConnectionsMax = 64
 /** Answers a query. Undefined means no answer. */
 export type AnswerQuery = (query: Buffer, protocol: 'udp' | 'tcp') => Promise<Buffer | undefined>
 
+/** The descriptors of one container's name server. */
+export interface ListenerSockets {
+  udp: number
+  tcp: number
+}
+
 /** The name server's sockets in one container's namespace, and the rules that redirect port 53 to them. */
 export class DnsListener implements Disposable {
   private readonly connections = new Set<Socket>()
+  /** The answers that are being worked out for queries over UDP. */
+  private readonly answering = new Set<Promise<unknown>>()
+  /** The UDP socket while it is no longer read. */
+  private sendOnly: number | undefined
+  /** Valid until it is drained or disposed. */
+  readonly sockets: ListenerSockets = { udp: -1, tcp: -1 }
 
   private constructor(
     private readonly udp: UdpSocket,
@@ -36,34 +49,43 @@ export class DnsListener implements Disposable {
 
   /**
    * Resolves when the container can send queries. `onFailure` is called for a later failure, which closes the listener.
+   * `inherited` are the sockets of an earlier listener, to which the rules already lead.
    */
-  static async open(path: string, answer: AnswerQuery, onFailure: (err: unknown) => void): Promise<DnsListener> {
+  static async open(
+    path: string,
+    answer: AnswerQuery,
+    onFailure: (err: unknown) => void,
+    inherited?: ListenerSockets,
+  ): Promise<DnsListener> {
     let fail: (err: unknown) => void = () => undefined
     const boundary = new ErrorBoundary((err) => fail(err))
     const udp = boundary.watch(createSocket('udp4'))
     const tcp = boundary.watch(createServer({ allowHalfOpen: true }))
     const listener = new DnsListener(udp, tcp, boundary)
     try {
-      const udpFd = inNetns(path, () => bound('udp'))
-      udp.bind({ fd: udpFd })
+      const { sockets } = listener
+      sockets.udp = inherited?.udp ?? inNetns(path, () => bound('udp'))
+      udp.bind({ fd: sockets.udp })
       udp.on('error', () => undefined)
       udp.on('message', (query, peer) => {
-        void answer(query, 'udp').then(
+        const sent = answer(query, 'udp').then(
           (response) => response && listener.sendTo(response, peer.port, peer.address),
           () => undefined,
         )
+        listener.answering.add(sent)
+        void sent.then(() => listener.answering.delete(sent))
       })
-      const tcpFd = inNetns(path, () => bound('tcp'))
+      sockets.tcp = inherited?.tcp ?? inNetns(path, () => bound('tcp'))
       tcp.maxConnections = tcpConnectionsMax
       tcp.on('connection', (socket: Socket) => listener.serve(socket, answer))
       await new Promise<void>((resolve, reject) => {
         fail = reject
         tcp.once('error', reject)
-        tcp.listen({ fd: tcpFd }, resolve)
+        tcp.listen({ fd: sockets.tcp }, resolve)
       })
       // A connection that cannot be accepted, for example without free descriptors, affects only its client.
       tcp.on('error', () => undefined)
-      lead(path, udp.address().port, (tcp.address() as AddressInfo).port)
+      if (!inherited) lead(path, udp.address().port, (tcp.address() as AddressInfo).port)
       fail = (err) => {
         fail = () => undefined
         listener[Symbol.dispose]()
@@ -76,7 +98,16 @@ export class DnsListener implements Disposable {
     }
   }
 
+  /** Leaves new queries to another process with the same sockets. Resolves when the others are answered. */
+  async drain(): Promise<void> {
+    this.sendOnly = duplicateSocket(this.sockets.udp)
+    this.udp.close()
+    await Promise.all([...this.answering, new Promise((resolve) => this.tcp.close(resolve))])
+  }
+
   [Symbol.dispose](): void {
+    if (this.sendOnly !== undefined) closeSync(this.sendOnly)
+    this.sendOnly = undefined
     try {
       this.udp.close()
     } catch {
@@ -88,7 +119,8 @@ export class DnsListener implements Disposable {
 
   private sendTo(response: Buffer, port: number, address: string): void {
     try {
-      this.udp.send(response, port, address)
+      if (this.sendOnly === undefined) this.udp.send(response, port, address)
+      else sendDatagram(this.sendOnly, response, address, port)
     } catch {
       // The container ended before the answer was ready.
     }

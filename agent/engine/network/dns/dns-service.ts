@@ -1,20 +1,32 @@
 import { Backoff } from '#base/backoff.js'
-import { delay, type Clock } from '#base/clock.js'
+import { delay, withTimeout, type Clock } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { inNetns } from '../../kernel/netns.js'
-import type { ClusterTables } from '../cluster/cluster-tables.js'
+import type { ClusterNetwork, ClusterTables } from '../cluster/cluster-tables.js'
 import type { SandboxWatcher } from '../sandbox-watchers.js'
 import { gatewayEndpoint } from '../endpoint.js'
 import type { Endpoint, StoredNetwork } from '../endpoint.js'
-import { DnsListener, type AnswerQuery } from './dns-listener.js'
+import { gatewayNetworkName } from '../predefined.js'
+import { DnsListener, type AnswerQuery, type ListenerSockets } from './dns-listener.js'
 import { forward } from './forwarder.js'
 import type { Upstream } from './forwarder.js'
-import { answerTo, failureOf, fitUdp, isPlainQuery, headerOnly, readQuery, ResponseCode } from './message.js'
+import {
+  answerTo,
+  failureOf,
+  fitUdp,
+  isPlainQuery,
+  headerOnly,
+  readQuery,
+  ResponseCode,
+  responseCodeOf,
+} from './message.js'
 import type { Query } from './message.js'
 import { clusterScope, localScope, withLinks } from './names.js'
 import type { NameScope } from './names.js'
-import { resolve } from './zone.js'
+import type { LocalNames } from './saved-names.js'
+import { resolve, type Resolved } from './zone.js'
 
 /** How to answer a container's queries besides the names of its networks. */
 export interface ResolverSettings {
@@ -23,7 +35,19 @@ export interface ResolverSettings {
   ndotsSet: boolean
 }
 
+/** What an earlier daemon left for the name server. */
+export interface Inherited {
+  /** By container. */
+  sockets: Map<string, ListenerSockets>
+  /** They stand in for the managers' tables until those arrive. */
+  tables?: ClusterTables
+}
+
 export interface DnsServiceGiven {
+  /** The service takes what it uses out of this. */
+  inherited?: Inherited | undefined
+  /** Called when `served` may have changed. */
+  onChange?: () => void
   tables: ClusterTables
   /** Networks of this host by id. */
   network: (id: string) => StoredNetwork | undefined
@@ -42,6 +66,8 @@ interface Client {
   endpoints: readonly Endpoint[]
   settings: ResolverSettings
   listener: Promise<DnsListener | undefined>
+  /** The listener while it works. */
+  opened: DnsListener | undefined
   /** The delays before a failed listener is opened again. */
   restarts: Backoff
   /** The number of forwarded queries in progress. */
@@ -53,10 +79,16 @@ interface Client {
 const forwardingMax = 100
 const restartFirstMs = 1_000
 const restartMaxMs = 60_000
+/** How long a query waits for the managers' first tables. Resolvers give up after 5 s (resolv.conf(5)). */
+const tablesWaitMs = 2_000
+/** How long an ending name server waits for upstream servers. */
+const drainMaxMs = 2_000
 
 /** The name server at 127.0.0.11 of this node's containers. */
 export class DnsService implements SandboxWatcher, Disposable {
   private readonly clients = new Map<string, Client>()
+  /** Wakes the queries that wait for the managers' first tables. */
+  private readonly awaitingTables = new Set<() => void>()
 
   constructor(private readonly given: DnsServiceGiven) {}
 
@@ -66,6 +98,8 @@ export class DnsService implements SandboxWatcher, Disposable {
     endpoints: readonly Endpoint[],
     settings: ResolverSettings | undefined,
   ): void {
+    // The container's names are also answered to others.
+    this.given.onChange?.()
     const present = this.clients.get(containerId)
     if (present) {
       present.endpoints = endpoints
@@ -79,6 +113,7 @@ export class DnsService implements SandboxWatcher, Disposable {
       endpoints,
       settings,
       listener: Promise.resolve(undefined),
+      opened: undefined,
       restarts: new Backoff(this.given.rng, restartFirstMs, restartMaxMs),
       forwarding: 0,
       gone: new AbortController(),
@@ -88,6 +123,7 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   removed(containerId: string): void {
+    this.given.onChange?.()
     const client = this.clients.get(containerId)
     if (!client) return
     this.clients.delete(containerId)
@@ -100,15 +136,51 @@ export class DnsService implements SandboxWatcher, Disposable {
     await this.clients.get(containerId)?.listener
   }
 
+  /** Call it after each change of the tables. */
+  tablesChanged(): void {
+    if (!this.given.tables.isComplete) return
+    delete this.given.inherited?.tables
+    for (const wake of [...this.awaitingTables]) wake()
+  }
+
+  /** The containers whose queries are answered now, with their listeners in the same order. */
+  served(): LocalNames & { listeners: DnsListener[] } {
+    const clients = [...this.clients.values()].filter(({ opened }) => opened)
+    const networkIds = new Set(clients.flatMap(({ endpoints }) => endpoints.map(({ networkId }) => networkId)))
+    return {
+      clients: clients.map(({ containerId, path, endpoints, settings }) => ({
+        containerId,
+        path,
+        endpoints,
+        settings,
+      })),
+      networks: [...networkIds].flatMap((id) => {
+        const network = this.given.network(id)
+        return network ? [{ network, endpoints: this.given.endpointsOf(id) }] : []
+      }),
+      listeners: clients.flatMap(({ opened }) => opened ?? []),
+    }
+  }
+
+  /** Reads no more queries, and waits for a short time until the others are answered. Dispose it next. */
+  async drain(): Promise<void> {
+    const drained = Promise.all([...this.clients.values()].map(async ({ opened }) => opened?.drain()))
+    await withTimeout(this.given.clock, drainMaxMs, drained, () => unavailable('an answer is late')).catch(
+      (err: unknown) => this.given.log.debug('some DNS queries of containers get no answer', { err }),
+    )
+  }
+
   [Symbol.dispose](): void {
     for (const containerId of [...this.clients.keys()]) this.removed(containerId)
   }
 
   /** Answers the container's queries. A failed listener is opened again after a delay. */
   private listen(client: Client): void {
-    const { clock, log } = this.given
+    const { clock, log, inherited, onChange } = this.given
     const again = (err: unknown): undefined => {
       if (client.gone.signal.aborted) return
+      client.opened = undefined
+      onChange?.()
       log.error('the name server of a container failed: starting it again', { container: client.containerId, err })
       delay(clock, client.restarts.nextMs(), client.gone.signal).then(
         () => this.listen(client),
@@ -116,7 +188,13 @@ export class DnsService implements SandboxWatcher, Disposable {
       )
     }
     const answer: AnswerQuery = (query, protocol) => this.answer(client, query, protocol)
-    client.listener = DnsListener.open(client.path, answer, again).catch(again)
+    const sockets = inherited?.sockets.get(client.containerId)
+    inherited?.sockets.delete(client.containerId)
+    client.listener = DnsListener.open(client.path, answer, again, sockets).then((listener) => {
+      client.opened = listener
+      onChange?.()
+      return listener
+    }, again)
   }
 
   private async answer(client: Client, bytes: Buffer, protocol: 'udp' | 'tcp'): Promise<Buffer | undefined> {
@@ -133,20 +211,54 @@ export class DnsService implements SandboxWatcher, Disposable {
     if (query === undefined) return undefined
     if (query === 'malformed') return headerOnly(bytes, ResponseCode.formatError)
     if (!isPlainQuery(query)) return failureOf(query, ResponseCode.notImplemented)
-    const found = resolve(
-      { scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.given.rng },
-      query.question,
-    )
-    if (found.kind !== 'forward') {
-      const response = answerTo(query, found)
-      return protocol === 'udp' ? fitUdp(query, response) : response
+    let found = this.lookUp(client, query)
+    if (found.kind === 'forward' && hasOneLabel(query) && this.lacksTable(client)) {
+      await this.awaitTables(client)
+      found = this.lookUp(client, query)
     }
-    return this.passOn(client, query, bytes, protocol)
+    const isUnsure = this.lacksTable(client)
+    const response =
+      found.kind === 'forward' ? await this.passOn(client, query, bytes, protocol) : answerTo(query, found)
+    // Clients remember that a name does not exist, but ask again after a failure.
+    if (isUnsure && responseCodeOf(response) === ResponseCode.noSuchName)
+      return failureOf(query, ResponseCode.serverFailure)
+    return found.kind !== 'forward' && protocol === 'udp' ? fitUdp(query, response) : response
+  }
+
+  private lookUp(client: Client, { question }: Query): Resolved {
+    return resolve({ scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.given.rng }, question)
+  }
+
+  private tableOf(networkId: string): ClusterNetwork | undefined {
+    return this.given.tables.networks.get(networkId) ?? this.given.inherited?.tables?.networks.get(networkId)
+  }
+
+  /** Whether the names of one of its networks are still unknown: skepd 0.1.0 leaves none to its successor. */
+  private lacksTable({ endpoints }: Client): boolean {
+    if (this.given.tables.isComplete) return false
+    return endpoints.some(
+      ({ networkId }) => this.given.network(networkId)?.driver === 'overlay' && !this.tableOf(networkId),
+    )
+  }
+
+  private async awaitTables(client: Client): Promise<void> {
+    if (client.forwarding >= forwardingMax) return
+    client.forwarding++
+    await new Promise<void>((wake) => {
+      const timer = this.given.clock.setTimer(tablesWaitMs, () => end())
+      const end = (): void => {
+        timer.cancel()
+        this.awaitingTables.delete(end)
+        wake()
+      }
+      this.awaitingTables.add(end)
+    })
+    client.forwarding--
   }
 
   private async passOn(client: Client, query: Query, bytes: Buffer, protocol: 'udp' | 'tcp'): Promise<Buffer> {
     const { settings, path, gone } = client
-    const plain = !query.question.name.replace(/\.$/, '').includes('.')
+    const plain = hasOneLabel(query)
     if (settings.ndotsSet && plain) return failureOf(query, ResponseCode.noSuchName)
     // Containers on internal networks only must not reach the outside, not even by DNS. They may have a name server
     // there.
@@ -168,13 +280,13 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   private scopesOf({ endpoints }: Client): NameScope[] {
-    // As in Docker, the default network has no container names.
+    // As in Docker, the default network has no container names, nor has the one that only leads outside.
     return byPriority(endpoints).flatMap(({ networkId, networkName, links = {} }) => {
       const network = this.given.network(networkId)
-      if (!network || networkName === 'bridge') return []
+      if (!network || networkName === 'bridge' || networkName === gatewayNetworkName) return []
       if (network.driver !== 'overlay')
         return [withLinks(localScope(networkName, this.given.endpointsOf(networkId)), links)]
-      const table = this.given.tables.networks.get(networkId)
+      const table = this.tableOf(networkId)
       return table ? [withLinks(clusterScope(table), links)] : []
     })
   }
@@ -186,6 +298,16 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 }
 
+function hasOneLabel({ question }: Query): boolean {
+  return !question.name.replace(/\.$/, '').includes('.')
+}
+
+/** Then by interface, eth2 before eth10: a restarted daemon does not know in which order they were attached. */
 function byPriority(endpoints: readonly Endpoint[]): Endpoint[] {
-  return [...endpoints].sort((a, b) => b.gatewayPriority - a.gatewayPriority)
+  return [...endpoints].sort(
+    (a, b) =>
+      b.gatewayPriority - a.gatewayPriority ||
+      a.interfaceName.length - b.interfaceName.length ||
+      (a.interfaceName < b.interfaceName ? -1 : 1),
+  )
 }

@@ -4,7 +4,7 @@ import { delay, type Clock } from '#base/clock.js'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import { anyAddress, familyOf } from '../../kernel/address-bytes.js'
 import { openSocket } from '../../kernel/socket.js'
-import { ResponseCode } from './message.js'
+import { ResponseCode, responseCodeOf } from './message.js'
 import { LengthPrefixed, withLength } from './tcp-frames.js'
 
 /** A name server that gets forwarded queries. */
@@ -90,9 +90,8 @@ export async function forward(
   }
 }
 
-/** By its response code (RFC 1035, 4.1.1). */
 function cannotHelp(answer: Uint8Array): boolean {
-  const code = (answer[3] ?? 0) & 0xf
+  const code = responseCodeOf(answer)
   return code === ResponseCode.serverFailure || code === ResponseCode.refused
 }
 

@@ -48,6 +48,11 @@ export function isPlainQuery({ packet: { flags } }: Query): boolean {
   return (((flags ?? 0) >> 11) & 0xf) === 0
 }
 
+/** The code in the header of a response (RFC 1035, 4.1.1). */
+export function responseCodeOf(response: Uint8Array): number {
+  return (response[3] ?? 0) & 0xf
+}
+
 /** The response with the found records. */
 export function answerTo(query: Query, resolved: Exclude<Resolved, { kind: 'forward' }>): Buffer {
   const found = resolved.kind === 'answer' ? resolved : { answers: [], additionals: [] }

@@ -1,0 +1,70 @@
+import { join } from 'node:path'
+import { readBootRecord } from '../../kernel/boot-record.js'
+import type { ProcessIdentity } from '../../kernel/process.js'
+import { ClusterTables, type TableRow } from '../cluster/cluster-tables.js'
+import type { Endpoint, StoredNetwork } from '../endpoint.js'
+import type { ListenerSockets } from './dns-listener.js'
+import type { ResolverSettings } from './dns-service.js'
+
+/**
+ * The two files from which names are answered without the daemon that wrote them. After an upgrade a newer release
+ * reads them, so fields may only be added.
+ */
+
+/** This host's part of the names. */
+export interface LocalNames {
+  /** The containers that use the name server. */
+  clients: { containerId: string; path: string; endpoints: readonly Endpoint[]; settings: ResolverSettings }[]
+  /** Their networks, each with all its endpoints on this host. */
+  networks: { network: StoredNetwork; endpoints: readonly Endpoint[] }[]
+}
+
+export interface SavedNames extends LocalNames {
+  /** The process that has the sockets of the clients: see `socketsOf`. */
+  holder: ProcessIdentity
+  /** The namespace file of the host's network, unless it is the holder's own. */
+  hostNetns?: string
+}
+
+/** The managers' tables of the clients' networks. */
+export interface SavedTables {
+  rows: TableRow[]
+  /** The nodes that did not answer on the data path. */
+  lost: string[]
+}
+
+export const namesPath = (folder: string): string => join(folder, 'names.json')
+export const tablesPath = (folder: string): string => join(folder, 'name-tables.json')
+
+const firstDescriptor = 3
+
+/** The holder's descriptors for the client at this position. */
+export function socketsOf(index: number): ListenerSockets {
+  return { udp: firstDescriptor + 2 * index, tcp: firstDescriptor + 2 * index + 1 }
+}
+
+export function readSavedNames(folder: string): SavedNames | undefined {
+  return readBootRecord<SavedNames>(namesPath(folder))
+}
+
+/** Empty if none were saved. */
+export function readSavedTables(folder: string): ClusterTables {
+  const { rows = [], lost = [] } = readBootRecord<SavedTables>(tablesPath(folder)) ?? {}
+  const tables = new ClusterTables()
+  tables.apply('complete', rows)
+  tables.lose(new Set(lost))
+  return tables
+}
+
+export function tablesToSave(tables: ClusterTables, networkIds: readonly string[]): SavedTables {
+  const rows = networkIds.flatMap((id): TableRow[] => {
+    const table = tables.networks.get(id)
+    if (!table) return []
+    return [
+      { action: 'update', network: table.network },
+      ...[...table.services.values()].map((service): TableRow => ({ action: 'update', service })),
+      ...[...table.endpoints.values()].map((endpoint): TableRow => ({ action: 'update', endpoint })),
+    ]
+  })
+  return { rows, lost: [...tables.lost] }
+}
