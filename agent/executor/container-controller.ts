@@ -7,6 +7,7 @@ import type { EventMessage } from '#model/engine-api/system.js'
 import { defaults } from '#model/defaults.js'
 import { hostShutDown } from '#model/host-shutdown.js'
 import type { PortConfig } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
@@ -32,6 +33,8 @@ export interface ContainerDeps {
   networks?: ClusterNetworks
   /** Without it, tasks cannot have cluster volumes. */
   volumes?: ClusterVolumes
+  /** Why this node has no space for a new task. Undefined if it has. */
+  spaceProblem?: () => Promise<string | undefined>
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
@@ -66,6 +69,9 @@ export class ContainerController implements Controller {
 
   update(task: Task): void {
     this.task = task
+    this.leaveLostNetworks().catch((err: unknown) =>
+      this.deps.log.warn('cannot disconnect a task whose address another one has now', { task: task.id, err }),
+    )
   }
 
   async prepare(signal: AbortSignal): Promise<void> {
@@ -75,6 +81,9 @@ export class ContainerController implements Controller {
     // The container of an earlier attempt needs them as well.
     const volumes = await mountVolumes(this.task, this.deps.volumes, signal)
     if (await this.adopted()) return
+    // The managers may have chosen this node before they heard of it.
+    const shortage = await this.deps.spaceProblem?.()
+    if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
     const network = await attach(this.task, this.deps.networks)
     await this.ensureImage(spec, signal)
     signal.throwIfAborted()
@@ -158,6 +167,24 @@ export class ContainerController implements Controller {
     return {
       container: { containerId: container.Id ?? '', pid: Pid, exitCode: ExitCode },
       ports: publishedPorts(this.task, container),
+    }
+  }
+
+  /**
+   * The managers give a task's addresses to others if they need them while its node is down. The container then leaves
+   * those networks at once, because it may take long to stop.
+   */
+  private async leaveLostNetworks(): Promise<void> {
+    if (this.task.desiredState < TaskState.shutdown) return
+    const lost = this.task.networks
+      .filter(({ addresses }) => addresses.length === 0)
+      .map(({ network }) => network.id as string)
+    const container = lost.length > 0 ? await this.find() : undefined
+    if (!container?.State?.Running) return
+    for (const [name, endpoint] of Object.entries(container.NetworkSettings?.Networks ?? {})) {
+      // Without an address from the managers, it had none to lose.
+      if (endpoint?.IPAMConfig && lost.includes(endpoint.NetworkID ?? ''))
+        await this.deps.engine.disconnectNetwork(container.Id ?? this.name, name)
     }
   }
 

@@ -26,6 +26,7 @@ export interface TaskEngine {
    * runs again after a user's restart.
    */
   waitForEnd(ref: string, restarted: () => void, signal: AbortSignal): Promise<ExitNotice>
+  disconnectNetwork(ref: string, network: string): Promise<void>
   remove(ref: string, options: { force: boolean; volumes: boolean; link: boolean }): Promise<void>
   logs(
     ref: string,

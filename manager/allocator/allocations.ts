@@ -1,5 +1,6 @@
 import { ipamPluginOf, isPluginDriver, vniOption } from '#model/network.js'
 import type { Clock } from '#base/clock.js'
+import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { defaults } from '#model/defaults.js'
 import type { Cluster } from '#model/cluster.js'
@@ -24,6 +25,8 @@ const taskOwner = (id: string): string => `task:${id}`
 export class Allocations {
   readonly ipam: Ipam
   readonly ports = new PortSpace()
+  /** Networks on which a task did not get its addresses. The caller empties this. */
+  readonly shortages = new Set<string>()
   private readonly vnis = new VniPool()
   private readonly vniOf = new Map<string, number>()
   /** Removed networks whose tasks still hold addresses. */
@@ -200,6 +203,8 @@ export class Allocations {
       })
       return attached
     } catch (thrown) {
+      const refusing = wanted[attached.length]?.network
+      if (refusing && ['conflict', 'exhausted'].includes(kindOf(thrown))) this.shortages.add(refusing.id)
       this.detach(taskId, attached, nowMs - addressRestMs)
       throw thrown
     }

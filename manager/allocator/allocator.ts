@@ -17,6 +17,7 @@ import { findNetwork, ingressNetwork, isUnused } from './network-lookup.js'
 import { hasLeasedAddresses, PluginAddresses } from './plugin-addresses.js'
 import { PluginNetworks, type NetworkPluginCalls } from './plugin-networks.js'
 import type { ReleasedAddresses } from './released-addresses.js'
+import { takenAttachments, withoutStrandedAddresses } from './stranded-addresses.js'
 import { attachmentConfigs, endpointSpecOf, isAllocated, isReady, publishesIngress, virtualIpNetworks } from './vip.js'
 
 export interface AllocatorDeps extends LoopDeps {
@@ -105,6 +106,8 @@ class Allocator implements LoopHandler {
     const nowMs = this.deps.clock.monotonicMs()
     if (change.table === 'task') {
       const task = change.object
+      const taken = change.old ? takenAttachments(change.old, task) : []
+      if (taken.length > 0) this.releaseTask({ ...task, networks: taken }, nowMs)
       if (change.action === 'remove' || task.status.state > TaskState.running) this.releaseTask(task, nowMs)
       else if (isWithdrawn(task)) this.checkRemovedNetworks(task)
       else if (task.status.state === TaskState.new && !this.stuckTasks.has(task.id)) this.tasks.add(task.id)
@@ -168,6 +171,16 @@ class Allocator implements LoopHandler {
     }
     for (const id of take(this.services, this.budget)) this.allocateService(tx, id)
     for (const id of take(this.tasks, this.budget)) this.allocateTask(tx, id)
+    this.reclaimAddresses(tx)
+  }
+
+  /** Takes addresses that tasks wait for from nodes that are down. They are free once that is committed. */
+  private reclaimAddresses(tx: WriteTx): void {
+    const { shortages } = this.state
+    if (shortages.size === 0) return
+    // The tasks that still wait are tried again, which brings the next batch.
+    for (const task of withoutStrandedAddresses(tx, shortages).slice(0, this.budget)) tx.update('task', task)
+    shortages.clear()
   }
 
   private allocateNetwork(tx: WriteTx, network: Network): void {
@@ -301,7 +314,7 @@ class Allocator implements LoopHandler {
       if (!isReady(network) || network.meta.version < 0) throw new Error(this.waitingFor(network))
       if (wanted.some((other) => other.network.id === network.id)) return
       wanted.push({ network, ...settings })
-      asked.push(isLeased ? this.leases.ofTask(network, task.id, addresses) : addresses)
+      asked.push(isLeased ? this.leaseAddresses(network, task.id, addresses) : addresses)
     }
     if (service && publishesIngress(endpointSpecOf(service))) {
       const ingress = ingressNetwork(tx)
@@ -314,6 +327,16 @@ class Allocator implements LoopHandler {
       add(network, settings, addresses)
     }
     return { wanted, asked }
+  }
+
+  /** Throws while the plugin is being asked, and with a message if it has refused. */
+  private leaseAddresses(network: Network, taskId: string, asked: string[]): string[] {
+    try {
+      return this.leases.ofTask(network, taskId, asked)
+    } catch (thrown) {
+      if (messageOf(thrown) !== '') this.state.shortages.add(network.id)
+      throw thrown
+    }
   }
 
   /** The committed network, because its leases are being written most of the time while tasks wait for addresses. */

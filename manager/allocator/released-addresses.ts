@@ -4,6 +4,7 @@ import { TaskState } from '#model/task-state.js'
 import type { ReleasedAddress } from '../store/change.js'
 import type { Store, StoreEvent } from '../store/store.js'
 import { addressRestMs } from './ipam.js'
+import { takenAttachments } from './stranded-addresses.js'
 
 type ServiceEvent = Extract<StoreEvent, { table: 'service' }>
 type TaskEvent = Extract<StoreEvent, { table: 'task' }>
@@ -60,6 +61,9 @@ export class ReleasedAddresses implements Disposable {
    * decision may be committed much later, and only then do the nodes stop using the addresses.
    */
   private releaseTask({ action, object, old }: TaskEvent, nowMs: number): void {
+    for (const { network, addresses } of old ? takenAttachments(old, object) : [])
+      for (const address of addresses)
+        this.rest({ networkId: network.id, address, restsUntilMs: nowMs + addressRestMs }, nowMs)
     const endsNow = action === 'update' && old.status.state <= TaskState.running && hasEnded(object)
     if (!endsNow && action !== 'remove') return
     const restsUntilMs = nowMs - (endsNow ? 0 : this.endedAgoMs(object)) + addressRestMs

@@ -17,8 +17,8 @@ export interface FakeContainer {
   waiters: (() => void)[]
   log: OutputChunk[]
   restarted: (() => void)[]
-  /** Whether it can no longer be started. */
   stoppedWithHost?: boolean
+  /** Whether it can no longer be started. */
   retired: boolean
   /** The attributes of its lines. */
   details: string
@@ -179,6 +179,11 @@ export class FakeEngine implements TaskEngine {
       if (container.state.Running) container.waiters.push(end)
       else end()
     })
+  }
+
+  async disconnectNetwork(ref: string, network: string): Promise<void> {
+    await Promise.resolve()
+    this.calls.push(`disconnect ${this.find(ref).name} ${network}`)
   }
 
   async remove(ref: string): Promise<void> {

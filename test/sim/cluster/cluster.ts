@@ -53,6 +53,7 @@ export class SimCluster {
       log,
       violation,
       isReachable: (name) => this.isReachable(name),
+      isStranded: (taskId) => this.state.stranded.has(taskId),
       started: (young, others) => oneWriter.started(young, others),
     })
     const note = (line: string): void => this.log.note(line)

@@ -1,3 +1,4 @@
+import { takenAttachments } from '#manager/allocator/stranded-addresses.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
@@ -16,6 +17,8 @@ export class CommittedState {
   private index = 0
   /** The manager whose changes at `index` count. */
   private source: string | undefined
+  /** Tasks whose addresses were given to others while their nodes were down. */
+  readonly stranded = new Set<string>()
   private readonly owners = new Map<string, string>()
   private readonly freedMs = new Map<string, number>()
   /** Commits that changed something that users see. */
@@ -104,6 +107,12 @@ export class CommittedState {
     }
     if ((old?.status.state ?? 0) < TaskState.assigned && task.status.state === TaskState.assigned)
       this.checkPlace(view, task)
+    for (const { network, addresses } of old ? takenAttachments(old, task) : []) {
+      if (task.desiredState <= TaskState.complete)
+        this.parts.violation(`${nameOf(task)} is wanted, and lost an address`)
+      this.stranded.add(task.id)
+      for (const address of addresses) this.free(`${network.id} ${address}`)
+    }
     if (task.status.state > TaskState.running) this.release(task.id)
     else this.claimFor(task)
   }

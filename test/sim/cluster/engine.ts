@@ -102,6 +102,7 @@ export class SimEngine {
         if (container.state.Running) await this.stop(container, timeoutSeconds * 1000, process)
       },
       waitForEnd: (ref, _restarted, signal) => this.waitForEnd(this.find(ref), signal, process),
+      disconnectNetwork: () => work(),
       remove: async (ref) => {
         await work()
         const container = this.find(ref)

@@ -25,6 +25,8 @@ export class RunningContainers implements ContainerWatcher {
       violation: (what: string) => void
       /** Whether the managers could tell the host to stop something. */
       isReachable: (host: string) => boolean
+      /** Whether the managers have taken a task's addresses, because its node was down. */
+      isStranded: (taskId: string) => boolean
       /** A container starts beside these others. */
       started: (young: Running, others: readonly Running[]) => void
     },
@@ -38,10 +40,11 @@ export class RunningContainers implements ContainerWatcher {
     this.parts.log(`${host}: ${shortName(container)} runs`)
     const others = [...this.running.values()]
     this.parts.started({ host, container }, others)
+    const isStranded = ({ body }: SimContainer): boolean => this.parts.isStranded(body.Labels?.[TaskLabel.taskId] ?? '')
     const held = new Set(claimsOf(host, container))
     for (const other of others)
       for (const claim of claimsOf(other.host, other.container))
-        if (held.has(claim))
+        if (held.has(claim) && !(claim.startsWith('address') && [container, other.container].some(isStranded)))
           this.parts.violation(
             `${claim} has ${shortName(other.container)} on ${other.host}, and ${shortName(container)}`,
           )
