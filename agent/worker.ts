@@ -7,6 +7,7 @@ import { isTerminal, TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { AssignmentConsumer, Assignments } from './assignments.js'
 import type { Dependencies } from './dependencies.js'
+import { ended } from './executor/advance.js'
 import type { Executor } from './executor/controller.js'
 import { StartGate } from './start-gate.js'
 import type { TaskDb } from './task-db.js'
@@ -70,9 +71,9 @@ export class Worker implements AssignmentConsumer {
     return this.managers.get(taskId)?.snapshot
   }
 
-  /** Resolves when the assignments are stored durably. The work continues in the background. */
+  /** Resolves when the assignments are stored, or the disk has refused them. The work continues in the background. */
   async onAssignments(assignments: Assignments): Promise<void> {
-    const { db, dependencies, volumes, log } = this.deps
+    const { dependencies, volumes, log } = this.deps
     dependencies.apply(assignments)
     volumes?.apply(assignments)
     if (this.closing.signal.aborted) return
@@ -84,9 +85,9 @@ export class Worker implements AssignmentConsumer {
     // What has to stop is recorded first: after a crash in between, no new task may start beside it.
     for (const id of gone) this.takeAway(id)
     const tasks = assignments.tasks.toSorted((a, b) => b.desiredState - a.desiredState)
-    await Promise.all(tasks.map((task) => db.putTask(task)))
+    const recorded = await Promise.all(tasks.map((task) => this.record(task)))
     if (this.closing.signal.aborted) return
-    for (const task of tasks) this.assign(task)
+    for (const task of recorded) this.assign(task)
     // A task may be waiting for secrets, configs or volumes.
     for (const manager of this.managers.values()) manager.nudge()
     if (assignments.kind === 'complete') {
@@ -111,6 +112,24 @@ export class Worker implements AssignmentConsumer {
     for (const id of [...this.managers.keys()]) this.takeAway(id)
     await Promise.all(this.removals.values())
     await this.deps.executor.removeStrays(() => false)
+  }
+
+  /**
+   * Stores a task. If the disk refuses, a new task is rejected, so that the managers replace it. One that has begun here
+   * goes on, because it may have to stop.
+   */
+  private async record(task: Task): Promise<Task> {
+    const { db, clock, log } = this.deps
+    try {
+      await db.putTask(task)
+      return task
+    } catch (err) {
+      log.warn('cannot record a task', { task: task.id, err })
+      if (this.has(task.id) || task.status.state > TaskState.assigned || this.closing.signal.aborted) return task
+      const status = ended(task.status, err, clock.nowMs())
+      this.report(task.id, status)
+      return { ...task, status }
+    }
   }
 
   private assign(task: Task): void {
