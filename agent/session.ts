@@ -44,6 +44,8 @@ export interface SessionDeps {
   onNode?: (node: Node) => void
   /** A manager asks this node a question for a user. Rejects with the reason if there is no answer. */
   onQuestion?: (kind: string, body: Uint8Array) => Promise<Uint8Array>
+  /** The managers refuse this host, because another one has its identity. No further session starts. */
+  onCopy?: (reason: string) => void
   /** The list of managers changed, and should be saved for the next start. */
   onManagers?: (managers: readonly WeightedPeer[]) => void
 }
@@ -77,6 +79,7 @@ export type SessionState = { connected: true; manager: string } | { connected: f
  * and the next session starts.
  */
 export class Session {
+  /** Kept after its session has ended, to show the managers that this daemon was in the swarm before. */
   private sessionId = ''
   private current: SessionState = { connected: false, error: 'not connected to a manager yet' }
   private readonly pace: ReconnectPace
@@ -189,7 +192,7 @@ export class Session {
             if (this.current.connected) again = address
             continue
           }
-          if (kindOf(thrown) === 'notFound') this.sessionId = ''
+          if (kindOf(thrown) === 'conflict' && this.deps.onCopy) return this.deps.onCopy(messageOf(thrown))
           const hadBegun = this.current.connected
           // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
           if (hadBegun && this.pace.spreadMs > 0 && kindOf(thrown) !== 'deadline') again = address

@@ -6,6 +6,7 @@ import type { Rng } from '#base/rng.js'
 import { TurnBudget } from '#base/turn-budget.js'
 import type { Subscription } from '#base/watch-queue.js'
 import { defaults } from '#model/defaults.js'
+import type { Node } from '#model/node.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
 import { NotAppliedError } from '#wire/error-status.js'
 import type {
@@ -31,6 +32,7 @@ import { AssignmentSequence } from './assignment-messages.js'
 import { AssignmentSet } from './assignment-set.js'
 import { Attachments } from './attachments.js'
 import { heartbeatPeriodMsOf, heartbeatSpacingMsOf, managersOf, reportDelayMsOf, rootCaOf } from './cluster-info.js'
+import { CopyCheck } from './copies.js'
 import { DataPaths } from './data-paths.js'
 import { Heartbeats } from './heartbeats.js'
 import { NetworkDispatch } from './network-dispatch.js'
@@ -39,6 +41,7 @@ import { NodeQuestions } from './node-questions.js'
 import { NodeUpdates, orphanTasks } from './node-updates.js'
 import { PlacementFlood } from './placement-flood.js'
 import { RestartingNodes, type ProbeNode } from './restarting-nodes.js'
+import { serviceNeeds } from './service-needs.js'
 import { Sessions, type Session } from './sessions.js'
 import { StatusBatcher } from './status-batcher.js'
 
@@ -82,6 +85,7 @@ interface AssignmentStream {
 export class Dispatcher {
   private running: { stop: AbortController; events: Subscription<StoreEvent>; ended: Promise<void> } | undefined
   private readonly sessions: Sessions
+  private readonly copies: CopyCheck
   private readonly flood: PlacementFlood
   private readonly heartbeats: Heartbeats
   private readonly restarting: RestartingNodes
@@ -119,6 +123,12 @@ export class Dispatcher {
       clock,
       log: deps.log,
     })
+    this.copies = new CopyCheck({
+      sessions: this.sessions,
+      clock,
+      ask: (id, kind, signal) => this.ask(id, kind, new Uint8Array(), signal),
+      onWait: (id) => this.heartbeats.beat(id),
+    })
     this.updates = new NodeUpdates(store)
     this.statuses = new StatusBatcher(store, clock, nodeId, deps.log)
     this.networkTables = new NetworkDispatch({ store, clock, sessions: this.sessions })
@@ -148,6 +158,7 @@ export class Dispatcher {
       return {}
     },
     findNetwork: async ({ network }, call) => this.attachments.find(this.callerOf(call), network),
+    listNeeds: async ({ volumes }, call) => serviceNeeds(this.deps.store.view(), this.nodeOf(call), volumes),
     reportDataPath: (request, call) => this.reportDataPath(request, call),
     answerQuestion: async ({ sessionId, ...answer }, call) => {
       this.questions.answer(this.sessions.get(this.callerOf(call), sessionId).nodeId, answer)
@@ -197,10 +208,14 @@ export class Dispatcher {
   }
 
   private async *session(request: SessionRequest, call: CallContext): AsyncGenerator<SessionMessage, void, undefined> {
-    const nodeId = this.callerOf(call)
-    if (!this.deps.store.view().get('node', nodeId))
-      throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
+    const nodeId: string = this.nodeOf(call).id
+    if (this.copies.hasRival(nodeId, request.sessionId)) {
+      await this.copies.refuseCopy(nodeId, request.sessionId, call.signal)
+      // The node may have been removed meanwhile, or this manager may no longer lead.
+      this.nodeOf(call)
+    }
     const session = this.sessions.open(nodeId, request.sessionId)
+    this.copies.opened(session, request.sessionId)
     using stream = this.sessions.stream(session, 'session', call.signal)
     const news: News = { node: true, managers: true, root: true }
     this.news.set(nodeId, news)
@@ -338,6 +353,14 @@ export class Dispatcher {
     return caller.nodeId
   }
 
+  /** The calling node's object. Throws `notFound` if it was removed. */
+  private nodeOf(call: CallContext): Node {
+    const nodeId = this.callerOf(call)
+    const node = this.deps.store.view().get('node', nodeId)
+    if (!node) throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
+    return node
+  }
+
   /** Every node has to connect to this leader within a limited time. */
   private awaitNodes(tx: ReadTx): void {
     const graceMs =
@@ -457,6 +480,7 @@ export class Dispatcher {
           break
         case 'service':
         case 'network':
+        case 'volumeLocation':
         case 'commit':
         case 'restore':
       }

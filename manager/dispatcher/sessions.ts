@@ -82,6 +82,11 @@ export class Sessions {
     return this.byNode.get(nodeId)?.streams.get(kind)
   }
 
+  /** The node's session, if it has one. */
+  of(nodeId: string): Session | undefined {
+    return this.byNode.get(nodeId)
+  }
+
   has(nodeId: string): boolean {
     return this.byNode.has(nodeId)
   }

@@ -29,6 +29,7 @@ import { eventsBackend } from './backends/events.js'
 import { imagesBackend } from './backends/images.js'
 import { networksBackend } from './backends/networks.js'
 import { pluginsBackend } from './backends/plugins.js'
+import { askServiceNeeds, isOfLiveTask } from './backends/service-needs.js'
 import { swarmBackend } from './backends/swarm.js'
 import { systemBackend } from './backends/system.js'
 import type { DaemonConfig } from './config.js'
@@ -157,6 +158,7 @@ export async function startDaemon(
       log: log.child({ part: 'buildkit' }),
     })
     scope.use(buildkit)
+    parts.engine.context.isNeeded = isOfLiveTask
     const backends: Backends = {
       containers: parts.engine,
       exec: parts.engine.execs,
@@ -165,7 +167,7 @@ export async function startDaemon(
       networks: networksBackend(parts.networks, parts.engine, view),
       volumes: parts.volumes,
       plugins: pluginsBackend(parts.managedPlugins),
-      swarm: swarmBackend(swarm),
+      swarm: swarmBackend(swarm, (volumes) => askServiceNeeds({ swarm, db: parts.db, log }, volumes)),
       system: systemBackend({
         parts,
         tools,

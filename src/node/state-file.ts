@@ -17,9 +17,12 @@ export interface SwarmState {
 /** `<data-root>/swarm/state.json`. */
 export class SwarmStateFile {
   private readonly path: string
+  /** Exists if the managers have refused this host as a copy of another. It has their reason. */
+  readonly refusalPath: string
 
   constructor(readonly folder: string) {
     this.path = join(folder, 'state.json')
+    this.refusalPath = join(folder, 'refused')
   }
 
   async load(): Promise<SwarmState | undefined> {
@@ -54,6 +57,23 @@ export class SwarmStateFile {
 
   save(state: SwarmState): Promise<void> {
     return writeFileAtomic(this.path, `${JSON.stringify(state)}\n`)
+  }
+
+  async loadRefusal(): Promise<string | undefined> {
+    try {
+      return (await readFile(this.refusalPath, 'utf8')).trim()
+    } catch (thrown) {
+      if (errnoOf(thrown) === 'ENOENT') return undefined
+      throw thrown
+    }
+  }
+
+  saveRefusal(reason: string): Promise<void> {
+    return writeFileAtomic(this.refusalPath, `${reason}\n`)
+  }
+
+  forgetRefusal(): Promise<void> {
+    return rm(this.refusalPath, { force: true })
   }
 
   /** Forgets the swarm: removes everything in the folder, the state file first. */

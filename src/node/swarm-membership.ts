@@ -31,6 +31,8 @@ interface SwarmMembershipDeps {
   save: (state: SwarmState) => Promise<void>
   /** Called for each manager that this node becomes, and when it ends. */
   onManager?: (manager: Manager, signal: AbortSignal) => void
+  /** The managers refuse this host, because another one has its identity. */
+  onCopy: (reason: string) => void
   networkPlugins?: NetworkPluginCalls
   /** Set if this node's addresses are those of a host on which the daemon runs without root. */
   outside?: OutsideNetwork
@@ -73,6 +75,7 @@ export class SwarmMembership {
       advertiseAddress: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
       onNode: (node) => agent.onNode(node),
       onQuestion: (kind, body) => agent.answer(kind, body),
+      onCopy: deps.onCopy,
       onManagers: (known) => {
         if (this.scope.signal.aborted) return
         state.managers = [...known]

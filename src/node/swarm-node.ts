@@ -275,6 +275,8 @@ export class SwarmNode implements AsyncDisposable {
    */
   private async resume(state: SwarmState): Promise<void> {
     try {
+      const refusal = await this.files.loadRefusal()
+      if (refusal !== undefined) return await this.stayOut(refusal)
       if (!this.disk.lock.dataKeys) await this.disk.lock.load()
       if (this.disk.lock.locked) {
         this.sealed = state
@@ -297,6 +299,28 @@ export class SwarmNode implements AsyncDisposable {
       this.waitingForClock = thrown instanceof CertificateTimeError ? state : undefined
       this.deps.log.error(`this node cannot take part in its swarm: ${this.failure}`, { err: thrown })
     }
+  }
+
+  /** Remembers the refusal, or else this host would take the other's place, with old data, whenever that one restarts. */
+  private onCopy(membership: SwarmMembership, reason: string): void {
+    const { log } = this.deps
+    this.work
+      .run(async () => {
+        if (this.current !== membership) return
+        await this.files.saveRefusal(reason).catch((err: unknown) => log.warn('cannot save a refusal', { err }))
+        await this.stayOut(reason)
+      })
+      .catch((err: unknown) => log.error('cannot remove the tasks of a copied node', { err }))
+  }
+
+  /** Ends the tasks of a host that the managers have refused as a copy of another. */
+  private async stayOut(reason: string): Promise<void> {
+    this.failure =
+      `${reason}, so this one runs no tasks. If it is a clone, run "skep swarm leave --force" on it and join again. ` +
+      `If it is the original, shut the other down, remove ${this.files.refusalPath} and restart skepd`
+    this.deps.log.error(`this node cannot take part in its swarm: ${this.failure}`)
+    await this.stopParts()
+    await this.deps.agent.clear()
   }
 
   private onClockSet(byMs: number): void {
@@ -328,12 +352,13 @@ export class SwarmNode implements AsyncDisposable {
     const { agent, onManager, networkPlugins, outside, clock, rng, ids, log } = this.deps
     const { disk } = this
     await builtInAuthorities()
-    this.current = new SwarmMembership({
+    const membership: SwarmMembership = new SwarmMembership({
       state,
       identity,
       disk,
       agent,
       save: (changed) => this.files.save(changed),
+      onCopy: (reason) => this.onCopy(membership, reason),
       ...(onManager && { onManager }),
       ...(networkPlugins && { networkPlugins }),
       ...(outside?.network.mtuAt(state.dataPathAddress) !== undefined && { outside: outside.network }),
@@ -342,7 +367,8 @@ export class SwarmNode implements AsyncDisposable {
       ids,
       log,
     })
-    await this.current.begin(start)
+    this.current = membership
+    await membership.begin(start)
   }
 
   private async stopParts(): Promise<void> {
@@ -400,6 +426,7 @@ export class SwarmNode implements AsyncDisposable {
       goesOnAs = state
       await alone[Symbol.asyncDispose]()
       await this.files.save(state)
+      await this.files.forgetRefusal()
       await this.takePart(state, identity, undefined)
       this.failure = ''
     } catch (thrown) {

@@ -2,6 +2,7 @@ import type { Network } from '#model/network.js'
 import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/network-table.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import type { Config, Secret } from '#model/secret.js'
+import type { ServiceNeeds } from '#model/service-needs.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { VolumeAssignment } from '#model/volume.js'
 import { codec } from './codec.js'
@@ -156,6 +157,10 @@ export interface FindNetworkRequest {
   network: string
 }
 
+export interface ListNeedsRequest {
+  volumes: string[]
+}
+
 export interface ReportDataPathRequest {
   sessionId: string
   problem: string
@@ -215,6 +220,14 @@ export const dispatcherService = service('Dispatcher', {
     readOnly: true,
   }),
   findNetwork: unary(codec<FindNetworkRequest>(skep.v1.FindNetworkRequest), networkCodec, nodes, { readOnly: true }),
+  listNeeds: unary(
+    codec<ListNeedsRequest>(skep.v1.ListNeedsRequest),
+    codec<ServiceNeeds>(skep.v1.ServiceNeeds),
+    nodes,
+    {
+      readOnly: true,
+    },
+  ),
   reportDataPath: unary(codec<ReportDataPathRequest>(skep.v1.ReportDataPathRequest), emptyCodec, nodes, {
     readOnly: true,
     frequent: true,

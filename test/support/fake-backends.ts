@@ -374,6 +374,9 @@ export class FakeSwarm implements SwarmBackend {
   readonly inits: SwarmInitOptions[] = []
   readonly joins: SwarmJoinOptions[] = []
   readonly theControl = new FakeControl()
+  async needs(_volumes: string[]) {
+    return { volumes: [], images: [] }
+  }
   /** Why the node's manager does not run. */
   failure = ''
   async init(options: SwarmInitOptions) {

@@ -17,6 +17,7 @@ import type { DnsSettings } from '../network/dns/resolv-conf.js'
 import type { Background } from './background.js'
 import type { CdiRegistry } from './cdi/registry.js'
 import type { ContainerLogs } from './io/container-logs.js'
+import type { ContainerRecord } from './container-record.js'
 import type { ContainerStore } from './container-store.js'
 import type { UserFiles } from './files/user-files.js'
 import type { EventLog } from './view/events.js'
@@ -137,6 +138,8 @@ export interface EngineContext {
    * boot.
    */
   isHostStopping: boolean
+  /** Whether a prune has to leave a stopped container. */
+  isNeeded?: (record: ContainerRecord) => boolean
   /** Aborted when the engine starts to close. After that it starts nothing by itself, because the next engine will. */
   ending: AbortSignal
 }

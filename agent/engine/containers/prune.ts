@@ -5,7 +5,7 @@ import { writtenBytes } from './files/written-bytes.js'
 import { removeContainer } from './life/remove.js'
 import type { ListFilters } from './types.js'
 
-/** Removes stopped containers that match the filters (`until`, `label`, `label!`). */
+/** Removes stopped containers that match the filters (`until`, `label`, `label!`), unless they are needed. */
 export async function pruneContainers(
   context: EngineContext,
   filters: ListFilters,
@@ -17,7 +17,7 @@ export async function pruneContainers(
     const { record } = container
     const excluded = filters.has('label!') && filters.labels('label!', record.config.Labels)
     if (!isEnded(container) || excluded || !filters.labels('label', record.config.Labels)) continue
-    if (record.createdMs >= untilMs) continue
+    if (record.createdMs >= untilMs || context.isNeeded?.(record)) continue
     await container.exclusive(async () => {
       if (!isEnded(container)) return
       const size = (await writtenBytes(context, container.id)) ?? 0

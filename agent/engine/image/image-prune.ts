@@ -8,13 +8,15 @@ import { canonicalName, parseReference, repositoryOf, withDefaultTag, type Refer
 
 /**
  * `docker image prune`: removes untagged images, or with `dangling=false` all unused ones, and those names of used
- * images with which no container was created.
+ * images with which no container was created. An image in `needed` counts as used under that name.
  */
 export async function pruneImages(
   store: ImageStore,
-  users: ImageUsers,
+  containers: ImageUsers,
   filters: ImageFilters,
+  needed: readonly string[],
 ): Promise<{ ImagesDeleted: ImageDeleteResponseItem[]; SpaceReclaimed: number }> {
+  const users = withNeeded(store, containers, needed)
   const danglingOnly = filters.flag('dangling') ?? true
   const untilMs = untilFilterMs(filters.get('until'), store.clock.nowMs()) ?? Infinity
   const removed: ImageDeleteResponseItem[] = []
@@ -50,6 +52,19 @@ export async function pruneImages(
   removed.push(...layers.map((layer) => ({ Deleted: layer })))
   store.emit('prune', '', { reclaimed: String(freedBytes) })
   return { ImagesDeleted: removed, SpaceReclaimed: freedBytes }
+}
+
+function withNeeded(store: ImageStore, containers: ImageUsers, needed: readonly string[]): ImageUsers {
+  const others = new Map<string, ImageUser[]>()
+  for (const image of needed) {
+    try {
+      const id = store.lookUp(image)?.id
+      if (id) others.set(id, [...(others.get(id) ?? []), { containerId: '', running: false, image }])
+    } catch {
+      // No image has a malformed name.
+    }
+  }
+  return { usersOf: (id) => [...containers.usersOf(id), ...(others.get(id) ?? [])] }
 }
 
 /** The names that the containers of an image do not use. The last name stays if they only use its id. */

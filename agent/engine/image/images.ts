@@ -144,8 +144,11 @@ export class Images {
     return removePlatforms(this.store, this.users, ref, platforms, options)
   }
 
-  prune(filters: ImageFilters): Promise<{ ImagesDeleted: ImageDeleteResponseItem[]; SpaceReclaimed: number }> {
-    return pruneImages(this.store, this.users, filters)
+  prune(
+    filters: ImageFilters,
+    needed: readonly string[] = [],
+  ): Promise<{ ImagesDeleted: ImageDeleteResponseItem[]; SpaceReclaimed: number }> {
+    return pruneImages(this.store, this.users, filters, needed)
   }
 
   async load(

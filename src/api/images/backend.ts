@@ -67,7 +67,11 @@ export interface ImagesBackend {
     ref: string,
     options: { force: boolean; prune: boolean; platforms?: string[] },
   ): Promise<ImageDeleteResponseItem[]>
-  prune(filters: Filters): Promise<{ ImagesDeleted: ImageDeleteResponseItem[]; SpaceReclaimed: number }>
+  /** Leaves the images that `needed` names. */
+  prune(
+    filters: Filters,
+    needed: readonly string[],
+  ): Promise<{ ImagesDeleted: ImageDeleteResponseItem[]; SpaceReclaimed: number }>
   /** Loads a `docker save` archive or an OCI layout, compressed or not. Throws before anything is stored. */
   load(
     archive: Readable,

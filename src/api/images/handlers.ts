@@ -13,8 +13,8 @@ import { platformParameter, platformParameters } from './platform.js'
 import { signatureRoutes } from './signature-handlers.js'
 import { imageStreamHandlers } from './stream-handlers.js'
 
-export function imageRoutes({ images }: Pick<ApiDeps, 'images'>): Route[] {
-  const handlers = imageHandlers(images)
+export function imageRoutes({ images, swarm }: Pick<ApiDeps, 'images' | 'swarm'>): Route[] {
+  const handlers = imageHandlers(images, swarm)
   const streams = imageStreamHandlers(images)
   return [
     { method: 'GET', path: '/images/json', handle: handlers.list },
@@ -44,7 +44,7 @@ const searchFilters = ['is-automated', 'is-official', 'stars'] as const
 const searchLimitMax = 100
 const searchLimitDefault = 25
 
-function imageHandlers(images: ImagesBackend) {
+function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm']) {
   const list: Handler = async (exchange) => {
     const { query, version } = exchange
     const manifests = atLeast(version, '1.47') && query.flag('manifests')
@@ -128,7 +128,9 @@ function imageHandlers(images: ImagesBackend) {
   }
 
   const prune: Handler = async (exchange) => {
-    exchange.json(200, await images.prune(exchange.query.filters(pruneFilters)))
+    const filters = exchange.query.filters(pruneFilters)
+    const { images: needed } = await swarm.needs([])
+    exchange.json(200, await images.prune(filters, needed))
   }
 
   const search: Handler = async (exchange) => {

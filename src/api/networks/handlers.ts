@@ -163,7 +163,12 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     const filters = exchange.query.filters(pruneFilters)
     const olderThanMs = untilFilterMs(filters.get('until'), clock.nowMs())
     const deleted: string[] = []
-    for (const { Id, Name, Labels, Created, Containers, Scope, Ingress } of await everyNetwork()) {
+    let reachesManager = swarm.localInfo().ControlAvailable === true
+    const all = await everyNetwork(false, () => (reachesManager = false))
+    for (const { Id, Name, Labels, Created, Containers, Scope, Ingress, ConfigOnly } of all) {
+      // A worker removes its part of a cluster network with the last task. As in Docker, configurations stay, because
+      // a cluster network may need one with its next task.
+      if (ConfigOnly || (Scope === 'swarm' && !reachesManager)) continue
       const unused = Object.keys(Containers ?? {}).length === 0
       const old = olderThanMs === undefined || Date.parse(Created ?? '') < olderThanMs
       const labelled = filters.labels('label', Labels) && (!filters.has('label!') || !filters.labels('label!', Labels))

@@ -1,6 +1,7 @@
 import type { Availability } from '#model/node.js'
 import type { Control } from '#model/control.js'
 import type { ClusterSpec } from '#model/cluster.js'
+import type { ServiceNeeds } from '#model/service-needs.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 
 export interface SwarmInitOptions {
@@ -34,6 +35,8 @@ export interface SwarmBackend {
   leave(force: boolean): Promise<void>
   unlock(key: string): Promise<void>
   unlockKey(): Promise<string>
+  /** What a prune has to leave for services. `volumes` are the names of those that it would remove. */
+  needs(volumes: string[]): Promise<ServiceNeeds>
   /** For `GET /info`. */
   info(): Promise<SwarmInfo>
   /** As `info`, without the cluster and its numbers of nodes. Cheap, because clients ask before each command. */

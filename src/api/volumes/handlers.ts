@@ -129,15 +129,16 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
     // Since 1.42, only anonymous volumes are pruned, unless all are requested.
     const all = filters.flag('all') ?? !atLeast(exchange.version, '1.42')
     const users = await volumes.users()
+    const unused = (await volumes.list({ usage: true })).filter(
+      (volume) =>
+        mayPrune(volume, filters) && (all || volumes.isAnonymous(volume)) && !users.get(volume.Name ?? '')?.length,
+    )
+    const named = unused.filter((volume) => !volumes.isAnonymous(volume)).map(({ Name }) => Name ?? '')
+    const needed = new Set(named.length > 0 ? (await swarm.needs(named)).volumes : [])
     const deleted: string[] = []
     let reclaimed = 0
-    for (const volume of await volumes.list({ usage: true })) {
-      if (
-        !mayPrune(volume, filters) ||
-        (!all && !volumes.isAnonymous(volume)) ||
-        (users.get(volume.Name ?? '')?.length ?? 0) > 0
-      )
-        continue
+    for (const volume of unused) {
+      if (needed.has(volume.Name ?? '')) continue
       try {
         await volumes.remove(volume.Name ?? '', false)
       } catch (thrown) {

@@ -44,7 +44,7 @@ export function imagesBackend(
     history: (ref, platform) => images.history(ref, platform),
     tag: (ref, repo, tag) => images.tag(ref, repo, tag),
     remove: (ref, options) => images.remove(ref, options),
-    prune: (filters) => images.prune(filters),
+    prune: (filters, needed) => images.prune(filters, needed),
     load: (archive, options, progress, signal) => images.load(archive, options, progress, signal),
     import: (source, options, progress, signal) => images.import(source, options, progress, signal),
     save: (refs, signal, platforms) => images.save(refs, signal, platforms),

@@ -8,8 +8,9 @@ import type { SwarmNode } from '#node/swarm-node.js'
 import { defaults } from '#model/defaults.js'
 
 /** This host's part in a swarm, for the API. */
-export function swarmBackend(node: SwarmNode): SwarmBackend {
+export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs']): SwarmBackend {
   return {
+    needs,
     init: (options) => node.init(options),
     join: (options) => node.join(options),
     leave: (force) => node.leave(force),

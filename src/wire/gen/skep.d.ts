@@ -14733,6 +14733,142 @@ export namespace skep {
         }
 
         /**
+         * Properties of a ListNeedsRequest.
+         * @deprecated Use skep.v1.ListNeedsRequest.$Properties instead.
+         */
+        interface IListNeedsRequest extends skep.v1.ListNeedsRequest.$Properties {
+        }
+
+        /** Represents a ListNeedsRequest. */
+        class ListNeedsRequest {
+
+            /**
+             * Constructs a new ListNeedsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ListNeedsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ListNeedsRequest volumes. */
+            volumes: string[];
+
+            /**
+             * Creates a new ListNeedsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ListNeedsRequest instance
+             */
+            static create(properties: skep.v1.ListNeedsRequest.$Shape): skep.v1.ListNeedsRequest & skep.v1.ListNeedsRequest.$Shape;
+            static create(properties?: skep.v1.ListNeedsRequest.$Properties): skep.v1.ListNeedsRequest;
+
+            /**
+             * Encodes the specified ListNeedsRequest message. Does not implicitly {@link skep.v1.ListNeedsRequest.verify|verify} messages.
+             * @param message ListNeedsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ListNeedsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListNeedsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ListNeedsRequest & skep.v1.ListNeedsRequest.$Shape} ListNeedsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ListNeedsRequest & skep.v1.ListNeedsRequest.$Shape;
+        }
+
+        namespace ListNeedsRequest {
+
+            /** Properties of a ListNeedsRequest. */
+            interface $Properties {
+
+                /** ListNeedsRequest volumes */
+                volumes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ListNeedsRequest. */
+            type $Shape = skep.v1.ListNeedsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceNeeds.
+         * @deprecated Use skep.v1.ServiceNeeds.$Properties instead.
+         */
+        interface IServiceNeeds extends skep.v1.ServiceNeeds.$Properties {
+        }
+
+        /** Represents a ServiceNeeds. */
+        class ServiceNeeds {
+
+            /**
+             * Constructs a new ServiceNeeds.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceNeeds.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceNeeds volumes. */
+            volumes: string[];
+
+            /** ServiceNeeds images. */
+            images: string[];
+
+            /**
+             * Creates a new ServiceNeeds instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceNeeds instance
+             */
+            static create(properties: skep.v1.ServiceNeeds.$Shape): skep.v1.ServiceNeeds & skep.v1.ServiceNeeds.$Shape;
+            static create(properties?: skep.v1.ServiceNeeds.$Properties): skep.v1.ServiceNeeds;
+
+            /**
+             * Encodes the specified ServiceNeeds message. Does not implicitly {@link skep.v1.ServiceNeeds.verify|verify} messages.
+             * @param message ServiceNeeds message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceNeeds.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceNeeds message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceNeeds & skep.v1.ServiceNeeds.$Shape} ServiceNeeds
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceNeeds & skep.v1.ServiceNeeds.$Shape;
+        }
+
+        namespace ServiceNeeds {
+
+            /** Properties of a ServiceNeeds. */
+            interface $Properties {
+
+                /** ServiceNeeds volumes */
+                volumes?: (string[]|null);
+
+                /** ServiceNeeds images */
+                images?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceNeeds. */
+            type $Shape = skep.v1.ServiceNeeds.$Properties;
+        }
+
+        /**
          * Properties of a FindNetworkRequest.
          * @deprecated Use skep.v1.FindNetworkRequest.$Properties instead.
          */

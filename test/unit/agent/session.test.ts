@@ -124,6 +124,7 @@ class FakeDispatcher {
       detachNetwork: async () => ({}),
       renameAttachment: async () => ({}),
       findNetwork: async ({ network }) => Promise.reject(notFound(`network ${network} not found`)),
+      listNeeds: async () => ({ volumes: [], images: [] }),
       reportDataPath: async () => ({}),
       answerQuestion: async ({ id, errorKind, body }) => {
         this.answers.push(`${id}: ${errorKind}${Buffer.from(body).toString()}`)
@@ -383,7 +384,7 @@ describe('the session of a node', () => {
     await clock.advance(1_100)
     dispatcher.heartbeatFailure = undefined
     await clock.advance(5_000)
-    assert.equal(dispatcher.sessions[1]?.sessionId, '')
+    assert.equal(dispatcher.sessions[1]?.sessionId, 's1')
   })
 
   it('waits before its next session as long as the managers of a large swarm ask for', async () => {

@@ -65,7 +65,7 @@ describe('Dispatcher', () => {
       const first = await agent.register()
       assert.equal((await agent.register(first?.sessionId))?.sessionId, first?.sessionId)
       const again = new FakeAgent(fixture.dispatcher, 'n1')
-      await again.register()
+      await again.register('of an earlier leader')
       assert.notEqual(again.sessionId, first?.sessionId)
       await settle()
       assert.equal(kindOf(agent.session?.failure), 'notFound')

@@ -157,8 +157,10 @@ describe('the network tables of a node', () => {
         encryption: { keys: publicKeys.map((publicKey) => ({ publicKey, port: 51_820 })) },
       }
       await new Reader(
-        fixture.dispatcher.handlers.session({ description, sessionId: '', advertiseAddress: '' }, agent.call()),
+        fixture.dispatcher.handlers.session({ description, sessionId: 'earlier', advertiseAddress: '' }, agent.call()),
       ).takeAll()
+      agent.controller.abort()
+      await settle()
       return fixture.store
         .view()
         .get('node', id)

@@ -1,0 +1,69 @@
+import { compileTemplate } from '#base/template/template.js'
+import type { Node } from '#model/node.js'
+import type { ServiceNeeds } from '#model/service-needs.js'
+import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
+import type { TaskTemplateValues } from '#model/task-template.js'
+import { isPlaced } from '#model/task.js'
+import type { ReadTx } from '../store/store.js'
+
+/** Each number is tried in each template. Names that are left over count as needed. */
+const slotsMax = 1_000
+
+/**
+ * The images of all services, and those of a node's volumes that a service mounts, whether it has a task there or not:
+ * it may be scaled to 0, or wait for the node. A volume is also needed for a rollback.
+ */
+export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[]): ServiceNeeds {
+  const images = new Set<string>()
+  const mounted = new Set<string>()
+  const slots = new Set([node.id as string])
+  for (const name of volumes) {
+    // The slot of a volume can only be one of the numbers in its name.
+    const numbers = (name.match(/\d+/g) ?? []).map((digits) => digits.replace(/^0+/, ''))
+    if (slots.size < slotsMax) for (const number of numbers) slots.add(number)
+    else if (numbers.some((number) => !slots.has(number))) mounted.add(name)
+  }
+  for (const service of tx.list('service')) {
+    if (service.pendingDelete) continue
+    const { spec, previousSpec } = service
+    for (const one of previousSpec ? [spec, previousSpec] : [spec]) {
+      const { image, mounts = [] } = one.task.container ?? {}
+      if (image !== undefined && (one === spec || isUpdating(service))) images.add(image)
+      for (const { type, source } of mounts) {
+        if (type === 'image') images.add(source)
+        if (type !== 'volume') continue
+        for (const name of namesOf(source, slots, (slot) => valuesOf(service.id, one, node, slot))) mounted.add(name)
+      }
+    }
+  }
+  // After several updates that did not finish, a task may be older than both specs.
+  for (const task of tx.tasksByNode(node.id))
+    if (isPlaced(task) && task.spec.container) images.add(task.spec.container.image)
+  return { volumes: volumes.filter((name) => mounted.has(name)), images: [...images] }
+}
+
+function isUpdating({ updateStatus }: Service): boolean {
+  const state = updateStatus?.state ?? UpdateState.completed
+  return state !== UpdateState.completed && state !== UpdateState.rollbackCompleted
+}
+
+function namesOf(source: string, slots: ReadonlySet<string>, values: (slot: string) => TaskTemplateValues): string[] {
+  if (!source.includes('{{')) return [source]
+  try {
+    const fillIn = compileTemplate(source, { strictFields: true })
+    return [...slots].map((slot) => fillIn(values(slot)))
+  } catch {
+    // No task can fill it in either.
+    return []
+  }
+}
+
+/** Without a task's id and name: no later task mounts a volume that is named after them. */
+function valuesOf(serviceId: string, spec: ServiceSpec, { id, description }: Node, slot: string): TaskTemplateValues {
+  const { os = '', architecture = '' } = description?.platform ?? {}
+  return {
+    Service: { ID: serviceId, Name: spec.name, Labels: new Map(Object.entries(spec.labels)) },
+    Task: { ID: '', Name: '', Slot: slot },
+    Node: { ID: id, Hostname: description?.hostname ?? '', Platform: { OS: os, Architecture: architecture } },
+  }
+}

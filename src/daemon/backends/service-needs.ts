@@ -1,0 +1,32 @@
+import type { KeyValueStore } from '#base/key-value.js'
+import type { Logger } from '#base/log.js'
+import type { ServiceNeeds } from '#model/service-needs.js'
+import { TaskLabel } from '#agent/executor/container-spec.js'
+import { TaskDb } from '#agent/task-db.js'
+import type { ContainerRecord } from '#engine/containers/container-record.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+
+const askTimeoutMs = 10_000
+
+/**
+ * Asks the managers what a prune has to leave. Without an answer, every volume stays, because its data cannot be
+ * fetched again. Of the images, those of this node's tasks stay: a full disk may be why no manager answers.
+ */
+export async function askServiceNeeds(
+  { swarm, db, log }: { swarm: Pick<SwarmNode, 'membership' | 'locked' | 'error'>; db: KeyValueStore; log: Logger },
+  volumes: string[],
+): Promise<ServiceNeeds> {
+  const { membership, locked, error } = swarm
+  if (!membership && !locked && error === '') return { volumes: [], images: [] }
+  try {
+    if (membership) return await membership.session.dispatcher().listNeeds({ volumes }, { timeoutMs: askTimeoutMs })
+  } catch (err) {
+    log.warn('cannot ask the managers what services need: a prune leaves all named volumes', { err })
+  }
+  return { volumes, images: new TaskDb(db).list().flatMap(({ spec }) => spec.container?.image ?? []) }
+}
+
+/** Whether it is the container of a task that has yet to start, or whose end the agent has not seen. */
+export function isOfLiveTask({ config, retired }: ContainerRecord): boolean {
+  return config.Labels?.[TaskLabel.taskId] !== undefined && retired === undefined
+}
