@@ -54,7 +54,8 @@ export async function planChanges(deps: ControlDeps, request: ChangeRequest): Pr
     await attempt(`service ${spec.name}`, async () => {
       const old = before.byName('service', spec.name)
       const resolved = withReferences(store.view(), spec, old?.spec)
-      if (old) await control.updateService(old.id, old.meta.version, resolved, false)
+      const rollback = request.rolledBackServices?.includes(spec.name) ?? false
+      if (old) await control.updateService(old.id, old.meta.version, resolved, rollback)
       else await control.createService(resolved)
     })
   }

@@ -13,6 +13,8 @@ export interface ChangeRequest {
   services: ServiceSpec[]
   /** Names of services to remove. */
   removedServices: string[]
+  /** Names of those `services` that get their previous spec by a rollback. */
+  rolledBackServices?: string[]
 }
 
 /** What a change would do to the cluster now. */

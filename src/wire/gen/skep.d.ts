@@ -9558,6 +9558,9 @@ export namespace skep {
             /** ChangeRequest removedServices. */
             removedServices: string[];
 
+            /** ChangeRequest rolledBackServices. */
+            rolledBackServices: string[];
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -9604,6 +9607,9 @@ export namespace skep {
 
                 /** ChangeRequest removedServices */
                 removedServices?: (string[]|null);
+
+                /** ChangeRequest rolledBackServices */
+                rolledBackServices?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -10307,6 +10313,9 @@ export namespace skep {
             /** Task volumes. */
             volumes?: (skep.v1.TaskVolumes.$Properties|null);
 
+            /** Task inPlace. */
+            inPlace?: (boolean|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -10389,6 +10398,9 @@ export namespace skep {
 
                 /** Task volumes */
                 volumes?: (skep.v1.TaskVolumes.$Properties|null);
+
+                /** Task inPlace */
+                inPlace?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -14423,6 +14423,7 @@ export const skep = $root.skep = (() => {
                 this.networks = [];
                 this.services = [];
                 this.removedServices = [];
+                this.rolledBackServices = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14434,6 +14435,7 @@ export const skep = $root.skep = (() => {
             ChangeRequest.prototype.networks = $util.emptyArray;
             ChangeRequest.prototype.services = $util.emptyArray;
             ChangeRequest.prototype.removedServices = $util.emptyArray;
+            ChangeRequest.prototype.rolledBackServices = $util.emptyArray;
 
             ChangeRequest.create = function(properties) {
                 return new ChangeRequest(properties);
@@ -14461,6 +14463,9 @@ export const skep = $root.skep = (() => {
                 if (message.removedServices != null && message.removedServices.length)
                     for (let i = 0; i < message.removedServices.length; ++i)
                         writer.uint32(42).string(message.removedServices[i]);
+                if (message.rolledBackServices != null && message.rolledBackServices.length)
+                    for (let i = 0; i < message.rolledBackServices.length; ++i)
+                        writer.uint32(50).string(message.rolledBackServices[i]);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14532,6 +14537,14 @@ export const skep = $root.skep = (() => {
                             if (!(message.removedServices && message.removedServices.length))
                                 message.removedServices = [];
                             message.removedServices.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.rolledBackServices && message.rolledBackServices.length))
+                                message.rolledBackServices = [];
+                            message.rolledBackServices.push(reader.stringVerify());
                             continue;
                         }
                     }
@@ -15616,12 +15629,19 @@ export const skep = $root.skep = (() => {
             Task.prototype.assignedGenericResources = $util.emptyArray;
             Task.prototype.jobIteration = null;
             Task.prototype.volumes = null;
+            Task.prototype.inPlace = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Task.prototype, "_jobIteration", {
                 get: $util.oneOfGetter($oneOfFields = ["jobIteration"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Task.prototype, "_inPlace", {
+                get: $util.oneOfGetter($oneOfFields = ["inPlace"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -15672,6 +15692,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(128).uint64(message.jobIteration);
                 if (message.volumes != null)
                     $root.skep.v1.TaskVolumes.encode(message.volumes, writer.uint32(138).fork(), _depth + 1).ldelim();
+                if (message.inPlace != null)
+                    writer.uint32(144).bool(message.inPlace);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15828,6 +15850,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.volumes = $root.skep.v1.TaskVolumes.decode(reader, reader.size(), $undefined, _depth + 1, message.volumes);
+                            continue;
+                        }
+                    case 18: {
+                            if (wireType !== 0)
+                                break;
+                            message.inPlace = reader.bool();
+                            message._inPlace = "inPlace";
                             continue;
                         }
                     }
