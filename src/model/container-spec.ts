@@ -79,9 +79,9 @@ const privileges = message('Privileges', {
     1,
     'CredentialSpec',
     message('CredentialSpec', {
-      config: field(1, 'Config', text),
-      file: field(2, 'File', text),
-      registry: field(3, 'Registry', text),
+      config: field(1, 'Config', text, { always: true }),
+      file: field(2, 'File', text, { always: true }),
+      registry: field(3, 'Registry', text, { always: true }),
     }),
   ),
   seLinux: part(
@@ -89,10 +89,10 @@ const privileges = message('Privileges', {
     'SELinuxContext',
     message('SeLinuxOptions', {
       disable: field(1, 'Disable', flag, { always: true }),
-      user: field(2, 'User', text),
-      role: field(3, 'Role', text),
-      type: field(4, 'Type', text),
-      level: field(5, 'Level', text),
+      user: field(2, 'User', text, { always: true }),
+      role: field(3, 'Role', text, { always: true }),
+      type: field(4, 'Type', text, { always: true }),
+      level: field(5, 'Level', text, { always: true }),
     }),
   ),
   seccomp: optional(
@@ -215,8 +215,7 @@ export const containerSpec = message('ContainerSpec', {
   dir: field(7, 'Dir', text),
   user: field(8, 'User', text),
   groups: field(9, 'Groups', texts),
-  /** Shown even if it is empty, like `dns`: Docker's clients always send both, so templates read them. */
-  privileges: part(26, 'Privileges', privileges, { always: true }),
+  privileges: part(26, 'Privileges', privileges),
   /** Absent: the daemon's default. */
   init: optional(20, 'Init', flag),
   /** `SIGTERM`. Empty for the image's. */
@@ -232,6 +231,7 @@ export const containerSpec = message('ContainerSpec', {
   healthCheck: part(15, 'Healthcheck', healthCheck),
   /** Lines of /etc/hosts: `IP name [alias...]`. */
   hosts: field(16, 'Hosts', listOf(textOf(hostLine))),
+  /** Shown even if it is empty: Docker's client always sends it, so templates read it. */
   dns: part(17, 'DNSConfig', dnsConfig, { always: true }),
   secrets: field(18, 'Secrets', listOf(secretReference)),
   configs: field(19, 'Configs', listOf(configReference)),

@@ -9,6 +9,7 @@ import { decodeNetworkSpec } from '../networks/encode.js'
 import { createBody } from '../networks/shape.js'
 import { givenAuth, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
+import { withIsolationOf } from '../services/isolation.js'
 
 const changeRequest: Check<ChangeRequest> = (value, path) => {
   const given = fieldReader(['Secrets', 'Configs', 'Networks', 'Services', 'RemovedServices', 'RegistryAuth'])(
@@ -37,8 +38,10 @@ export function planRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   const plan: Handler = async (exchange) => {
     const control = swarm.control()
     const changes = await exchange.readJson(changeRequest)
+    const stored = new Map((await control.listServices()).map(({ spec }) => [spec.name, spec]))
+    const services = changes.services.map((spec) => withIsolationOf(stored.get(spec.name), spec))
     try {
-      exchange.json(200, encodeChangePlan(await control.plan(changes)))
+      exchange.json(200, encodeChangePlan(await control.plan({ ...changes, services })))
     } catch (thrown) {
       if (kindOf(thrown) !== ErrorKind.unsupported) throw thrown
       throw new StatusError(

@@ -11,14 +11,15 @@ import {
   type UpdateStatus,
 } from '#model/service.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
+import { encodeTaskSpec } from '../tasks/encode-spec.js'
 
 /** A service as the Engine API has it. `counts` adds `ServiceStatus`. */
 export function encodeService(service: Service, counts?: ServiceTaskCounts): SwarmService {
   const { endpoint, updateStatus, jobStatus } = service
   return {
     ...encodeMeta(service.id, service.meta),
-    Spec: serviceSpec.toJson(service.spec),
-    ...(service.previousSpec && { PreviousSpec: serviceSpec.toJson(service.previousSpec) }),
+    Spec: encodeSpec(service.spec),
+    ...(service.previousSpec && { PreviousSpec: encodeSpec(service.previousSpec) }),
     Endpoint: endpoint
       ? {
           Spec: endpointSpec.toJson(endpoint.spec),
@@ -36,6 +37,10 @@ export function encodeService(service: Service, counts?: ServiceTaskCounts): Swa
       ServiceStatus: { RunningTasks: counts.running, DesiredTasks: counts.desired, CompletedTasks: counts.completed },
     }),
   }
+}
+
+function encodeSpec(spec: ServiceSpec): NonNullable<SwarmService['Spec']> {
+  return { ...serviceSpec.toJson(spec), TaskTemplate: encodeTaskSpec(spec.task, spec.labels) }
 }
 
 /** The spec with defaults for missing values: `insertDefaults=true`. */

@@ -7,6 +7,7 @@ import type { Handler, Route } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import type { ApiDeps } from '../backends.js'
 import { encodeService, withDefaults } from './encode.js'
+import { withIsolationOf } from './isolation.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 
@@ -84,7 +85,8 @@ function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
     // Without new credentials, the service keeps its own.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = givenAuth(exchange.headers) ?? known?.task.container?.registryAuth
-    const updated = await control.updateService(service.id, version, withAuth(spec, auth), rollback === 'previous')
+    const wanted = withAuth(withIsolationOf(service.spec, spec), auth)
+    const updated = await control.updateService(service.id, version, wanted, rollback === 'previous')
     const isUnchanged = deepEqual(service.spec, updated.spec)
     exchange.json(200, { Warnings: isUnchanged ? [] : await volumeWarningsOf(control, updated) })
   }

@@ -42,4 +42,5 @@ export interface SwarmIpam {
 
 export type SwarmTask = Omit<Task, 'NetworksAttachments'> & {
   NetworksAttachments?: { Network?: SwarmNetwork; Addresses?: string[] }[]
+  GenericResources?: Task['AssignedGenericResources']
 }

@@ -7,6 +7,7 @@ import { encodeService, withDefaults } from '#api/services/encode.js'
 import { encodeSwarm } from '#api/swarm/encode.js'
 import { encodeBuildCache } from '#api/system/disk-usage.js'
 import { encodeInfo } from '#api/system/handlers.js'
+import { encodeTaskSpec } from '#api/tasks/encode-spec.js'
 import { encodeTask } from '#api/tasks/encode.js'
 import type { ApiVersion } from '#api/versions.js'
 import type { HostConfig } from '#model/engine-api/container.js'
@@ -232,7 +233,18 @@ describe('encoding', () => {
       Placement: placement,
     } = serviceSchema.toJson(serviceSpec('web')).TaskTemplate ?? {}
     assert.deepEqual([resources, placement], [{ Limits: {}, Reservations: {} }, {}])
-    assert.deepEqual([container?.Privileges, container?.DNSConfig], [{ NoNewPrivileges: false }, {}])
+    assert.deepEqual(container?.DNSConfig, {})
+  })
+
+  it('has empty privileges only for services of stacks, whose clients send them', () => {
+    const privilegesOf = (labels: Record<string, string>): unknown =>
+      encodeTaskSpec(serviceSpec('web').task, labels).ContainerSpec?.Privileges
+    assert.equal(privilegesOf({ 'com.docker.stack.namespace': 'shop' }), undefined)
+    assert.deepEqual(privilegesOf({ 'com.docker.stack.image': 'web' }), {
+      CredentialSpec: null,
+      SELinuxContext: null,
+      NoNewPrivileges: false,
+    })
   })
 })
 
