@@ -1,7 +1,7 @@
 import { assert } from '#base/assert.js'
 import { UpdateOrder, type Service } from '#model/service.js'
+import { labelOf } from '#model/spread-preference.js'
 import { TaskState } from '#model/task-state.js'
-import { labelOf } from '../../scheduler/preference.js'
 import { endOverlap } from '../overlap.js'
 import type { Plan, ServiceView, Step } from '../plan.js'
 import { updatableTasks } from '../restart/policy.js'

@@ -1,4 +1,4 @@
-import type { Node } from '#model/node.js'
+import type { Node } from './node.js'
 
 const nodeLabels = 'node.labels.'
 const engineLabels = 'engine.labels.'
