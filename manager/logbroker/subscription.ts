@@ -2,7 +2,7 @@ import { notFound } from '#base/errors.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import { LogPositions } from '#model/log-positions.js'
 import type { Task } from '#model/task.js'
-import { isTerminal } from '#model/task-state.js'
+import { isTerminal, TaskState } from '#model/task-state.js'
 import type { SubscriptionMessage } from '#wire/logbroker-service.js'
 import type { ReadTx } from '../store/store.js'
 import { Channel } from './channel.js'
@@ -65,7 +65,9 @@ export class LogSubscription {
   include(task: Task, isNew = false): string[] {
     const { nodeId } = task
     if (nodeId === '') {
-      if (!this.options.follow) this.reasons.set(task.id, `task ${task.id} has not been scheduled`)
+      // A task that was given up before it had a node has no log that could be missing.
+      const isAwaited = task.desiredState <= TaskState.complete && !this.options.follow
+      if (isAwaited) this.reasons.set(task.id, `task ${task.id} has not been scheduled`)
       return []
     }
     if (this.open.has(nodeId)) return []

@@ -1,7 +1,7 @@
 import type { Timer } from '#base/clock.js'
 import { defaults } from '#model/defaults.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
+import { isWithdrawn, waitsForStartOrder, type Task } from '#model/task.js'
 import type { Service } from '#model/service.js'
 import { batch } from '../store/batch.js'
 import type { Steps } from '../store/steps.js'
@@ -63,6 +63,8 @@ class TaskReaper implements LoopHandler {
   private readonly orphanedServices = new Set<string>()
   /** Tasks that should stop on nodes that no longer exist, so nobody will report it. */
   private readonly strays = new Set<string>()
+  /** Tasks that were given up while they waited for a node or an address. Nobody else will end them. */
+  private readonly withdrawn = new Set<string>()
   private timer: Timer | undefined
   private slotsDue = false
   /** How many of the dirty slots the last check has left for the next one. */
@@ -79,6 +81,7 @@ class TaskReaper implements LoopHandler {
     this.leaving.clear()
     this.orphanedServices.clear()
     this.strays.clear()
+    this.withdrawn.clear()
     this.checking = undefined
   }
 
@@ -138,6 +141,7 @@ class TaskReaper implements LoopHandler {
   async run(): Promise<void> {
     await this.releaseServices()
     await this.orphanStrays()
+    await this.endWithdrawn()
     const doomed = this.takeGone()
     if (!this.checking && (this.slotsDue || this.dirty.size - this.repeated > dirtySlotsMax)) {
       this.checking = this.dirty.entries()
@@ -162,6 +166,7 @@ class TaskReaper implements LoopHandler {
     // An attachment of a container has no history.
     const attachmentOver = task.spec.attachment !== undefined && task.status.state >= TaskState.complete
     if (task.desiredState === TaskState.remove || attachmentOver) this.leaving.add(task.id)
+    else if (isWithdrawn(task) && task.serviceId !== '') this.withdrawn.add(task.id)
     const stopping =
       task.nodeId !== '' && task.desiredState > TaskState.complete && task.status.state <= TaskState.running
     if (stopping && !this.deps.store.view().get('node', task.nodeId)) this.strays.add(task.id)
@@ -210,6 +215,20 @@ class TaskReaper implements LoopHandler {
         message: 'node removed',
       }
       tx.update('task', { ...task, status })
+    })
+  }
+
+  /** Such a task stays in the history only if it tells why it could not start. */
+  private async endWithdrawn(): Promise<void> {
+    const ids = [...this.withdrawn]
+    this.withdrawn.clear()
+    const timestampMs = this.deps.clock.nowMs()
+    await batch(this.deps.store, ids, (tx, id) => {
+      const task = tx.get('task', id)
+      if (!task || !isWithdrawn(task)) return
+      if (task.status.err === '' || task.status.message === waitsForStartOrder) return tx.remove('task', id)
+      const ended = { state: TaskState.shutdown, timestampMs, appliedAtMs: timestampMs, message: 'shutdown' }
+      tx.update('task', { ...task, status: { ...task.status, ...ended } })
     })
   }
 

@@ -131,6 +131,14 @@ describe('the log broker', () => {
     )
   })
 
+  it('misses no log of a task that was given up before it had a node', async () => {
+    await broker.addTask('t1', '')
+    await broker.store.update((tx) => tx.update('task', { ...tx.get('task', 't1')!, desiredState: TaskState.shutdown }))
+    const logs = broker.logs(web, once)
+    await broker.clock.advance(2_000)
+    assert.deepEqual([logs.done, logs.failure], [true, undefined])
+  })
+
   it('waits for a ready node that has not connected yet', async () => {
     await broker.addTask('t1', 'n1')
     const logs = broker.logs(web, once)

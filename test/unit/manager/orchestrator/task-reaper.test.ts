@@ -4,11 +4,36 @@ import { seededRng } from '#base/rng.js'
 import { defaultClusterSpec } from '#model/defaults.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
+import { pendingScheduling, waitsForStartOrder } from '#model/task.js'
 import { taskReaperLoop } from '#manager/orchestrator/task-reaper.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { cluster, node, service, task } from '#test/support/objects.js'
 
 describe('task reaper', () => {
+  it('leaves no task pending that was given up, and keeps one that says why it had no node', async () => {
+    const { store, clock, ids } = createTestStore()
+    const givenUp = (id: string, message: string, err: string) =>
+      task(id, {
+        serviceId: 'web' as ServiceId,
+        desiredState: TaskState.shutdown,
+        status: { state: TaskState.pending, timestampMs: 0, message, err, ports: [], appliedBy: '' },
+      })
+    await store.update((tx) => {
+      tx.create('service', service('web'))
+      tx.create('task', givenUp('early', pendingScheduling, ''))
+      tx.create('task', givenUp('held', waitsForStartOrder, 'waits until db is healthy'))
+      tx.create('task', givenUp('large', pendingScheduling, 'no suitable node'))
+    })
+    await using loop = taskReaperLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
+    loop.start()
+    await clock.advance(1_000)
+    const left = store.view().list('task')
+    assert.deepEqual(
+      left.map(({ id, status }) => [id, status.state, status.err]),
+      [['large', TaskState.shutdown, 'no suitable node']],
+    )
+  })
+
   it('cuts the history of a slot later if several of its tasks still run', async () => {
     const { store, clock, ids } = createTestStore()
     const spec = defaultClusterSpec()
