@@ -2,7 +2,7 @@ import type { Node } from '#model/node.js'
 import { StartCondition, UpdateState, type Service, type ServiceDependency } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { groupBySlot, isWanted } from '../slots.js'
+import { byCreation, groupBySlot, isJob, isWanted } from '../slots.js'
 import { isTaskDirty } from '../task-factory.js'
 
 /** The state that decides whether a service is ready for those that depend on it. */
@@ -28,9 +28,31 @@ export function unmetDependencies(service: Service, view: DependencyView): strin
   const shown = unmet.map(({ service: name, condition }) => {
     // Within a stack, services have the names of its file.
     const short = namespace !== undefined && name.startsWith(`${namespace}_`) ? name.slice(namespace.length + 1) : name
-    return `${short} ${words[condition]}`
+    const other = view.service(name)
+    const setback = other && setbackOf(other)
+    return `${short} ${words[condition]}${setback ? ` (its update ${setback}: deploy or update it again)` : ''}`
   })
   return `waits until ${shown.join(' and ')}`
+}
+
+/**
+ * How far the tasks that should run are of the service's spec already. Those in the history do not count: a return to
+ * an earlier spec is an update like any other.
+ */
+export function rolloutProgress(service: Service, view: DependencyView): 'none' | 'part' | 'whole' {
+  if (isJob(service)) return 'none'
+  const tasks = view.tasks(service.id)
+  // The tasks may all have ended for good.
+  const wanted = tasks.some(isWanted) ? tasks.filter(isWanted) : [...tasks].sort(byCreation).slice(-1)
+  const current = wanted.filter((task) => !isTaskDirty(service, task, view.node(task.nodeId)))
+  if (!current.some(({ status }) => status.state >= TaskState.assigned)) return 'none'
+  return current.length === wanted.length ? 'whole' : 'part'
+}
+
+/** Why the service does not run the version that it was last given. */
+function setbackOf({ updateStatus }: Service): string | undefined {
+  if (updateStatus?.state === UpdateState.paused) return 'is paused'
+  return updateStatus?.state.startsWith('rollback') ? 'was rolled back' : undefined
 }
 
 function isMet({ service: name, condition, optional }: ServiceDependency, view: DependencyView): boolean {
@@ -39,6 +61,7 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
   const tasks = view.tasks(service.id)
   const { mode } = service.spec
   if (mode.kind === 'replicated' && mode.replicas === 0) return true
+  if (setbackOf(service)) return false
   if (condition !== StartCondition.completed && !isRolledOut(service, tasks, view)) return false
   const { jobIteration } = service.jobStatus ?? {}
   const current = tasks.filter(
@@ -51,14 +74,15 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
     return (
       slots >= (condition === StartCondition.completed ? mode.totalCompletions : Math.min(1, mode.totalCompletions))
     )
-  // On the nodes that have a task.
-  return slots > 0 && slots >= groupBySlot(service, current.filter(isWanted)).size
+  // On the nodes that have a task, also one of the version before.
+  const placed = tasks.filter((task) => task.jobIteration === jobIteration && isWanted(task))
+  return slots > 0 && slots >= groupBySlot(service, placed).size
 }
 
 /** Whether the tasks are of the current spec. A tolerated failure may leave others behind. */
 function isRolledOut(service: Service, tasks: readonly Task[], view: DependencyView): boolean {
   const state = service.updateStatus?.state
-  if (state !== undefined) return state === UpdateState.completed || state === UpdateState.rollbackCompleted
+  if (state !== undefined) return state === UpdateState.completed
   return !tasks.some((task) => isWanted(task) && isTaskDirty(service, task, view.node(task.nodeId)))
 }
 

@@ -1,11 +1,10 @@
-import { deepEqual, taskSpecsEqual } from '#model/equality.js'
+import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
-import { TaskState } from '#model/task-state.js'
+import { isPlaced } from '#model/task.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
-import { isJob } from '../slots.js'
-import { unmetDependencies, type DependencyView } from './conditions.js'
+import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
 import { hookOf, jobName, jobSpec, outcomeOf, ownerOf } from './pre-start.js'
 
 /**
@@ -72,30 +71,27 @@ class StartOrderLoop implements LoopHandler {
     if (!service || service.pendingDelete) return this.removeJobOf(tx, id)
     if (!this.followers.has(id)) return
     if (mayStart(service, service.specVersion)) return this.followUpdates(tx, service)
-    const order: StartOrder = service.startOrder ?? { waitsFor: '', followed: {} }
-    const ready = (): void => {
+    const order = this.orderOf(tx, service)
+    const ready = (followed: StartOrder['followed']): void => {
       this.removeJobOf(tx, id)
-      const followed = { ...order.followed, ...this.versions(tx, service) }
       this.write(tx, service, { readyVersion: service.specVersion, waitsFor: '', followed })
     }
-    // Nothing is rolled out: the spec differs in its labels or its number of tasks only.
-    if (this.runsAlready(tx, service)) return ready()
+    const begun = rolloutProgress(service, viewOf(tx))
+    // Nothing is rolled out: the spec differs in its labels or its number of tasks only. So the tasks have yet to
+    // follow an update that a dependency got in the same deployment.
+    if (begun === 'whole') return ready({ ...this.versions(tx, service), ...order.followed })
     const waitsFor = unmetDependencies(service, viewOf(tx))
     if (waitsFor !== undefined) return this.write(tx, service, { ...order, waitsFor })
-    if (!this.runHooks(tx, service, order)) return
-    ready()
+    if (begun === 'none' && !this.runHooks(tx, service, order)) return
+    ready({ ...order.followed, ...this.versions(tx, service) })
   }
 
-  private runsAlready(tx: ReadTx, service: Service): boolean {
-    if (isJob(service)) return false
-    return tx
-      .tasksByService(service.id)
-      .some(
-        ({ status, spec }) =>
-          status.state >= TaskState.assigned &&
-          deepEqual(spec.placement, service.spec.task.placement) &&
-          taskSpecsEqual(spec, service.spec.task),
-      )
+  /** The versions that have run may start again, also those from before the service depended on anything. */
+  private orderOf(tx: ReadTx, { id, specVersion, startOrder = { waitsFor: '', followed: {} } }: Service): StartOrder {
+    let readyVersion = startOrder.readyVersion ?? -1
+    for (const task of tx.tasksByService(id))
+      if (task.specVersion < specVersion && isPlaced(task)) readyVersion = Math.max(readyVersion, task.specVersion)
+    return readyVersion < 0 ? startOrder : { ...startOrder, readyVersion }
   }
 
   /** Runs `pre_start`, one command after the other, each as a job. Returns whether all have succeeded. */

@@ -29,6 +29,10 @@ export class DependencyWatch {
         if (nowMs - this.beganMs >= waitingMaxMs) return { text: `it waits for ${name}: there is no such service` }
         continue
       }
+      const { State: state = '', Message: message = '' } = service.UpdateStatus ?? {}
+      if (state === 'paused') return { text: `it waits for ${name}: ${message}` }
+      if (state.startsWith('rollback'))
+        return { text: `it waits for ${name}, which was rolled back: deploy or update ${name} again` }
       const tasks = await this.api.tasks.list({ service: [service.ID ?? name], '_up-to-date': ['true'] })
       const other = { ...snapshot, service, tasks }
       for (const further of awaitedBy(other)) names.add(further)
