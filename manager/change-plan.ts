@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { createHmac } from 'node:crypto'
 import { messageOf } from '#base/errors.js'
 import type { ChangePlan, ChangeRequest, PlannedChange } from '#model/change-plan.js'
 import type { Control } from '#model/control.js'
@@ -61,14 +61,16 @@ export async function planChanges(deps: ControlDeps, request: ChangeRequest): Pr
   }
   changes.push(...(await new Forecast(before, store.view(), deps).changes()))
   // Versions tell that somebody else has changed a service since, even if the changes to make are the same.
-  const bases = changes.map(({ kind, name }) => (kind === 'service' ? before.byName(kind, name)?.specVersion : 0))
+  const bases = changes.map(({ kind, name }) =>
+    kind === 'service' ? before.byName(kind, name)?.specVersion : before.byName(kind, name)?.id,
+  )
   // Credentials differ after each login to some registries.
   const services = request.services.map((spec) => ({ ...spec, task: withoutCredentials(spec.task) }))
-  const id = createHash('sha256')
-    .update(JSON.stringify([changes, bases, errors, services]))
-    .digest('hex')
-    .slice(0, 12)
-  return { id, changes, errors }
+  // The id covers the content of secrets, and ends up in logs: without the key nobody can test guesses against it.
+  const digest = createHmac('sha256', before.list('cluster')[0]?.rootCa.joinTokens.manager ?? '')
+  digest.update(JSON.stringify([changes, bases, errors, services]))
+  for (const { data } of [...request.secrets, ...request.configs]) digest.update(`${data.length} `).update(data)
+  return { id: digest.digest('hex').slice(0, 12), changes, errors }
 }
 
 /** Returns the id that the name has then. */

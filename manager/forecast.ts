@@ -2,21 +2,21 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 import type { PlannedChange } from '#model/change-plan.js'
-import { defaultUpdateConfig } from '#model/defaults.js'
 import { deepEqual } from '#model/equality.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { AddressForecast } from './address-forecast.js'
 import { volumeRisksOf } from './control/volume-warnings.js'
-import { exclusionReason } from './orchestrator/global/reconcile.js'
-import { unmetDependencies } from './orchestrator/start-order/conditions.js'
-import { groupBySlot, isGlobal, isJob, isWanted, slotKey, type Slot } from './orchestrator/slots.js'
-import { isTaskDirty, newTask, type Place } from './orchestrator/task-factory.js'
+import { rolloutProgress, unmetDependencies, type DependencyView } from './orchestrator/start-order/conditions.js'
+import { groupBySlot, isGlobal, type Slot } from './orchestrator/slots.js'
+import { newTask, type Place } from './orchestrator/task-factory.js'
+import { rolloutConfigOf } from './orchestrator/update/order.js'
 import { NodeSet } from './scheduler/node-set.js'
 import { defaultFilters } from './scheduler/pipeline.js'
 import { confirm, place } from './scheduler/place.js'
 import { specDifferences } from './spec-differences.js'
 import type { ReadTx } from './store/store.js'
+import { foretellTasks, isLive, type TaskChanges } from './task-forecast.js'
 
 /** Tasks that are placed before others get their turn. */
 const placedMax = 50
@@ -43,101 +43,50 @@ export class Forecast {
     const byName = (a: Service, b: Service): number => (a.spec.name < b.spec.name ? -1 : 1)
     for (const service of this.before.list('service').sort(byName)) {
       if (this.after.get('service', service.id)) continue
-      const stopped = this.wanted(service)
+      const stopped = this.before.tasksByService(service.id).filter(isLive)
       for (const task of stopped) this.end(task)
       this.addresses.removeService(service)
-      changes.push(this.change(service, 'remove', { stopped: stopped.length }))
+      changes.push(this.change(service, 'remove', { stopped: groupBySlot(service, stopped).size }))
     }
-    for (const service of this.after.list('service').sort(byName)) {
-      const old = this.before.get('service', service.id)
-      if (!old) {
-        const withoutAddress = this.addresses.addService(service)
-        const { count, problem } = await this.start(service, this.freePlaces(service, []))
-        const waitsFor = count > 0 ? this.waitsFor(service) : ''
-        changes.push(this.change(service, 'create', { started: count, problem: withoutAddress || problem, waitsFor }))
-      } else if (!deepEqual(old.spec, service.spec)) changes.push(await this.update(old, service))
+    const foretold = [...foretellTasks(this.before, this.after, this.deps).values()]
+    for (const tasks of foretold.sort((a, b) => byName(a.service, b.service))) {
+      const old = this.before.get('service', tasks.service.id)
+      const { service, started, stopped, replaced } = tasks
+      const isIdle = started.length + stopped.length + replaced.length === 0
+      if (!isIdle || !deepEqual(old?.spec, service.spec)) changes.push(await this.apply(old, tasks))
     }
     return changes
   }
 
-  private async update(old: Service, service: Service): Promise<PlannedChange> {
-    const differences = specDifferences(old.spec, service.spec)
-    const withoutAddress = this.addresses.addService(service)
-    if (isJob(service)) {
-      const { count, problem } = await this.start(service, this.freePlaces(service, []))
-      const counts = { started: count, stopped: this.wanted(old).length, differences }
-      return this.change(service, 'update', {
-        ...counts,
-        problem: withoutAddress || problem,
-        waitsFor: this.waitsFor(service),
-      })
-    }
-    const slots = [...groupBySlot(service, this.wanted(service))]
+  private async apply(old: Service | undefined, tasks: TaskChanges): Promise<PlannedChange> {
+    const { service, started, stopped, replaced } = tasks
+    let problem = this.addresses.addService(service)
+    for (const task of stopped) this.end(task)
+    for (const where of started) problem ||= await this.place(service, where)
+    for (const slot of replaced) problem ||= await this.replace(service, slot)
     const { mode } = service.spec
-    const kept =
-      mode.kind === 'replicated' ? slots.slice(0, mode.replicas) : slots.filter(([id]) => this.mayRun(service, id))
-    const surplus = slots.filter((slot) => !kept.includes(slot)).flatMap(([, tasks]) => tasks)
-    for (const task of surplus) this.end(task)
-    const dirty = kept.flatMap(([, tasks]) => (tasks.some((task) => this.isDirty(service, task)) ? [tasks] : []))
-    const problems: string[] = []
-    for (const slot of dirty) problems.push(await this.replace(service, slot))
-    const { count, problem } = await this.start(
-      service,
-      this.freePlaces(
-        service,
-        kept.map(([key]) => key),
-      ),
-    )
     // Where tasks of this version run already, others follow at once.
-    const isNew = dirty.length > 0 || (count > 0 && slots.length === 0)
-    return this.change(service, 'update', {
-      differences,
-      replaced: dirty.length,
-      started: count,
-      stopped: surplus.length,
-      problem: withoutAddress || (problems.find((one) => one !== '') ?? problem),
+    const isNew = started.length + replaced.length > 0 && rolloutProgress(service, this.dependencyView()) !== 'whole'
+    return this.change(service, old ? 'update' : 'create', {
+      differences: old ? [...specDifferences(old.spec, service.spec), ...otherCauses(old, tasks)] : [],
+      replaced: replaced.length,
+      // The other tasks of a job follow when the first ones have completed.
+      started: mode.kind === 'replicatedJob' && started.length > 0 ? mode.totalCompletions : started.length,
+      stopped: groupBySlot(service, stopped).size,
+      problem,
       waitsFor: isNew ? this.waitsFor(service) : '',
     })
   }
 
-  /** Places the task that replaces a slot. Returns why there is no node for it. */
+  /** Places the task that replaces a slot, in the room of the old one if need be. Returns why there is no node for it. */
   private async replace(service: Service, slot: Slot): Promise<string> {
     const [task] = slot
     if (!task) return ''
-    const where = isGlobal(service) ? { nodeId: task.nodeId } : { slot: task.slot }
-    // With no room for both, the old task stops first.
-    if (startsFirst(service) && (await this.place(service, where)) === '') {
-      for (const old of slot) this.end(old)
-      return ''
-    }
     for (const old of slot) this.end(old)
-    return this.place(service, where)
-  }
-
-  private async start(service: Service, places: readonly Place[]): Promise<{ count: number; problem: string }> {
-    let problem = ''
-    for (const where of places) problem ||= await this.place(service, where)
-    return { count: places.length, problem }
-  }
-
-  /** The slots or nodes on which the service has to start a task. */
-  private freePlaces(service: Service, taken: readonly string[]): Place[] {
-    const { mode } = service.spec
-    if (isGlobal(service)) {
-      const nodes = this.after.list('node').filter(({ id }) => !taken.includes(id) && this.mayRun(service, id))
-      return nodes.map(({ id }) => ({ nodeId: id }))
-    }
-    const wanted =
-      mode.kind === 'replicated'
-        ? mode.replicas
-        : mode.kind === 'replicatedJob'
-          ? Math.min(mode.maxConcurrent || mode.totalCompletions, mode.totalCompletions)
-          : 0
-    return Array.from({ length: Math.max(0, wanted - taken.length) }, (_, at) => ({ slot: taken.length + at + 1 }))
-  }
-
-  private mayRun(service: Service, nodeId: string): boolean {
-    return exclusionReason({ service }, this.after.get('node', nodeId)) === undefined
+    const problem = await this.place(service, isGlobal(service) ? { nodeId: task.nodeId } : { slot: task.slot })
+    // Then the old task runs on.
+    if (problem !== '') for (const old of slot) this.nodes.setTask(old)
+    return problem
   }
 
   private async place(service: Service, where: Place): Promise<string> {
@@ -172,24 +121,17 @@ export class Forecast {
 
   /** Conditions for the start of new tasks: `waits until db is healthy`. */
   private waitsFor(service: Service): string {
-    const unmet = unmetDependencies(service, {
-      service: (name) => this.after.byName('service', name),
-      tasks: (id) => this.before.tasksByService(id),
-      node: (id) => (id === '' ? undefined : this.before.get('node', id)),
-    })
+    const unmet = unmetDependencies(service, this.dependencyView())
     if ((service.spec.before?.preStart ?? []).length === 0) return unmet ?? ''
     return `${unmet === undefined ? 'waits until' : `${unmet} and`} its pre_start has completed`
   }
 
-  private wanted(service: Service): Task[] {
-    return this.before
-      .tasksByService(service.id)
-      .filter(isWanted)
-      .sort((a, b) => (slotKey(service, a) < slotKey(service, b) ? -1 : 1))
-  }
-
-  private isDirty(service: Service, task: Task): boolean {
-    return isTaskDirty(service, task, task.nodeId === '' ? undefined : this.before.get('node', task.nodeId))
+  private dependencyView(): DependencyView {
+    return {
+      service: (name) => this.after.byName('service', name),
+      tasks: (id) => this.before.tasksByService(id),
+      node: (id) => (id === '' ? undefined : this.before.get('node', id)),
+    }
   }
 
   private change(
@@ -197,18 +139,22 @@ export class Forecast {
     action: PlannedChange['action'],
     counts: Partial<Pick<PlannedChange, 'differences' | 'replaced' | 'started' | 'stopped' | 'problem' | 'waitsFor'>>,
   ): PlannedChange {
-    const { name, task, update = defaultUpdateConfig } = service.spec
+    const { name, task } = service.spec
+    const { parallelism, order } = rolloutConfigOf(service)
     const { differences = [], replaced = 0, started = 0, stopped = 0, problem = '', waitsFor = '' } = counts
     return {
       ...{ kind: 'service', name, action, differences, replaced, started, stopped, problem, waitsFor },
       warnings: action === 'remove' ? [] : volumeRisksOf(this.after, service),
-      parallelism: update.parallelism,
-      startFirst: startsFirst(service),
+      parallelism,
+      startFirst: order === UpdateOrder.startFirst,
       hasVolumes: replaced + stopped > 0 && (task.container?.mounts ?? []).some(({ type }) => type === 'volume'),
     }
   }
 }
 
-function startsFirst({ spec }: Service): boolean {
-  return spec.update?.order === UpdateOrder.startFirst
+/** Why tasks start or are replaced, other than for a difference of the specs. */
+function otherCauses(old: Service, { service, replaced, follows }: TaskChanges): string[] {
+  if (follows !== undefined) return [`restarts after ${follows}`]
+  if (old.jobStatus?.jobIteration !== service.jobStatus?.jobIteration) return ['runs again']
+  return replaced.length > 0 && deepEqual(old.spec, service.spec) ? ['goes on with its update'] : []
 }

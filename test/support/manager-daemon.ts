@@ -8,6 +8,8 @@ export interface ManagerDaemon extends AsyncDisposable {
   host: string
   manager: TestManager
   control: Control
+  /** The fakes of everything but the swarm. */
+  backends: ReturnType<typeof fakeDeps>
 }
 
 /** `around` may replace the control API that clients reach. */
@@ -26,6 +28,7 @@ export async function startManagerDaemon(
     host: daemon.host,
     manager,
     control,
+    backends: deps,
     async [Symbol.asyncDispose]() {
       await daemon[Symbol.asyncDispose]()
       await manager[Symbol.asyncDispose]()

@@ -9,13 +9,18 @@ import { decodeNetworkSpec } from '../networks/encode.js'
 import { createBody } from '../networks/shape.js'
 import { givenAuth, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
-import { withIsolationOf } from '../services/isolation.js'
+import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 
 const changeRequest: Check<ChangeRequest> = (value, path) => {
-  const given = fieldReader(['Secrets', 'Configs', 'Networks', 'Services', 'RemovedServices', 'RegistryAuth'])(
-    value,
-    path,
-  )
+  const given = fieldReader([
+    'Secrets',
+    'Configs',
+    'Networks',
+    'Services',
+    'RemovedServices',
+    'RolledBackServices',
+    'RegistryAuth',
+  ])(value, path)
   const list = <T>(name: string, item: Check<T>): T[] => orNull(listOf(item), [])(given[name] ?? null, name)
   const auth = orNull(mapOf(text), {})(given['RegistryAuth'] ?? null, 'RegistryAuth')
   return {
@@ -26,22 +31,27 @@ const changeRequest: Check<ChangeRequest> = (value, path) => {
       withAuth(spec, givenAuth({ 'x-registry-auth': own(auth, spec.name) })),
     ),
     removedServices: list('RemovedServices', text),
+    rolledBackServices: list('RolledBackServices', text),
   }
 }
 
 /**
  * Not in Docker's API: `POST /skep/v1/plan` with the specs of objects to create or update, and the names of services to
  * remove, answers with a `ChangePlan` and changes nothing. `RegistryAuth` has the credentials for services by their names,
- * as `X-Registry-Auth` has them.
+ * as `X-Registry-Auth` has them. `RolledBackServices` names the services whose change is a rollback.
  */
-export function planRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+export function planRoutes(deps: Pick<ApiDeps, 'swarm'> & CompletionDeps): Route[] {
   const plan: Handler = async (exchange) => {
-    const control = swarm.control()
+    const control = deps.swarm.control()
     const changes = await exchange.readJson(changeRequest)
     const stored = new Map((await control.listServices()).map(({ spec }) => [spec.name, spec]))
-    const services = changes.services.map((spec) => withIsolationOf(stored.get(spec.name), spec))
+    const completed = await Promise.all(changes.services.map((spec) => completeSpec(deps, spec, stored.get(spec.name))))
+    const warningsOf = new Map(completed.map(({ spec, warnings }) => [spec.name, warnings]))
     try {
-      exchange.json(200, encodeChangePlan(await control.plan({ ...changes, services })))
+      const made = await control.plan({ ...changes, services: completed.map(({ spec }) => spec) })
+      for (const change of made.changes)
+        if (change.kind === 'service') change.warnings = [...change.warnings, ...(warningsOf.get(change.name) ?? [])]
+      exchange.json(200, encodeChangePlan(made))
     } catch (thrown) {
       if (kindOf(thrown) !== ErrorKind.unsupported) throw thrown
       throw new StatusError(

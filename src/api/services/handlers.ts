@@ -4,16 +4,17 @@ import { serviceSpec, type Service } from '#model/service.js'
 import type { Filters } from '../filters.js'
 import { givenAuth, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
-import type { SwarmBackend } from '../swarm/backend.js'
 import type { ApiDeps } from '../backends.js'
+import { completeSpec, type CompletionDeps } from './completed-spec.js'
 import { encodeService, withDefaults } from './encode.js'
-import { withIsolationOf } from './isolation.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 
-export function serviceRoutes({ swarm, randomName }: Pick<ApiDeps, 'swarm' | 'randomName'>): Route[] {
-  const handlers = serviceHandlers(swarm, randomName)
-  const logs = serviceLogHandlers(swarm)
+type Deps = Pick<ApiDeps, 'swarm' | 'randomName'> & CompletionDeps
+
+export function serviceRoutes(deps: Deps): Route[] {
+  const handlers = serviceHandlers(deps)
+  const logs = serviceLogHandlers(deps.swarm)
   return [
     { method: 'GET', path: '/services', handle: handlers.list },
     { method: 'POST', path: '/services/create', handle: handlers.create },
@@ -34,7 +35,8 @@ const modeNames = {
   globalJob: 'global-job',
 } as const
 
-function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
+function serviceHandlers(deps: Deps) {
+  const { swarm, randomName } = deps
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
     for (const mode of filters.get('mode')) {
@@ -60,9 +62,10 @@ function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
 
   const create: Handler = async (exchange) => {
     const control = swarm.control()
-    const spec = withAuth(await exchange.readJson(serviceSpec.fromJson), givenAuth(exchange.headers))
+    const sent = withAuth(await exchange.readJson(serviceSpec.fromJson), givenAuth(exchange.headers))
+    const { spec, warnings } = await completeSpec(deps, sent, undefined)
     const created = await control.createService(spec.name === '' ? { ...spec, name: randomName() } : spec)
-    const warnings = await volumeWarningsOf(control, created)
+    warnings.push(...(await volumeWarningsOf(control, created)))
     exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
   }
 
@@ -85,10 +88,10 @@ function serviceHandlers(swarm: SwarmBackend, randomName: () => string) {
     // Without new credentials, the service keeps its own.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = givenAuth(exchange.headers) ?? known?.task.container?.registryAuth
-    const wanted = withAuth(withIsolationOf(service.spec, spec), auth)
+    const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service.spec)
     const updated = await control.updateService(service.id, version, wanted, rollback === 'previous')
-    const isUnchanged = deepEqual(service.spec, updated.spec)
-    exchange.json(200, { Warnings: isUnchanged ? [] : await volumeWarningsOf(control, updated) })
+    if (!deepEqual(service.spec, updated.spec)) warnings.push(...(await volumeWarningsOf(control, updated)))
+    exchange.json(200, { Warnings: warnings })
   }
 
   const remove: Handler = async (exchange) => {

@@ -1,12 +1,14 @@
 import { ErrorKind, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { FileObjectsClient } from '#client/file-objects.js'
 import type { Changes } from '#client/plans.js'
+import type { ChangePlanJson } from '#model/change-plan.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
-import { pinImage, sentAuth } from '../commands/service/registry.js'
+import { keepImage, pinImage, sentAuth } from '../commands/service/registry.js'
 import type { Context } from '../context.js'
+import { isJob } from '../progress/task-states.js'
 import type { StackFile } from './load.js'
 import { DeployedObjects } from './deployed-objects.js'
 import { impliedNames } from './implied-names.js'
@@ -15,6 +17,7 @@ import { imageLabel, ofStack, scoped, stackLabel } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './parts.js'
 import { checkPresentObjects } from './present-objects.js'
 import { pruneServices, pruneUnused } from './prune.js'
+import { inStartOrder } from './service-order.js'
 import { serviceSpec } from './service.js'
 
 export interface DeployOptions {
@@ -26,16 +29,16 @@ export interface DeployOptions {
 type Kind = 'secret' | 'config'
 
 /**
- * Applies a Compose file to the cluster: networks, secrets and configs first, then services by name. Prints each step.
- * Returns the ids of the services, or the exit code if `review` ends it before anything is changed. Throws `invalid` for
- * mistakes in the file, and the daemon's errors.
+ * Applies a Compose file to the cluster: networks, secrets and configs first, then the services, each after those that it
+ * depends on. Prints each step. Returns the names of the services in that order, or the exit code if `review` ends it
+ * before anything is changed. Throws `invalid` for mistakes in the file, and the daemon's errors.
  */
 export async function deployStack(
   context: Context,
   stack: string,
   file: StackFile,
   options: DeployOptions,
-  review: (changes: Changes) => Promise<number | undefined>,
+  review: (changes: Changes) => Promise<number | ChangePlanJson | undefined>,
 ): Promise<string[] | number> {
   const services = Object.entries(file.services)
   const networks = networksOf(file, stack)
@@ -50,9 +53,11 @@ export async function deployStack(
     secrets: byName(secrets),
     configs: byName(configs),
   }
-  const specs = services
-    .flatMap(([key, service]) => mistakes.attemptService(key, service, (one) => serviceSpec(key, one, scope)) ?? [])
-    .sort((a, b) => ((a.Name ?? '') < (b.Name ?? '') ? -1 : 1))
+  const specs = inStartOrder(
+    services.flatMap(
+      ([key, service]) => mistakes.attemptService(key, service, (one) => serviceSpec(key, one, scope)) ?? [],
+    ),
+  )
   mistakes.throwAny()
   await refuseMissingNetworks(context, networks)
   const names = services.map(([key]) => scoped(stack, key))
@@ -67,7 +72,7 @@ export async function deployStack(
   const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
   const targets: Target[] = []
   for (const spec of specs) targets.push(await settleImage(context, spec, there.get(spec.Name ?? ''), options))
-  const code = await review({
+  const plan = await review({
     Secrets: secrets.own,
     Configs: configs.own,
     Networks: networks.own,
@@ -77,21 +82,20 @@ export async function deployStack(
       RegistryAuth: Object.fromEntries(targets.flatMap(({ spec, auth }) => (auth ? [[spec.Name ?? '', auth]] : []))),
     }),
   })
-  if (code !== undefined) return code
+  if (typeof plan === 'number') return plan
 
   const deployed = new DeployedObjects(context, stack)
-  const apply = async (): Promise<string[]> => {
+  const apply = async (): Promise<void> => {
     if (options.prune) await pruneServices(context, stack, new Set(names))
     const data = { stack, services: names, deployed }
     const secretIds = await putData(context, 'secret', secrets, data)
     const configIds = await putData(context, 'config', configs, data)
     await createNetworks(context, stack, networks, deployed)
     for (const spec of specs) referById(spec, secretIds, configIds)
-    return putServices(context, targets, deployed)
+    await putServices(context, targets, deployed, plan)
   }
-  let ids: string[]
   try {
-    ids = await apply()
+    await apply()
   } catch (thrown) {
     await deployed.check(thrown)
     context.stderr.write(deployed.report(wanted))
@@ -99,7 +103,7 @@ export async function deployStack(
   }
   await deployed.check()
   if (options.prune) await pruneUnused(context, stack, new Set(wanted))
-  return ids
+  return specs.map(({ Name: name = '' }) => name)
 }
 
 /** References to secrets or configs, by the file's keys. Their ids are known once they exist, so names stand for them. */
@@ -233,28 +237,34 @@ async function settleImage(
   return { spec, present, unpinned, ...(await sentAuth(context, spec, options.withRegistryAuth)) }
 }
 
-async function putServices(context: Context, targets: readonly Target[], deployed: DeployedObjects): Promise<string[]> {
+async function putServices(
+  context: Context,
+  targets: readonly Target[],
+  deployed: DeployedObjects,
+  plan: ChangePlanJson | undefined,
+): Promise<void> {
   const { api, stdout, stderr } = context
-  const ids: string[] = []
+  const changed =
+    plan && new Set(plan.Changes.flatMap(({ Kind: kind, Name: name }) => (kind === 'service' ? name : [])))
   for (const { spec, present, unpinned, ...auth } of targets) {
     const name = spec.Name ?? ''
     if (!present) {
       stdout.write(`Creating service ${name}\n`)
       const { ID: id = '', Warnings: warnings } = await api.services.create(spec, auth)
       for (const warning of [...(warnings ?? []), ...unpinned]) stderr.write(`${warning}\n`)
-      ids.push(id)
       await deployed.created('service', name, id)
       continue
     }
     const id = present.ID ?? ''
     await deployed.found('service', name)
-    stdout.write(`Updating service ${name} (id: ${id})\n`)
+    // A job runs again, although the plans of 0.1.0 do not say so.
+    const isChanged = !changed || changed.has(name) || isJob(present)
+    stdout.write(isChanged ? `Updating service ${name} (id: ${id})\n` : `Service ${name} is unchanged\n`)
+    // An unchanged spec is sent too. It declares the version wanted that a rollback has restored.
     const { Warnings: warnings } = await api.services.update(id, present.Version?.Index ?? 0, spec, auth)
-    for (const warning of [...(warnings ?? []), ...unpinned]) stderr.write(`${warning}\n`)
-    ids.push(id)
+    for (const warning of [...(warnings ?? []), ...(isChanged ? unpinned : [])]) stderr.write(`${warning}\n`)
     deployed.finished('service', name)
   }
-  return ids
 }
 
 /** Earlier releases wrote the default path of a config as `/site`, docker writes `site`, and both are the same file. */
@@ -278,11 +288,7 @@ async function keepWhatTheFileDoesNotSay(
   task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
   keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)
   const changed = present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
-  if (resolveImage === 'always' || (resolveImage === 'changed' && changed)) return pinImage(context, spec)
-  if (!changed && task.ContainerSpec) {
-    const before = present.Spec?.TaskTemplate
-    task.ContainerSpec.Image = before?.ContainerSpec?.Image ?? ''
-    if (before?.Placement?.Platforms) task.Placement = { ...task.Placement, Platforms: before.Placement.Platforms }
-  }
+  if (resolveImage === 'always' || (resolveImage === 'changed' && changed)) return pinImage(context, spec, present.Spec)
+  if (!changed) keepImage(spec, present.Spec)
   return []
 }

@@ -16,15 +16,16 @@ export interface ReviewOptions {
 
 /**
  * Has the managers check the changes, before any is made. On a terminal it shows the plan, and asks if something would be
- * removed or tasks with volumes replaced. Returns the exit code if the deployment ends here. Throws `invalid` with all
- * reasons why the managers would refuse something, and `conflict` if the plan is not the one that the user has seen.
+ * removed or tasks with volumes replaced. Returns the exit code if the command ends here, and else the plan if the daemon
+ * makes one. Throws `invalid` with all reasons why the managers would refuse something, and `conflict` if the plan is not
+ * the one that the user has seen.
  */
 export async function reviewChanges(
   context: Context,
   changes: Changes,
   { plan: onlyPlan, ifPlan, yes }: ReviewOptions,
-  prefix: string,
-): Promise<number | undefined> {
+  prefix = '',
+): Promise<number | ChangePlanJson | undefined> {
   const { api, stdin, stdout } = context
   let plan: ChangePlanJson
   try {
@@ -43,7 +44,18 @@ export async function reviewChanges(
     throw conflict(
       `this is no longer plan ${ifPlan}: the cluster, the file or an image has changed since. Nothing was changed. The plan is now ${plan.Id}: see it with --plan`,
     )
-  if (yes || ifPlan !== undefined || !stdout.isTTY || !stdin.isTTY || plan.Changes.length === 0) return undefined
+  if (yes || ifPlan !== undefined || !stdout.isTTY || !stdin.isTTY || plan.Changes.length === 0) return plan
   stdout.write(planText(plan, prefix))
-  return !needsConsent(plan) || (await asked(context, 'Deploy this?')) ? undefined : 1
+  return !needsConsent(plan) || (await asked(context, 'Deploy this?')) ? plan : 1
+}
+
+/** The review for a command that makes a plan only on request. Returns the exit code if the command ends here. */
+export async function reviewOnRequest(
+  context: Context,
+  changes: Changes,
+  { plan, 'if-plan': ifPlan }: { plan: boolean; 'if-plan'?: string | undefined },
+): Promise<number | undefined> {
+  if (!plan && ifPlan === undefined) return undefined
+  const result = await reviewChanges(context, changes, { plan, ifPlan, yes: true })
+  return typeof result === 'number' ? result : undefined
 }

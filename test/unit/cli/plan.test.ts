@@ -12,7 +12,7 @@ services:
     image: x:${web}
     volumes: [data:/data]
     configs: [site]
-    deploy: {replicas: 6, update_config: {order: start-first}}
+    deploy: {replicas: 6, labels: {skep.volume-policy: fresh}, update_config: {order: start-first}}
   db: {image: "x:1", deploy: {labels: {tier: back}}}
 ${more}
 configs: {site: {content: one}}

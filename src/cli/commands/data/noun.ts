@@ -17,6 +17,8 @@ import {
 } from '../../formatter.js'
 import { followAll } from '../../progress/converge.js'
 import { labelsOf } from '../../options/key-value.js'
+import { planFlags } from '../../plan-flags.js'
+import { reviewOnRequest } from '../../stack/review.js'
 import { naturalOrder } from '../../table.js'
 import { ago, goTimeOf } from '../../units.js'
 import { labelsText } from '../container/ls.js'
@@ -114,13 +116,17 @@ function updateVerb(kind: Kind) {
     maxArgs: 2,
     flags: {
       detach: flag.bool('Exit immediately instead of waiting for the services to converge', { short: 'd' }),
+      ...planFlags,
       quiet: flag.bool('Suppress progress output', { short: 'q' }),
     },
     async run({ context, args: [ref = '', file], flags }) {
       const data = await content(context.stdin, file, kind)
       const client: FileObjectsClient<Secret | Config, SecretSpec> = clientOf(context, kind)
       const { ID: id = '', Version: version, Spec: spec } = await client.inspect(ref)
-      const now = await client.change(id, version?.Index ?? 0, { ...spec, Data: data })
+      const next = { ...spec, Data: data }
+      const code = await reviewOnRequest(context, kind === 'secret' ? { Secrets: [next] } : { Configs: [next] }, flags)
+      if (code !== undefined) return code
+      const now = await client.change(id, version?.Index ?? 0, next)
       context.stdout.write(`${ref}\n`)
       if (now === id) {
         context.stderr.write(`The ${kind} has this content already\n`)
@@ -133,7 +139,7 @@ function updateVerb(kind: Kind) {
         ? 0
         : followAll(
             context,
-            updated.map(({ ID: service = '' }) => service),
+            updated.map(({ Spec: service }) => service?.Name ?? ''),
             flags.quiet,
           )
     },

@@ -1,4 +1,5 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { isPinnedForm, keptDigestWarning } from '#model/pinned-image.js'
 import type { Context } from '../../context.js'
 import { registryAuthOf } from '../../credentials/store.js'
 import { familiarName, splitReference } from '../../image-name.js'
@@ -7,10 +8,11 @@ const digestPattern = /^sha256:[0-9a-f]{64}$/
 
 /**
  * Asks the registry for the current digest of the image's tag, so that all nodes run the same image, and for its
- * platforms, and adds both to the spec. If that fails, the name stays, and docker's warning is returned. It is shown
- * only once the service exists, because it would hide the reason of a refusal.
+ * platforms, and adds both to the spec. If that fails and the `current` spec has a digest for the same tag, that one
+ * stays, with a warning. Otherwise the name stays, and docker's warning is returned. It is shown only once the service
+ * exists, because it would hide the reason of a refusal.
  */
-export async function pinImage(context: Context, spec: ServiceSpec): Promise<string[]> {
+export async function pinImage(context: Context, spec: ServiceSpec, current?: ServiceSpec): Promise<string[]> {
   const container = spec.TaskTemplate?.ContainerSpec
   const image = container?.Image ?? ''
   const { name, digest } = splitReference(image)
@@ -29,12 +31,25 @@ export async function pinImage(context: Context, spec: ServiceSpec): Promise<str
     }
     return []
   } catch {
+    if (isPinnedForm(current?.TaskTemplate?.ContainerSpec?.Image ?? '', image)) {
+      keepImage(spec, current)
+      context.stderr.write(`${keptDigestWarning(spec.Name ?? '', image)}\n`)
+      return []
+    }
     // Include the default tag as docker does, so that the service is the same with either client.
     container.Image = familiarName(image)
     return [
       `image ${image} could not be accessed on a registry to record\nits digest. Each node will access ${image} independently,\npossibly leading to different nodes running different\nversions of the image.\n`,
     ]
   }
+}
+
+/** Gives the spec the image of the `current` one, with its digest and its platforms. */
+export function keepImage({ TaskTemplate: task }: ServiceSpec, current: ServiceSpec | undefined): void {
+  const { ContainerSpec: before, Placement: placement } = current?.TaskTemplate ?? {}
+  if (!task?.ContainerSpec) return
+  task.ContainerSpec.Image = before?.Image ?? ''
+  if (placement?.Platforms) task.Placement = { ...task.Placement, Platforms: placement.Platforms }
 }
 
 /** The value of `X-Registry-Auth` for `--with-registry-auth`. */

@@ -5,21 +5,22 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { networkAttachment } from './create.js'
 import { updateFlags, type UpdateFlagValues } from './flags.js'
-import { planText } from '../../plan-text.js'
+import { planFlags } from '../../plan-flags.js'
 import { warnAndFollow } from '../../progress/converge.js'
+import { reviewOnRequest } from '../../stack/review.js'
 import { configReferences, secretReferences } from './references.js'
 import { pinImage, sentAuth } from './registry.js'
 import { editList, updatedSpec } from './update-spec.js'
 
 /** Flags that may be combined with `--rollback`. */
-const besideRollback = new Set(['rollback', 'detach', 'quiet', 'plan'])
+const besideRollback = new Set(['rollback', 'detach', 'quiet', 'plan', 'if-plan'])
 
 export const update = verb({
   name: 'update',
   summary: 'Update a service',
   usage: 'SERVICE',
   minArgs: 1,
-  flags: updateFlags,
+  flags: { ...updateFlags, ...planFlags },
   async run({ context, args: [ref = ''], flags, given }) {
     const { api } = context
     const service = await api.services.inspect(ref)
@@ -33,18 +34,14 @@ export const update = verb({
     const spec = flags.rollback
       ? current
       : await withReferences(api, current, updatedSpec(current, flags, given, context.environment), flags)
-    if (flags.plan) {
-      const wanted = flags.rollback ? service.PreviousSpec : spec
-      if (!wanted) throw invalid(`service ${ref} does not have a previous spec`)
-      if (given.has('image') && !flags['no-resolve-image']) await pinImage(context, wanted)
-      const { auth } = flags.rollback ? {} : await sentAuth(context, wanted, flags['with-registry-auth'])
-      const credentials = auth === undefined ? {} : { RegistryAuth: { [wanted.Name ?? '']: auth } }
-      const plan = await api.plans.make({ Services: [wanted], ...credentials })
-      context.stdout.write(planText(plan))
-      return plan.Errors.length > 0 ? 1 : plan.Changes.length > 0 ? 2 : 0
-    }
-    const unpinned = given.has('image') && !flags['no-resolve-image'] ? await pinImage(context, spec) : []
+    const unpinned = given.has('image') && !flags['no-resolve-image'] ? await pinImage(context, spec, current) : []
     const auth = await sentAuth(context, spec, flags['with-registry-auth'])
+    const name = current.Name ?? ''
+    const changes = flags.rollback
+      ? { Services: [service.PreviousSpec ?? current], RolledBackServices: [name] }
+      : { Services: [spec], ...(auth.auth !== undefined && { RegistryAuth: { [name]: auth.auth } }) }
+    const code = await reviewOnRequest(context, changes, flags)
+    if (code !== undefined) return code
     const { Warnings: warnings } = await api.services.update(
       id,
       version,

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
+import { planFlags } from '../../plan-flags.js'
 import { followAll } from '../../progress/converge.js'
 import { deployStack } from '../../stack/deploy.js'
 import { configText } from '../../stack/config.js'
@@ -26,8 +27,7 @@ export const deploy = verb({
       short: 'd',
       default: true,
     }),
-    'if-plan': flag.string('Deploy only if this is still the plan with this id'),
-    plan: flag.bool('Show what would change and what that does, and change nothing'),
+    ...planFlags,
     prune: flag.bool('Prune services that are no longer referenced'),
     quiet: flag.bool('Suppress progress output', { short: 'q' }),
     'resolve-image': flag.string(
@@ -52,11 +52,11 @@ export const deploy = verb({
     tellOfAddresses(context, project)
     const options = { prune: flags.prune, resolveImage, withRegistryAuth: flags['with-registry-auth'] }
     const review = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
-    const ids = await deployStack(context, stack, project, options, (changes) =>
+    const names = await deployStack(context, stack, project, options, (changes) =>
       reviewChanges(context, changes, review, scoped(stack, '')),
     )
-    if (typeof ids === 'number') return ids
-    return flags.detach ? 0 : followAll(context, ids, flags.quiet)
+    if (typeof names === 'number') return names
+    return flags.detach ? 0 : followAll(context, names, flags.quiet)
   },
 })
 

@@ -1,0 +1,101 @@
+import type { Clock } from '#base/clock.js'
+import type { IdSource } from '#base/id.js'
+import { UpdateState, type Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import { reconcileGlobal } from './orchestrator/global/reconcile.js'
+import { inFlight } from './orchestrator/init-tasks.js'
+import { reconcileGlobalJob, reconcileReplicatedJob } from './orchestrator/jobs/reconcile.js'
+import { reconcileReplicated } from './orchestrator/replicated/reconcile.js'
+import { RestartSupervisor } from './orchestrator/restart/supervisor.js'
+import { isJob, isOver, isWanted, type Slot } from './orchestrator/slots.js'
+import { isTaskDirty, type Place } from './orchestrator/task-factory.js'
+import type { ReadTx } from './store/store.js'
+
+/** What the orchestrator does to the tasks of a service. */
+export interface TaskChanges {
+  /** The service as it is rolled out. */
+  service: Service
+  started: Place[]
+  stopped: Task[]
+  replaced: Slot[]
+  /** The dependency after whose update the tasks are replaced, because of `restart`. */
+  follows?: string
+}
+
+const reconcilers = {
+  replicated: reconcileReplicated,
+  global: reconcileGlobal,
+  replicatedJob: reconcileReplicatedJob,
+  globalJob: reconcileGlobalJob,
+}
+
+/**
+ * Asks the orchestrator's own functions what they would do about each service that was written between two views of the
+ * store, and about those that restart after them. Returns the answers by the names of the services.
+ */
+export function foretellTasks(
+  before: ReadTx,
+  after: ReadTx,
+  deps: { ids: IdSource; clock: Clock },
+): Map<string, TaskChanges> {
+  const found = new Map<string, TaskChanges>()
+  const followers = new Map<string, Service[]>()
+  for (const service of after.list('service')) {
+    const old = before.get('service', service.id)
+    if (old?.meta.version !== service.meta.version) found.set(service.spec.name, reconcile(after, service, deps))
+    if (!old || isJob(service) || service.updateStatus?.state.endsWith(UpdateState.paused)) continue
+    const followed = new Set(followedBy(old))
+    for (const name of followedBy(service))
+      if (followed.has(name)) followers.set(name, (followers.get(name) ?? []).concat(service))
+  }
+  const updated = [...found.values()].filter(({ replaced }) => replaced.length > 0).map(({ service }) => service)
+  // The loop also visits the services that it adds.
+  for (const { spec: dependency } of updated) {
+    for (const service of followers.get(dependency.name) ?? []) {
+      const { spec } = service
+      if (found.get(spec.name)?.replaced.length) continue
+      const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 }
+      const changes = reconcile(after, { ...service, spec: { ...spec, task }, specVersion: after.index + 1 }, deps)
+      if (changes.replaced.length === 0) continue
+      found.set(spec.name, { ...changes, service, follows: dependency.name })
+      updated.push(service)
+    }
+  }
+  return found
+}
+
+function followedBy({ spec }: Service): string[] {
+  return (spec.before?.dependsOn ?? []).flatMap(({ service, restart }) => (restart ? service : []))
+}
+
+function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource; clock: Clock }): TaskChanges {
+  const tasks = tx.tasksByService(service.id)
+  // Slots that have used up their restarts are found as a new leader finds them.
+  const supervisor = new RestartSupervisor(clock, { ids, nowMs: () => clock.nowMs() }, () => undefined)
+  const { restarts, ended } = inFlight(service, tasks, clock.nowMs())
+  supervisor.restoreHistory(isJob(service), restarts, ended)
+  const { steps, update } = reconcilers[service.spec.mode.kind]({
+    service,
+    tasks,
+    nodes: tx.list('node'),
+    node: (id) => tx.get('node', id),
+    restarts: (slot) => supervisor.history.get(service.id, slot),
+  })
+  const isDirty = (task: Task): boolean => isTaskDirty(service, task, tx.get('node', task.nodeId))
+  // In a slot with two tasks, the first one is what the slot has now, and the second one is on its way.
+  const serving = (slot: Slot): Slot => {
+    const first = slot.reduce((found, task) => Math.max(found, task.desiredState), 0)
+    return slot.filter(({ desiredState }) => desiredState === first)
+  }
+  return {
+    service,
+    started: steps.flatMap((step) => (step.kind === 'create' ? step.place : [])),
+    stopped: steps.flatMap((step) => (step.kind !== 'create' && isLive(step.task) ? step.task : [])),
+    replaced: update.flatMap(({ tasks: slot }) => (serving(slot).every(isDirty) ? [slot] : [])),
+  }
+}
+
+/** Whether the task runs or is about to. */
+export function isLive(task: Task): boolean {
+  return isWanted(task) && !isOver(task)
+}

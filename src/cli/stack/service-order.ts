@@ -1,0 +1,19 @@
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+
+/**
+ * The services by name, but each after those that it depends on. A service that was updated before its dependency would
+ * find the old version of that one ready, and start. Cycles are left for the managers to refuse.
+ */
+export function inStartOrder(specs: readonly ServiceSpec[]): ServiceSpec[] {
+  const unvisited = new Map(specs.map((spec) => [spec.Name ?? '', spec]))
+  const ordered: ServiceSpec[] = []
+  const visit = (name: string): void => {
+    const spec = unvisited.get(name)
+    if (!spec) return
+    unvisited.delete(name)
+    for (const { Service: other = '' } of spec.Skep?.DependsOn ?? []) visit(other)
+    ordered.push(spec)
+  }
+  for (const name of [...unvisited.keys()].sort()) visit(name)
+  return ordered
+}
