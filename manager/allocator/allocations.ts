@@ -96,6 +96,7 @@ export class Allocations {
       spec.ipv6Enabled,
       spec.name,
       hostSubnetsOf(nodes),
+      spec.ingress,
     )
     const ipam = {
       driver: spec.ipam?.driver ?? { name: 'default', options: {} },

@@ -23,6 +23,10 @@ export const addressRestMs = 10_000
 /** How many hosts' networks an error lists when no subnet is free. */
 const hostsNamedMax = 3
 
+/** An ingress network gets this prefix length (16,382 addresses), but at most an eighth of its pool. */
+const ingressPrefixLength = 18
+const ingressShareBits = 3
+
 /** The addresses of one subnet. Times are monotonic. */
 export class Subnet {
   readonly block: Prefix
@@ -154,12 +158,16 @@ export class Ipam {
     ipv6: boolean,
     name: string,
     hosts: readonly HostSubnet[] = [],
+    ingress = false,
   ): IpamConfig[] {
     assert(!this.networks.has(networkId), 'the network has its subnets already')
     const configs = wanted.filter((config) => config.subnet !== '')
     const present = new Set(configs.map((config) => parseSubnet(config.subnet).family))
     const open = wanted.find((config) => config.subnet === '')
-    if (!present.has(4)) configs.unshift({ ...(open ?? emptyConfig), subnet: prefixText(this.freeSubnet(hosts)) })
+    if (!present.has(4)) {
+      const block = (ingress ? this.freeIngressSubnet(hosts) : undefined) ?? this.freeSubnet(hosts)
+      configs.unshift({ ...(open ?? emptyConfig), subnet: prefixText(block) })
+    }
     if (ipv6 && !present.has(6)) configs.push({ ...emptyConfig, subnet: prefixText(this.freeIpv6Subnet(hosts)) })
     const subnets: Subnet[] = []
     for (const config of configs) {
@@ -181,6 +189,26 @@ export class Ipam {
     }
     this.networks.set(networkId, subnets)
     return subnets.map(({ config }) => config)
+  }
+
+  /**
+   * A large free subnet for an ingress network, on which every task with a published port has an address. It comes from
+   * the end of a pool, because networks of hosts and subnets in users' files crowd at the start. Undefined if the pools
+   * have room only for one of the usual size.
+   */
+  private freeIngressSubnet(hosts: readonly HostSubnet[]): Prefix | undefined {
+    const taken = this.taken(hosts)
+    const pools = this.pools.map(parseSubnet).filter(({ family }) => family === 4)
+    for (let length = ingressPrefixLength; length < this.subnetSize; length++) {
+      const size = 1n << BigInt(32 - length)
+      for (const pool of pools.filter((one) => one.length + ingressShareBits <= length)) {
+        for (let base = lastAddress(pool) + 1n - size; base >= pool.base; base -= size) {
+          const block = { family: 4, base, length } as const
+          if (!taken.some((other) => overlaps(other, block))) return block
+        }
+      }
+    }
+    return undefined
   }
 
   /** Takes over a network's subnets from the store. */
@@ -281,9 +309,11 @@ export class Ipam {
 
   /** The lowest free subnet of `length` bits in `pool`. */
   private firstFree(pool: Prefix, length: number, hosts: readonly HostSubnet[]): Prefix | undefined {
-    const taken = hosts.map(({ block }) => block)
-    for (const subnets of this.networks.values()) for (const { block } of subnets) taken.push(block)
-    return firstFree([{ base: pool, length }], taken)
+    return firstFree([{ base: pool, length }], this.taken(hosts))
+  }
+
+  private taken(hosts: readonly HostSubnet[]): Prefix[] {
+    return [...hosts, ...[...this.networks.values()].flat()].map(({ block }) => block)
   }
 }
 

@@ -16,6 +16,7 @@ describe("subnets of a swarm's networks", function () {
     worker = lab.host(2)
     for (const [host, address] of [
       [manager, '10.0.0.9/24'],
+      [manager, '10.255.200.9/24'],
       [worker, '10.0.1.9/24'],
       [worker, '10.40.0.9/16'],
     ] as const) {
@@ -69,7 +70,7 @@ describe("subnets of a swarm's networks", function () {
 
   it('are chosen out of the way of every host', async () => {
     // The first network was created with the swarm, when the manager was the only node.
-    assert.equal(await subnetOf('ingress'), '10.0.1.0/24')
+    assert.equal(await subnetOf('ingress'), '10.255.128.0/18')
     await manager.docker('network', 'create', '-d', 'overlay', 'one')
     assert.equal(await subnetOf('one'), '10.0.2.0/24')
   })

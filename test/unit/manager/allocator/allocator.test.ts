@@ -104,7 +104,7 @@ describe('the allocator', () => {
       [30000, 8443],
     )
     assert.equal(manager.service('web').endpoint?.virtualIps.length, 1)
-    assert.deepEqual(addresses(manager, 'web'), ['ingress 10.0.0.3/24 fd5e:c3a1:7b00::2/64'])
+    assert.deepEqual(addresses(manager, 'web'), ['ingress 10.255.192.3/18 fd5e:c3a1:7b00::2/64'])
     assert.deepEqual(manager.running('web')[0]?.endpoint?.ports, manager.service('web').endpoint?.ports)
   })
 

@@ -25,6 +25,21 @@ describe('subnets of networks', () => {
     assert.equal(all.addNetwork('d', [], false, 'd')[0]?.subnet, '10.0.1.0/24')
   })
 
+  it('are large for the ingress network, at the end of a pool, and leave most of a small pool to others', () => {
+    const ingressOf = (all: Ipam, wanted: IpamConfig[] = []) =>
+      all.addNetwork('in', wanted, false, 'in', [], true)[0]?.subnet
+    assert.equal(ingressOf(ipam()), '10.255.192.0/18')
+    assert.equal(ingressOf(ipam(), [config({ subnet: '10.0.0.0/24' })]), '10.0.0.0/24')
+    assert.equal(ingressOf(ipam(['10.20.0.0/16'])), '10.20.224.0/19')
+    assert.equal(ingressOf(ipam(['10.20.0.0/23', '10.30.0.0/20'])), '10.30.14.0/23')
+    assert.equal(ingressOf(ipam(['10.20.0.0/23'])), '10.20.0.0/24')
+    assert.equal(ingressOf(ipam(['10.20.0.0/24'], 26)), '10.20.0.0/26')
+    assert.equal(ingressOf(ipam(['10.0.0.0/8'], 16)), '10.0.0.0/16')
+    const crowded = ipam()
+    crowded.addNetwork('a', [config({ subnet: '10.255.255.0/24' })], false, 'a')
+    assert.equal(ingressOf(crowded), '10.255.128.0/18')
+  })
+
   it('keep auxiliary addresses for those who ask for them', () => {
     const all = ipam()
     const auxAddresses = { web: '10.5.0.2' }
