@@ -9,6 +9,8 @@ export class ManagerList {
   private peers: readonly WeightedPeer[]
   private readonly failures = new Map<string, number>()
   private lastAnswered: string | undefined
+  private suggested: string | undefined
+  private choseSuggested = false
   private own: { address: string; ended: AbortSignal } | undefined
 
   constructor(
@@ -36,6 +38,11 @@ export class ManagerList {
     this.own = { address, ended }
   }
 
+  /** Somebody says that a manager has moved there. It is tried once, in turns with the known ones. */
+  suggest(address: string): void {
+    this.suggested = address
+  }
+
   /** host:port of all managers, the one that answered last first, and then those that failed least. */
   get bestFirst(): string[] {
     const rank = ({ address }: WeightedPeer): number =>
@@ -45,7 +52,12 @@ export class ManagerList {
 
   /** host:port of a manager. Undefined if none is known. */
   choose(): string | undefined {
-    const { own } = this
+    const { own, suggested } = this
+    this.choseSuggested = suggested !== undefined && !this.choseSuggested
+    if (this.choseSuggested) {
+      this.suggested = undefined
+      return suggested
+    }
     const lacksOwn = own && !own.ended.aborted && !this.peers.some(({ address }) => address === own.address)
     const peers = lacksOwn ? [...this.peers, { address: own.address, weight: 1 }] : this.peers
     const weights = peers.map(({ address, weight }) => {
@@ -63,6 +75,7 @@ export class ManagerList {
   }
 
   failed(address: string): void {
+    if (address !== this.own?.address && !this.peers.some((peer) => peer.address === address)) return
     this.failures.set(address, (this.failures.get(address) ?? 0) + 1)
     if (this.lastAnswered === address) this.lastAnswered = undefined
   }

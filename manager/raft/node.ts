@@ -312,6 +312,15 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     return !messages.some((message) => this.membership.isRemoved(message.from))
   }
 
+  /**
+   * Another source says where a member is. Members that moved at the same time cannot tell each other. While there is a
+   * leader, its roster is better.
+   */
+  locate(nodeId: string, address: string): void {
+    const member = this.membership.byNode(nodeId)
+    if (member && this.raft.leader === noPeer) this.transport.learn({ ...member, address })
+  }
+
   /** A peer reported its address: it may be new, or have moved. */
   private meet(sender: Member): void {
     this.transport.learn(sender)

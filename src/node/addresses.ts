@@ -3,6 +3,7 @@ import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { invalid } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
+import { ingressDevice } from '#engine/network/lb/ingress-ruleset.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
 import type { SwarmState } from './state-file.js'
 
@@ -61,8 +62,8 @@ export function resolveAdvertiseAddress(text: string, listenAddress: string, int
 }
 
 /**
- * The data path address: the given one, or the advertised one. If that does not belong to this host (because of NAT),
- * the listen address or the only other one. It always belongs to this host, because networks are created on it. Throws
+ * The data path address: the given one, or the advertised one, as in Docker. If that does not belong to this host, a
+ * router translates it, and packets arrive at the advertised address, the listen address or the only other one. Throws
  * `invalid` with Docker's text.
  */
 export function resolveDataPathAddress(
@@ -70,29 +71,36 @@ export function resolveDataPathAddress(
   advertiseAddress: string,
   listenAddress: string,
   interfaces: Interfaces,
-): string {
-  const wrong = 'data path address must be a non-zero IP address or network interface (without a port number)'
-  if (text !== '') {
-    const ip = ipOf(text, interfaces, 'data path')
-    if (ip === '0.0.0.0' || ip === '::') throw invalid(wrong)
-    if (!isOwn(ip, interfaces)) throw invalid(`${wrong}: ${ip} is not an address of this host`)
-    return ip
-  }
+): Pick<SwarmState, 'dataPathAddress' | 'publicDataPathAddress'> {
   const advertised = splitAddress(advertiseAddress, defaults.remoteApiPort).host
-  if (isOwn(advertised, interfaces)) return advertised
+  const wanted = text === '' ? advertised : ipOf(text, interfaces, 'data path')
+  if (wanted === '0.0.0.0' || wanted === '::')
+    throw invalid('data path address must be a non-zero IP address or network interface (without a port number)')
+  const isOwn = (ip: string): boolean => isIP(ip) === isIP(wanted) && interfaceWith(ip, interfaces) !== undefined
+  if (isOwn(wanted)) return { dataPathAddress: wanted }
+  const others = outsideAddresses(interfaces).flatMap(({ address }) => (isOwn(address) ? [address] : []))
   const listened = splitAddress(listenAddress, defaults.remoteApiPort).host
-  if (isOwn(listened, interfaces)) return listened
-  const own = outsideAddresses(interfaces)
-  if (own.length !== 1 || !own[0]) {
+  const own = [advertised, listened].find(isOwn) ?? (others.length === 1 ? others[0] : undefined)
+  if (own === undefined) {
     throw invalid(
-      "must specify a listening address because the address to advertise is not recognized as a system address, and a system's IP address to use could not be uniquely identified: give one with --listen-addr or --data-path-addr",
+      `must specify a listening address because the address to advertise is not recognized as a system address, and a system's IP address to use could not be uniquely identified: name the address of this host that ${wanted} leads to with --listen-addr`,
     )
   }
-  return own[0].address
+  return { dataPathAddress: own, publicDataPathAddress: wanted }
 }
 
-function isOwn(ip: string, interfaces: Interfaces): boolean {
-  return Object.values(interfaces).some((infos) => infos?.some(({ address }) => address === ip))
+/** The name of the interface with this address. The device for published ports has only a copy of another's. */
+export function interfaceWith(ip: string, interfaces: Interfaces): string | undefined {
+  return Object.keys(interfaces).find(
+    (name) => name !== ingressDevice && interfaces[name]?.some(({ address }) => address === ip),
+  )
+}
+
+/** Where a program on this host reaches a socket that listens on host:port. */
+export function reachedLocallyAt(listenAddress: string): string {
+  const { host, port } = splitAddress(listenAddress, defaults.remoteApiPort)
+  // A socket for all IPv6 addresses accepts IPv4 too, and loopback may have no IPv6.
+  return joinAddress(host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host, port)
 }
 
 function ipOf(host: string, interfaces: Interfaces, what: string): string {
@@ -113,21 +121,19 @@ function ipOf(host: string, interfaces: Interfaces, what: string): string {
   return (chosen[0] as NetworkInterfaceInfo).address
 }
 
-/** Addresses by which others may reach this host: IPv4 if there are any, otherwise IPv6. */
-function outsideAddresses(interfaces: Interfaces): { name: string; address: string }[] {
-  const found = Object.entries(interfaces).flatMap(([name, infos = []]) =>
+/** Addresses by which others may reach this host. */
+export function outsideAddresses(interfaces: Interfaces): { name: string; address: string }[] {
+  return Object.entries(interfaces).flatMap(([name, infos = []]) =>
     innerInterfaces.test(name)
       ? []
-      : infos
-          .filter(({ internal, scopeid }) => !internal && !scopeid)
-          .map(({ address, family }) => ({ name, address, family })),
+      : infos.filter(({ internal, scopeid }) => !internal && !scopeid).map(({ address }) => ({ name, address })),
   )
-  const v4 = found.filter(({ family }) => family === 'IPv4')
-  return v4.length > 0 ? v4 : found
 }
 
 function onlyAddress(interfaces: Interfaces): string {
-  const [first, second] = outsideAddresses(interfaces)
+  const found = outsideAddresses(interfaces)
+  const v4 = found.filter(({ address }) => isIP(address) === 4)
+  const [first, second] = v4.length > 0 ? v4 : found
   if (!first) throw invalid("could not find the system's IP address - specify one with --advertise-addr")
   if (second) {
     const where = first.name === second.name ? `on interface ${first.name}` : `on different interfaces`
@@ -153,7 +159,7 @@ export function chooseAddresses(
   return {
     listenAddress,
     advertiseAddress,
-    dataPathAddress: resolveDataPathAddress(options.dataPathAddr, advertiseAddress, listenAddress, interfaces),
+    ...resolveDataPathAddress(options.dataPathAddr, advertiseAddress, listenAddress, interfaces),
     managers: [],
   }
 }

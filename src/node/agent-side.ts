@@ -11,8 +11,12 @@ export type DataPathReport = Omit<ReportDataPathRequest, 'sessionId'>
 
 /** The services of a swarm for this host. */
 export interface SwarmPlace {
-  /** The address for packets of overlay networks. */
+  /** This host's address for packets of overlay networks. */
   dataPathAddress: string
+  /** The address that other nodes send them to, if a router translates it. */
+  publicDataPathAddress?: string
+  /** Somebody says that a manager listens there, which is tried when this node needs one. */
+  suggestManager(host: string, port: number): void
   /** The description of this host has changed, and is sent to the managers. */
   describeAgain(): void
   /** Resolves when no node sends new connections to the task. Rejects if the managers cannot be reached in time. */

@@ -92,6 +92,7 @@ export class DataPathWatch {
         isBusy: () => controller.tables.hasServices,
         onResult: (result) => this.report(result),
         onLost: (nodeIds) => this.given.onLost(nodeIds),
+        onManagerCall: (host, port) => place.suggestManager(host, port),
         clock,
         rng,
         log,
@@ -121,6 +122,6 @@ export class DataPathWatch {
   private problem(address: string): string {
     const { kernel } = this.given.controller
     if (hasAddress(kernel.links, kernel.localAddress(address))) return ''
-    return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; let it leave the swarm and join again with --data-path-addr`
+    return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; run "swarm join" there again with --advertise-addr or --data-path-addr`
   }
 }

@@ -13,7 +13,7 @@ import type { SwarmState } from './state-file.js'
 const leaveWaitMs = 5_000
 
 interface Leaving {
-  connections: ConnectionPool
+  connections: Pick<ConnectionPool, 'to'>
   identity: NodeIdentity
   state: SwarmState
   managers: ManagerList

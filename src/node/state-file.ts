@@ -9,9 +9,25 @@ export interface SwarmState {
   listenAddress: string
   /** host:port */
   advertiseAddress: string
+  /** One of this host's addresses. */
   dataPathAddress: string
+  /** The data path address for other nodes, if a router translates it. */
+  publicDataPathAddress?: string
+  /** Those of the addresses above that change with the host's. Absent in release 0.1.0. */
+  followed?: FollowedAddress[]
   /** The managers known last. */
   managers: WeightedPeer[]
+}
+
+/** An address of this host that the node uses. */
+export interface FollowedAddress {
+  current: string
+  /** Whether it has ever changed. */
+  moved?: boolean
+  /** The address that was chosen, its interface (empty if unknown), and the host's other addresses at that time. */
+  first: string
+  device: string
+  others: string[]
 }
 
 /** `<data-root>/swarm/state.json`. */

@@ -16,8 +16,10 @@ import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
-import { joinAddress, splitAddress } from './addresses.js'
+import { hasMoved } from './address-changes.js'
+import { joinAddress, reachedLocallyAt, splitAddress } from './addresses.js'
 import type { AgentSide, SwarmPlace } from './agent-side.js'
+import { callAbsentNodes } from './manager-calls.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
 import type { SwarmState } from './state-file.js'
@@ -50,7 +52,7 @@ const leaderWaitMs = 20_000
  */
 export class SwarmMembership {
   readonly managers: ManagerList
-  readonly connections: ConnectionPool
+  readonly connections: Pick<ConnectionPool, 'to' | 'stopConnecting' | 'check'>
   readonly session: Session
   private readonly scope = new Scope()
   private readonly role: ManagerRole
@@ -60,7 +62,16 @@ export class SwarmMembership {
   constructor(private readonly deps: SwarmMembershipDeps) {
     const { state, identity, disk, agent, clock, rng, ids, log } = deps
     this.managers = new ManagerList(rng, state.managers)
-    this.connections = this.scope.use(new ConnectionPool(identity, clock, agentLimits))
+    const pool = this.scope.use(new ConnectionPool(identity, clock, agentLimits))
+    const listenAddress = deps.outside ? joinAddress('0.0.0.0', this.listening.port) : state.listenAddress
+    // Behind NAT, a host may not reach the address that it advertises.
+    const route = (address: string): string =>
+      this.role.manager && address === state.advertiseAddress ? reachedLocallyAt(listenAddress) : address
+    this.connections = {
+      to: (address) => pool.to(route(address)),
+      stopConnecting: (address) => pool.stopConnecting(route(address)),
+      check: (address) => pool.check(route(address)),
+    }
     this.session = new Session({
       identity,
       managers: this.managers,
@@ -79,6 +90,7 @@ export class SwarmMembership {
       onManagers: (known) => {
         if (this.scope.signal.aborted) return
         state.managers = [...known]
+        this.locateManagers()
         this.saved = this.saved
           .then(() => deps.save(state))
           .catch((thrown: unknown) => log.warn('cannot save the known managers', { err: thrown }))
@@ -87,12 +99,14 @@ export class SwarmMembership {
     const otherManagers = () => this.managers.bestFirst.filter((address) => address !== state.advertiseAddress)
     this.role = new ManagerRole({
       disk,
-      state: deps.outside ? { ...state, listenAddress: joinAddress('0.0.0.0', this.listening.port) } : state,
+      state: { ...state, listenAddress },
       identity,
       otherManagers,
       signal: this.scope.signal,
       onManager: (manager, ended) => {
         this.managers.addOwn(state.advertiseAddress, ended)
+        const own = splitAddress(state.advertiseAddress, defaults.remoteApiPort)
+        if (hasMoved(state)) void callAbsentNodes(manager, own, deps, ended)
         deps.onManager?.(manager, ended)
       },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
@@ -140,13 +154,18 @@ export class SwarmMembership {
       const address = session.state.connected ? session.state.manager : managers.choose()
       return clientOf(caService, connections.to(address ?? state.advertiseAddress))
     }
-    await agent.begin(identity.nodeId, swarmPlace(session, state.dataPathAddress))
+    await agent.begin(identity.nodeId, swarmPlace(session, managers, state))
     const background = [
       session.run(scope.signal),
       identity.keepRenewed(ca, scope.signal),
       agent.publishLogs((signal) => session.connection(signal), scope.signal),
     ]
     scope.defer(() => Promise.allSettled(background))
+  }
+
+  /** Tells this node's manager where the others are known to be, in case that it has lost them. */
+  locateManagers(): void {
+    for (const { nodeId, address } of this.state.managers) this.manager?.raft.locate(nodeId, address)
   }
 
   private async beginManager(start: ManagerStart | undefined): Promise<void> {
@@ -168,9 +187,12 @@ export class SwarmMembership {
 }
 
 /** The managers' services for this host, through the session with a manager. Callers limit the time by their signal. */
-function swarmPlace(session: Session, dataPathAddress: string): SwarmPlace {
+function swarmPlace(session: Session, managers: ManagerList, state: SwarmState): SwarmPlace {
+  const { dataPathAddress, publicDataPathAddress } = state
   return {
     dataPathAddress,
+    ...(publicDataPathAddress !== undefined && { publicDataPathAddress }),
+    suggestManager: (host, port) => managers.suggest(joinAddress(host, port)),
     describeAgain: () => session.refresh(),
     awaitDrain: (taskId, timeoutMs, signal) => session.awaitDrain(taskId, timeoutMs, signal),
     attachments: {

@@ -1,4 +1,5 @@
 import { mkdir } from 'node:fs/promises'
+import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
 import { watchWallClock } from '#base/clock-watch.js'
@@ -24,8 +25,10 @@ import { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
 import type { SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
+import { AddressWatch } from './address-watch.js'
 import { joinAddress, splitAddress, chooseAddresses, type OutsideHost } from './addresses.js'
 import type { AgentSide } from './agent-side.js'
+import { stateAfterJoiningAgain } from './join-again.js'
 import { leaveGroup, leavingManager } from './leaving-manager.js'
 import { ManagerDisk } from './manager-disk.js'
 import { managerOptions } from './manager-role.js'
@@ -68,6 +71,7 @@ export class SwarmNode implements AsyncDisposable {
   /** The parameters to take part once the clock is right, if its time is why this node cannot. */
   private waitingForClock: SwarmState | undefined
   private readonly clockWatch: Disposable
+  private readonly addresses: AddressWatch
   private readonly work = new Sequencer()
 
   constructor(private readonly deps: SwarmNodeDeps) {
@@ -75,6 +79,14 @@ export class SwarmNode implements AsyncDisposable {
     this.identityFiles = new IdentityFiles(deps.dataRoot)
     this.disk = new ManagerDisk(this.files.folder, this.identityFiles, deps.clock, deps.log)
     this.clockWatch = watchWallClock(deps.clock, (byMs) => this.onClockSet(byMs))
+    this.addresses = new AddressWatch({
+      // A daemon without root learns its host's addresses only when it starts.
+      interfaces: () => deps.outside?.interfaces ?? networkInterfaces(),
+      member: () => this.current,
+      onChange: () => this.work.run(() => this.takePartAgain()),
+      clock: deps.clock,
+      log: deps.log,
+    })
   }
 
   /** Undefined if this node is in no swarm, or cannot take part. */
@@ -138,7 +150,10 @@ export class SwarmNode implements AsyncDisposable {
       const { defaultAdvertiseAddress } = this.deps
       // Without root and without an address, it is a swarm of one host, which opens no ports there.
       const isAlone = options.advertiseAddr === '' && defaultAdvertiseAddress === ''
-      const state = isAlone ? chooseAddresses(options, '') : this.hostAddresses(options, defaultAdvertiseAddress)
+      const state =
+        isAlone && this.deps.outside
+          ? { ...chooseAddresses(options, ''), followed: [] }
+          : this.hostAddresses(options, defaultAdvertiseAddress)
       const unlockKey = options.spec.encryption.autoLockManagers ? createUnlockKey() : undefined
       const founded = await foundCluster({
         spec: options.spec,
@@ -165,9 +180,20 @@ export class SwarmNode implements AsyncDisposable {
     })
   }
 
-  /** Joins a swarm with a token. Resolves when the session with a manager has started, and fails after a time. */
+  /**
+   * Joins a swarm with a token, or tells a member of it new addresses. Resolves when the session with a manager has
+   * started, and fails after a time.
+   */
   join(options: SwarmJoinOptions): Promise<void> {
     return this.work.run(async () => {
+      const chooseAgain = (advertiseAddr: string) => this.hostAddresses({ ...options, advertiseAddr }, '')
+      const told = this.current && (await stateAfterJoiningAgain(this.current, options, chooseAgain, this.deps.clock))
+      if (told) {
+        await this.takePartAgain(told)
+        if (this.failure !== '') throw unavailable(`This node cannot take part in its swarm: ${this.failure}`)
+        this.current?.locateManagers()
+        return await this.connected()
+      }
       this.assertInNone()
       if (options.remoteAddrs.length === 0)
         throw new StatusError(ErrorKind.invalid, 'at least one address of a manager (host:port) is needed to join')
@@ -246,6 +272,7 @@ export class SwarmNode implements AsyncDisposable {
   /** Stops taking part. Files on disk stay, and containers keep running. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.clockWatch[Symbol.dispose]()
+    this.addresses[Symbol.dispose]()
     await this.work.run(() => this.stopParts())
   }
 
@@ -292,7 +319,11 @@ export class SwarmNode implements AsyncDisposable {
       if (!renewsItself(identity, state)) identity.assertValid()
       // The node was demoted, and stopped before it had removed a manager's files.
       if (identity.role === NodeRole.worker) await this.disk.forgetAll()
-      await this.takePart(state, identity, 'again')
+      const present = await this.addresses.update(state, identity)
+      // With a full disk, the next start finds the same addresses again.
+      if (present !== state)
+        await this.files.save(present).catch((err: unknown) => this.deps.log.warn('cannot save addresses', { err }))
+      await this.takePart(present, identity, 'again')
     } catch (thrown) {
       await this.stopParts()
       this.failure = messageOf(thrown)
@@ -323,6 +354,18 @@ export class SwarmNode implements AsyncDisposable {
     await this.deps.agent.clear()
   }
 
+  /** Ends all connections and begins anew, at the host's present addresses. Containers keep running. */
+  private async takePartAgain(changed?: SwarmState): Promise<void> {
+    if (!this.current) return
+    const { state } = this.current
+    await this.stopParts()
+    try {
+      if (changed) await this.files.save(changed)
+    } finally {
+      await this.resume(changed ?? state)
+    }
+  }
+
   private onClockSet(byMs: number): void {
     this.deps.log.info('the clock of this host was set', { byMs: Math.round(byMs) })
     // At once: a founder that waits for its first session may need another certificate for that.
@@ -341,7 +384,7 @@ export class SwarmNode implements AsyncDisposable {
     const { outside } = this.deps
     const state = chooseAddresses(options, defaultAdvertiseAddress, outside?.interfaces)
     if (!this.current) outside?.network.forward('udp', '0.0.0.0', defaults.dataPathPort).close()
-    return state
+    return this.addresses.follow(state)
   }
 
   private async takePart(

@@ -42,19 +42,6 @@ describe('services on networks of every kind', function () {
     await manager.docker('swarm', 'init', '--dispatcher-heartbeat', '1s')
     const token = await manager.docker('swarm', 'join-token', '-q', 'worker')
     await worker.docker('swarm', 'join', '--token', token, `${manager.ipv4}:2377`)
-    const foreign = await astray.tryDocker(
-      'swarm',
-      'join',
-      '--token',
-      token,
-      '--data-path-addr',
-      '10.99.9.9',
-      `${manager.ipv4}:2377`,
-    )
-    assert.match(
-      foreign.stderr,
-      /data path address must be a non-zero IP address or network interface .*: 10\.99\.9\.9 is not an address of this host/,
-    )
     // The address of this node cannot be reached by the others, as behind NAT.
     await astray.runOk('ip', ['address', 'add', `${strayAddress}/24`, 'dev', 'eth0'])
     await astray.docker(

@@ -110,6 +110,14 @@ export class Doctor {
         certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),
         ...(membership.managerFailure === '' ? [] : [problem(membership.managerFailure)]),
       )
+      const { state } = membership.session
+      if (!state.connected && !membership.manager?.raft.leader())
+        findings.push(
+          problem(
+            `this node reaches no leading manager: ${state.error}`,
+            'start the managers. If they have new addresses, run "skep swarm join --token TOKEN ADDRESS" here: the node keeps its id and its tasks',
+          ),
+        )
     }
     return {
       ...report,

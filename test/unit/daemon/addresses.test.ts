@@ -64,18 +64,19 @@ describe('a node', () => {
 
   it('sends data over the advertised address by default', () => {
     const everywhere = '0.0.0.0:2377'
-    assert.equal(resolveDataPathAddress('', '10.0.0.5:2377', everywhere, one), '10.0.0.5')
-    assert.equal(resolveDataPathAddress('eth1', '10.0.0.5:2377', everywhere, two), '10.1.0.5')
-    assert.throws(
-      () => resolveDataPathAddress('10.9.9.9', '10.0.0.5:2377', everywhere, two),
-      /^StatusError: data path address must be a non-zero IP address .*: 10\.9\.9\.9 is not an address of this host$/,
-    )
+    assert.deepEqual(resolveDataPathAddress('', '10.0.0.5:2377', everywhere, one), { dataPathAddress: '10.0.0.5' })
+    assert.deepEqual(resolveDataPathAddress('eth1', '10.0.0.5:2377', everywhere, two), { dataPathAddress: '10.1.0.5' })
     assert.throws(() => resolveDataPathAddress('0.0.0.0', '10.0.0.5:2377', everywhere, two), /non-zero/)
   })
 
-  it('sends data over a local address if the advertised one is not local', () => {
-    assert.equal(resolveDataPathAddress('', '203.0.113.9:2377', '0.0.0.0:2377', one), '10.0.0.5')
-    assert.equal(resolveDataPathAddress('', '203.0.113.9:2377', '10.1.0.5:2377', two), '10.1.0.5')
+  it('has others send data to an address that a router translates, and receives it at its own', () => {
+    const behind = (dataPathAddress: string) => ({ dataPathAddress, publicDataPathAddress: '203.0.113.9' })
+    assert.deepEqual(resolveDataPathAddress('', '203.0.113.9:2377', '0.0.0.0:2377', one), behind('10.0.0.5'))
+    assert.deepEqual(resolveDataPathAddress('', '203.0.113.9:2377', '10.1.0.5:2377', two), behind('10.1.0.5'))
+    assert.deepEqual(resolveDataPathAddress('203.0.113.9', '10.1.0.5:2377', '0.0.0.0:2377', two), behind('10.1.0.5'))
+    assert.deepEqual(resolveDataPathAddress('eth0', '203.0.113.9:2377', '0.0.0.0:2377', one), {
+      dataPathAddress: '10.0.0.5',
+    })
     assert.throws(
       () => resolveDataPathAddress('', '203.0.113.9:2377', '0.0.0.0:2377', two),
       /must specify a listening address because the address to advertise is not recognized as a system address/,

@@ -19,6 +19,8 @@ const nodeIdBytes = 40
 const messageBytes = magic.length + 1 + 8 + nodeIdBytes
 const question = 1
 const answer = 2
+/** A manager tells the requested node that it listens at the sender's address. The number starts with its port. */
+const call = 3
 
 /** The port of Swarm's gossip, which users' firewalls already allow. Another port if it is taken. */
 const probePortUsual = 7946
@@ -62,6 +64,8 @@ export interface DataPathProbeGiven {
   onResult: (result: ProbeResult) => void
   /** Called with the nodes that stopped answering, when that set changes. */
   onLost: (nodeIds: ReadonlySet<string>) => void
+  /** Somebody says that a manager listens there. */
+  onManagerCall?: (host: string, port: number) => void
   clock: Clock
   rng: Rng
   log: Logger
@@ -284,6 +288,8 @@ export class DataPathProbe implements Disposable {
         this.socket.send(message(answer, number, nodeId), from.port, from.address, () => undefined)
       return this.heardFrom(from.address)
     }
+    if (bytes[magic.length] === call && nodeId === this.given.nodeId)
+      return this.given.onManagerCall?.(from.address, number.readUInt16BE())
     const peer = this.peers.get(nodeId)
     if (bytes[magic.length] === answer && peer) this.answered(peer, number.toString('hex'))
   }
@@ -343,6 +349,11 @@ export async function probeOnce(peer: NetworkPeer, rng: Rng, signal: AbortSignal
   } finally {
     socket.close()
   }
+}
+
+/** The datagram by which a manager that listens on `port` calls a node. Nodes before 0.2.0 ignore it. */
+export function managerCall(nodeId: string, port: number): Buffer {
+  return message(call, Uint8Array.of(port >> 8, port & 0xff), nodeId)
 }
 
 function randomNumber(rng: Rng): Buffer {

@@ -71,7 +71,8 @@ export class OverlayDriver implements NetworkDriver {
   /** Rejects with `unsupported` and the reason if the network is encrypted and this host cannot encrypt. */
   async prepare(network: StoredNetwork): Promise<void> {
     if (!isEncrypted(network.options)) return
-    const { address } = this.ownDataPath(network)
+    // Tunnels need no certain address, and must be adopted also by a daemon that has yet to learn of a new one.
+    const { address } = this.dataPath ?? this.ownDataPath(network)
     try {
       await this.encryption.use(tunnelMtu(this.kernel.underlayMtu(address), address))
     } catch (thrown) {

@@ -1,0 +1,74 @@
+import { isIP } from 'node:net'
+import { defaults } from '#model/defaults.js'
+import { interfaceWith, joinAddress, outsideAddresses, splitAddress, type Interfaces } from './addresses.js'
+import type { FollowedAddress, SwarmState } from './state-file.js'
+
+const hostOf = (address: string): string => splitAddress(address, defaults.remoteApiPort).host
+
+/** The host's own addresses among those of a node, with what is needed to recognise their successors. */
+export function addressesToFollow(state: SwarmState, interfaces: Interfaces): FollowedAddress[] {
+  const advertised = hostOf(state.advertiseAddress)
+  const own = new Set([state.dataPathAddress, hostOf(state.listenAddress)])
+  // Otherwise a router translates it.
+  if (interfaceWith(advertised, interfaces) !== undefined) own.add(advertised)
+  return [...own]
+    .filter((address) => address !== '0.0.0.0' && address !== '::')
+    .map((address) => {
+      // Release 0.1.0 did not note the interface, and the address may have changed since.
+      const device = interfaceWith(address, interfaces) ?? ''
+      const all = device === '' ? [] : candidates(address, interfaces).map((one) => one.address)
+      return { current: address, first: address, device, others: all.filter((one) => one !== address) }
+    })
+}
+
+/** The state with the addresses that the host has now. Undefined if none has changed. */
+export function withChangedAddresses(
+  state: SwarmState,
+  nodeId: string,
+  interfaces: Interfaces,
+): SwarmState | undefined {
+  const before = state.followed ?? []
+  const changes = new Map(before.map((one) => [one.current, successorOf(one, interfaces)]))
+  if ([...changes].every(([old, next]) => old === next)) return undefined
+  const now = (address: string): string => changes.get(address) ?? address
+  const withPort = (address: string): string => {
+    const { host, port } = splitAddress(address, defaults.remoteApiPort)
+    return joinAddress(now(host), port)
+  }
+  const advertiseAddress = withPort(state.advertiseAddress)
+  return {
+    ...state,
+    listenAddress: withPort(state.listenAddress),
+    advertiseAddress,
+    dataPathAddress: now(state.dataPathAddress),
+    followed: before.map((one) =>
+      now(one.current) === one.current ? one : { ...one, current: now(one.current), moved: true },
+    ),
+    managers: state.managers.map((one) => (one.nodeId === nodeId ? { ...one, address: advertiseAddress } : one)),
+  }
+}
+
+/** Whether the node has taken its advertised address by itself, in place of another. */
+export function hasMoved({ advertiseAddress, followed = [] }: SwarmState): boolean {
+  const host = hostOf(advertiseAddress)
+  return followed.some(({ current, moved }) => current === host && moved)
+}
+
+/**
+ * The first address whenever the host has it, else the one that has replaced it on its interface. A host's other
+ * addresses are never taken: while a VPN is down, the swarm must not move to the public interface.
+ */
+function successorOf({ current, first, device, others }: FollowedAddress, interfaces: Interfaces): string {
+  if (interfaceWith(first, interfaces) !== undefined) return first
+  const fresh = candidates(first, interfaces).filter(({ address }) => !others.includes(address))
+  const only = (found: typeof fresh): string | undefined => (found.length === 1 ? found[0]?.address : undefined)
+  // A host with a single address may have another name for its interface after a move.
+  return only(fresh.filter(({ name }) => name === device)) ?? (others.length === 0 ? only(fresh) : undefined) ?? current
+}
+
+/** The host's addresses of the same family, without those that it gives itself when DHCP fails (RFC 3927). */
+function candidates(like: string, interfaces: Interfaces): { name: string; address: string }[] {
+  return outsideAddresses(interfaces).filter(
+    ({ address }) => isIP(address) === isIP(like) && !address.startsWith('169.254.'),
+  )
+}

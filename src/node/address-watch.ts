@@ -1,0 +1,76 @@
+import type { Clock, Timer } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import { NodeRole } from '#model/node.js'
+import { builtInAuthorities } from '#sys/built-in-authorities.js'
+import type { NodeIdentity } from '#agent/identity/node-identity.js'
+import { addressesToFollow, withChangedAddresses } from './address-changes.js'
+import type { Interfaces } from './addresses.js'
+import { managerAt } from './manager-at.js'
+import type { SwarmState } from './state-file.js'
+
+interface AddressWatchGiven {
+  interfaces: () => Interfaces
+  /** Undefined while this node takes part in no swarm. */
+  member: () => { state: SwarmState; identity: { nodeId: string } } | undefined
+  /** An address of the member has changed. The next check follows when this has ended. */
+  onChange: () => Promise<void>
+  clock: Clock
+  log: Logger
+}
+
+/** A moved node should be back before the managers count it as down. */
+const checkPeriodMs = 2_000
+
+/** Keeps a node's addresses in step with those of its host. Other nodes know it by its certificate. */
+export class AddressWatch implements Disposable {
+  private timer: Timer | undefined
+
+  constructor(private readonly given: AddressWatchGiven) {
+    this.schedule()
+  }
+
+  /** The state with newly chosen addresses, prepared for their changes. */
+  follow(state: SwarmState): SwarmState {
+    return { ...state, followed: addressesToFollow(state, this.given.interfaces()) }
+  }
+
+  /** The state with the host's present addresses. It is the same object if there is nothing to save. */
+  async update(stored: SwarmState, identity: Pick<NodeIdentity, 'nodeId' | 'role' | 'current'>): Promise<SwarmState> {
+    const { interfaces, clock, log } = this.given
+    const state = stored.followed ? stored : this.follow(stored)
+    const changed = withChangedAddresses(state, identity.nodeId, interfaces())
+    if (!changed) return state
+    const [old, next] = [state.advertiseAddress, changed.advertiseAddress]
+    if (identity.role === NodeRole.manager && old !== next) {
+      await builtInAuthorities()
+      // A restored backup must take neither the original's vote nor its workers, also not when that restarts later.
+      if ((await managerAt(old, identity.current(), clock)) === identity.nodeId) {
+        log.warn(
+          `this host has a copy of the manager that runs at ${old}: to make a swarm of it, run "skep swarm init --force-new-cluster --advertise-addr ${next}"`,
+        )
+        return { ...state, followed: [] }
+      }
+    }
+    log.info('an address of this host has changed', { advertised: next, dataPath: changed.dataPathAddress })
+    return changed
+  }
+
+  [Symbol.dispose](): void {
+    this.timer?.cancel()
+    this.timer = undefined
+  }
+
+  private schedule(): void {
+    this.timer = this.given.clock.setTimer(checkPeriodMs, () => {
+      void this.check()
+        .catch((err: unknown) => this.given.log.warn('cannot follow the addresses of this host', { err }))
+        .then(() => this.timer && this.schedule())
+    })
+  }
+
+  private async check(): Promise<void> {
+    const { member, interfaces, onChange } = this.given
+    const now = member()
+    if (now && withChangedAddresses(now.state, now.identity.nodeId, interfaces())) await onChange()
+  }
+}
