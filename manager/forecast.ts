@@ -16,6 +16,7 @@ import { defaultFilters } from './scheduler/pipeline.js'
 import { confirm, place } from './scheduler/place.js'
 import { specDifferences } from './spec-differences.js'
 import type { ReadTx } from './store/store.js'
+import { VolumeHomes } from './store/volume-homes.js'
 import { foretellTasks, isLive, type TaskChanges } from './task-forecast.js'
 
 /** Tasks that are placed before others get their turn. */
@@ -25,6 +26,7 @@ const placedMax = 50
 export class Forecast {
   private readonly nodes = new NodeSet()
   private readonly addresses: AddressForecast
+  private readonly homes: VolumeHomes
   private placed = 0
 
   constructor(
@@ -34,6 +36,7 @@ export class Forecast {
   ) {
     for (const node of before.list('node')) this.nodes.setNode(node)
     for (const task of before.list('task')) this.nodes.setTask(task)
+    this.homes = new VolumeHomes(after)
     this.addresses = new AddressForecast(before, after, deps.clock)
   }
 
@@ -107,7 +110,7 @@ export class Forecast {
     if (withoutAddress !== '') return withoutAddress
     const decision =
       task.nodeId === ''
-        ? place([task], this.nodes.all(), defaultFilters, 0, seededRng(1))[0]
+        ? place([task], this.nodes.all(), defaultFilters, 0, seededRng(1), undefined, undefined, this.homes)[0]
         : confirm(task, this.nodes.get(task.nodeId), defaultFilters)
     if (!decision || decision.nodeId !== undefined) return ''
     this.addresses.removeTask(task)

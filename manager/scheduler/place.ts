@@ -1,9 +1,11 @@
+import { must } from '#base/assert.js'
 import { seededRng, shuffled, type Rng } from '#base/rng.js'
 import type { GenericResource } from '#model/resources.js'
 import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import type { VolumeAttachment } from '#model/volume.js'
+import { homeProblem, waitText, type VolumeHome, type VolumeHomes } from '../store/volume-homes.js'
 import type { Filter } from './filters/filter.js'
 import type { LoadIndex } from './load-index.js'
 import { NodeHeap } from './node-heap.js'
@@ -27,7 +29,7 @@ const countMax = 2 ** 17 - 1
 
 /**
  * Places tasks one after another on `nodes`, and counts each of them there and for its `volumes`. `loads` is an index
- * of the same nodes, which saves comparing all of them for each service. Returns fewer decisions than there are tasks
+ * of the same nodes, which saves comparing all of them for each service. `homes` has the nodes of local volumes. Returns fewer decisions than there are tasks
  * once it has ranked very many nodes: the caller then gives others a turn, and calls again with the rest.
  */
 export function place(
@@ -38,20 +40,46 @@ export function place(
   rng: Rng,
   loads?: LoadIndex,
   volumes?: VolumeSet,
+  homes?: VolumeHomes,
 ): Decision[] {
   const placers = new Map<string, GroupPlacer>()
   const decisions: Decision[] = []
   let ranked = 0
   for (const task of tasks) {
+    const own = homes?.of(task) ?? []
+    if (own.length > 0) {
+      decisions.push(placeAtHome(task, own, nodes, filters, volumes))
+      continue
+    }
     const key = task.serviceId === '' ? task.id : `${task.serviceId}@${task.specVersion}`
     let placer = placers.get(key)
     if (!placer && ranked >= rankedMax) break
     if (!placer) placers.set(key, (placer = new GroupPlacer(task, nodes, filters, nowMs, rng, loads, volumes)))
     const hadRanked = placer.hasRanked
-    decisions.push(placer.place(task))
+    const decision = placer.place(task)
+    decisions.push(decision)
+    if (decision.nodeId !== undefined) homes?.notePlaced(task, decision.nodeId)
     if (placer.hasRanked && !hadRanked) ranked += nodes.length
   }
   return decisions
+}
+
+/** Gives a task to the node that holds its local volumes, or says why it has to wait for that node. */
+function placeAtHome(
+  task: Task,
+  homes: readonly VolumeHome[],
+  nodes: readonly NodeInfo[],
+  filters: readonly Filter[],
+  volumes: VolumeSet | undefined,
+): Decision {
+  const home = must(homes[0], 'the task has a home')
+  const node = nodes.find((one) => one.node.id === home.nodeId)
+  const why = homeProblem(homes, node?.node, task)
+  if (why !== undefined || !node) return { task, nodeId: undefined, why: why ?? '' }
+  const refusal = new Pipeline(task, filters).refusal(node)
+  if (!refusal) return settle(task, node, volumes)
+  const problem = `cannot take it: ${refusal(1)}`
+  return { task, nodeId: undefined, why: waitText(task, home, problem, 'Change the service or that node') }
 }
 
 /**

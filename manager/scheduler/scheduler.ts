@@ -1,3 +1,4 @@
+import { localVolumeMounts } from '#model/local-volumes.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
 import { mayStart } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -14,7 +15,9 @@ import type { Volume } from '#model/volume.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import { VolumeHomes } from '../store/volume-homes.js'
 import type { Filter } from './filters/filter.js'
+import { volumeHomeFilter } from './filters/volume-home.js'
 import { volumesFilter } from './filters/volumes.js'
 import { NodeSet } from './node-set.js'
 import { defaultFilters } from './pipeline.js'
@@ -111,9 +114,15 @@ export class Scheduler implements LoopHandler {
       if (change.action === 'remove') this.volumes.removeVolume(change.object.id)
       else this.volumes.setVolume(change.object)
       this.retry((task) => clusterMounts(task).length > 0)
-    } else if (change.table === 'service' && change.action === 'update' && change.object.spec.before) {
+    } else if (change.table === 'volumeLocation') {
+      this.retry(hasLocalVolumes)
+    } else if (change.table === 'service' && change.action !== 'create') {
+      const { id, spec, specVersion } = change.object
+      // Its volume policy or its number of replicas may have changed, also for services that share its volumes.
+      if (specVersion !== change.old?.specVersion && localVolumeMounts(spec.task).length > 0)
+        this.retry(hasLocalVolumes)
       // It may have become its turn.
-      this.retry(({ serviceId }) => serviceId === change.object.id)
+      if (spec.before) this.retry(({ serviceId }) => serviceId === id)
     }
   }
 
@@ -143,6 +152,7 @@ export class Scheduler implements LoopHandler {
               this.deps.rng,
               this.nodes.loads,
               this.volumes,
+              new VolumeHomes(this.deps.store.view()),
             ),
           ),
         )
@@ -301,7 +311,7 @@ export class Scheduler implements LoopHandler {
   }
 
   private succession(tx: ReadTx = this.deps.store.view()): Succession {
-    return new Succession(tx, this.nodes, this.filters, this.volumes)
+    return new Succession(tx, this.nodes, [...this.filters, volumeHomeFilter(new VolumeHomes(tx))], this.volumes)
   }
 
   private newReturning(): ReturningNodes {
@@ -317,6 +327,10 @@ export class Scheduler implements LoopHandler {
 /** Whether new tasks may use the volume. Only the scheduler adds users, so they need no second check. */
 function isUsable(volume: Volume | undefined): boolean {
   return volume !== undefined && !volume.pendingDelete && volume.spec.availability === 'active'
+}
+
+function hasLocalVolumes({ spec }: Task): boolean {
+  return localVolumeMounts(spec).length > 0
 }
 
 function* chunks<T>(items: readonly T[]): Generator<T[]> {

@@ -55,12 +55,12 @@ export class VolumeHomes {
   }
 
   /** The task was given to the node, so later tasks with its volumes follow it. */
-  notePlaced(task: VolumeUser, node: Node): void {
+  notePlaced(task: VolumeUser, nodeId: NodeId): void {
     const service = this.serviceOf(task)
     if (!service) return
     for (const { name } of boundVolumes(this.view, service, task)) {
       const holders = this.placed.get(name) ?? []
-      if (holders.length < holdersMax) this.placed.set(name, [...holders, this.holder(name, task, node.id)])
+      if (holders.length < holdersMax) this.placed.set(name, [...holders, this.holder(name, task, nodeId)])
     }
   }
 

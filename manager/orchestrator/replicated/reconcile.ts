@@ -1,4 +1,6 @@
 import { assert } from '#base/assert.js'
+import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
+import { volumePolicyOf } from '#model/volume-policy.js'
 import { UpdateOrder, type Service } from '#model/service.js'
 import { labelOf } from '#model/spread-preference.js'
 import { TaskState } from '#model/task-state.js'
@@ -37,7 +39,7 @@ export function reconcileReplicated(view: ServiceView): Plan {
   live.sort((a, b) => a.slot - b.slot)
 
   const steps: Step[] = []
-  const kept = live.length > replicas ? keepFirst(view, live) : live
+  const kept = live.length > replicas ? keepDataFirst(view, live) : live
   for (const { all } of kept.slice(replicas)) remove(all, `scaled down to ${replicas}`, steps)
   const filled = new Set<number>()
   if (live.length < replicas) {
@@ -85,6 +87,17 @@ function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): 
     for (const task of leaving) steps.push({ kind: 'shutdown', task, cause: 'node drained: the replacement runs' })
   }
   return others
+}
+
+/**
+ * The slots, those to keep first. With a volume for each slot, the lowest stay, so that scaling up again finds the same
+ * volumes. The replica that had a volume to itself before the service was scaled up stays with it.
+ */
+function keepDataFirst(view: ServiceView, slots: LiveSlot[]): LiveSlot[] {
+  const volumes = volumePolicyOf(view.service.spec) === 'fresh' ? [] : localVolumesOf(volumeUserOf(view.service, 1))
+  if (volumes.some(({ isPerSlot }) => isPerSlot)) return slots
+  const withData = new Set(volumes.map(() => slots[0]?.slot))
+  return keepFirst(view, slots).sort((a, b) => Number(withData.has(b.slot)) - Number(withData.has(a.slot)))
 }
 
 /**
