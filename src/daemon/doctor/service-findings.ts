@@ -88,7 +88,8 @@ function troubleOf(given: Given, slot: Slot): Trouble | undefined {
       : `it starts by itself once that has changed: see "skep node ls" and "skep service inspect --pretty ${name}"`
     // The task that it is to replace may still serve.
     const isPassing = isNew && (forTurn || slot.some((task) => runs(given, task)))
-    return { kind: 'waiting', reason: `${describe(given, current)} waits: ${err}`, remedy, isPassing }
+    const reason = `${describe(given, current)} ${err.startsWith('waits ') ? '' : 'waits: '}${err}`
+    return { kind: 'waiting', reason, remedy, isPassing }
   }
   const isRunning = runs(given, current)
   const failures = slot.filter((task) => hasFailed(task) && task.specVersion === current.specVersion)

@@ -66,7 +66,9 @@ describe('findings about a service', () => {
   it('only warn of a start for its first minute', () => {
     const levelOf = (...tasks: string[]): string | undefined => findings(1, tasks)[0]?.split(':')[0]
     assert.equal(levelOf('slot1 - pending>running 5s: waits until a is healthy'), 'warning')
-    assert.equal(levelOf('slot1 - pending>running 90s: waits until a is healthy'), 'problem')
+    assert.deepEqual(findings(1, ['slot1 - pending>running 90s: waits until a is healthy']), [
+      'problem: db is down: a task waits until a is healthy',
+    ])
     assert.equal(levelOf('slot1 h1 failed>shutdown 9s: exit (1)', 'slot1 h1 ready>ready 2s'), 'warning')
     assert.equal(levelOf('slot1 h1 preparing>running 5s'), 'warning')
     assert.deepEqual(findings(1, ['slot1 h1 preparing>running 90s']), [
