@@ -424,7 +424,8 @@ describe('pulling', function () {
     }
     const refused = async (status: number, body: object, message: string): Promise<void> => {
       elsewhere.intercept = (_request, response) => (json(response, status, body), true)
-      await assert.rejects(host.pull(name('app:v1')), (thrown: Error) => thrown.message === message)
+      const image = status === 200 ? '' : ` (image ${name('app:v1')})`
+      await assert.rejects(host.pull(name('app:v1')), { message: message + image })
     }
     const asked = `unexpected status from GET request to http://${elsewhere.host}/token`
     const fetching = `failed to authorize: failed to fetch anonymous token: ${asked}`
