@@ -9,7 +9,6 @@ import { NodeRole } from '#model/node.js'
 import type { IdentitySource } from '#wire/tls-identity.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { DataKeys } from '#manager/keys/data-key-file.js'
-import { probeOnce } from '#engine/network/cluster/data-path-probe.js'
 import { Manager, type ManagerOptions } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
 import type { ManagerDisk } from './manager-disk.js'
@@ -202,7 +201,9 @@ export async function managerOptions(
     advertiseAddress: state.advertiseAddress,
     ...(keys && { seal: { keys, follow, renewed: (keyId) => lock.renewed(keyId) } }),
     ...(networkPlugins && { networkPlugins }),
-    probeNode: (peer, signal) => probeOnce(peer, rng, signal),
+    // Loaded late, because the simulation bundles this file and cannot load the library for system calls.
+    probeNode: async (peer, signal) =>
+      (await import('#engine/network/cluster/data-path-probe.js')).probeOnce(peer, rng, signal),
     clock,
     rng,
     ids,
