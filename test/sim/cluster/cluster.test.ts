@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
+import { restartsWithoutManager, stopsOnDisconnect } from './cut-off-node.js'
 import { live, shortLife, shortSeeds } from './life.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
 
@@ -14,6 +15,10 @@ describe('a simulated swarm', () => {
   })
 
   it('shows an acknowledged change on every manager, or fails on a leader that was replaced', readsAtReplacedLeader)
+
+  it('stops a task with --stop-on-disconnect before it runs elsewhere', stopsOnDisconnect)
+
+  it('restarts a container on a node without a manager, by its policy', restartsWithoutManager)
 
   it('admits a host although the leader is killed before it answers', async () => {
     const cluster = new SimCluster(1)

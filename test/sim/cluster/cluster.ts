@@ -48,7 +48,9 @@ export class SimCluster {
     this.log = new EventLog(() => this.clock.nowMs(), print)
     const log = (line: string): void => this.log.add(line)
     const violation = (what: string): void => this.violate(what)
-    const oneWriter = new OneWriter(violation)
+    const oneWriter = new OneWriter(violation, (name) =>
+      this.hosts.some((host) => host.name === name && host.isPunctual),
+    )
     this.containers = new RunningContainers(this.clock, hostResources.memoryBytes, {
       log,
       violation,
@@ -62,7 +64,7 @@ export class SimCluster {
       log,
       note,
       violation,
-      observe: (event) => oneWriter.observe(event),
+      observe: (event, view) => oneWriter.observe(event, view),
     })
     this.world = {
       clock: this.clock,

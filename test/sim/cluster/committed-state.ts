@@ -3,7 +3,7 @@ import { isEarlierVersion } from '#model/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import { PublishMode, type Service } from '#model/service.js'
-import type { Task } from '#model/task.js'
+import { isPlaced, type Task } from '#model/task.js'
 import type { ReadTx, Store, StoreEvent } from '#manager/store/store.js'
 
 /** A released address rests at least this long, less the time that its release took. */
@@ -113,6 +113,7 @@ export class CommittedState {
       this.stranded.add(task.id)
       for (const address of addresses) this.free(`${network.id} ${address}`)
     }
+    if (task.status.state === TaskState.orphaned) this.stranded.add(task.id)
     if (task.status.state > TaskState.running) this.release(task.id)
     else this.claimFor(task)
   }
@@ -126,9 +127,12 @@ export class CommittedState {
       this.parts.violation(
         `${name} got the node ${node.id}, which is ${node.status.state} and ${node.spec.availability}`,
       )
-    const here = view
-      .tasksByNode(node.id)
-      .filter(({ status }) => status.state >= TaskState.assigned && status.state <= TaskState.running)
+    const placed = view.tasksByNode(node.id).filter(isPlaced)
+    // A task in the room of its predecessor takes none of its own before it starts.
+    const here = placed.filter(
+      ({ inPlace, desiredState, status }) =>
+        !inPlace || (desiredState > TaskState.ready && status.state > TaskState.ready),
+    )
     const { nanoCpus = 0 } = node.description?.resources ?? {}
     const reserved = here.reduce((sum, { spec }) => sum + (spec.resources?.reservations?.nanoCpus ?? 0), 0)
     if (reserved > nanoCpus) this.parts.violation(`${name} got the node ${node.id}, which has no free CPU`)

@@ -4,6 +4,7 @@ import type { Rng } from '#base/rng.js'
 import { WatchQueue } from '#base/watch-queue.js'
 import { TaskError, TemporaryError } from '#agent/executor/controller.js'
 import type { ImagePuller, TaskEngine, TaskEvents, TaskImages } from '#agent/executor/task-engine.js'
+import { exitCodeUnknown } from '#model/host-shutdown.js'
 import type { ContainerInspectResponse, ContainerState } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import type { EventMessage } from '#model/engine-api/system.js'
@@ -62,7 +63,12 @@ export class SimEngine {
 
   /** The host lost power. */
   powerOff(): void {
-    for (const container of this.containers.values()) if (container.state.Running) this.exit(container, 137)
+    for (const container of this.containers.values()) if (container.state.Running) this.exit(container, exitCodeUnknown)
+  }
+
+  /** The programs of all containers fail. */
+  crashAll(): void {
+    for (const container of this.containers.values()) if (container.state.Running) this.exit(container, 1)
   }
 
   /** The engine as one run of the daemon uses it. */
@@ -100,6 +106,13 @@ export class SimEngine {
         const container = this.find(ref)
         container.retired = true
         if (container.state.Running) await this.stop(container, timeoutSeconds * 1000, process)
+      },
+      revive: async (ref) => {
+        await work()
+        const container = this.find(ref)
+        container.retired = false
+        this.start(container)
+        await work()
       },
       waitForEnd: (ref, _restarted, signal) => this.waitForEnd(this.find(ref), signal, process),
       disconnectNetwork: () => work(),
@@ -157,6 +170,7 @@ export class SimEngine {
     }
     const startedAt = new Date(Date.UTC(2026, 0, 1) + this.clock.nowMs()).toISOString()
     container.state = { ...container.state, Status: 'running', Running: true, Pid: ++this.count, StartedAt: startedAt }
+    if (container.state.Health) container.state.Health = { Status: 'starting' }
     this.watcher.started(this.host, container)
     this.live(container)
   }

@@ -5,6 +5,7 @@ import { Semaphore } from '#base/semaphore.js'
 import { Dependencies } from '#agent/dependencies.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
+import { ManagerContact } from '#agent/manager-contact.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session } from '#agent/session.js'
@@ -41,6 +42,8 @@ export const hostResources = {
 }
 
 const raftFolder = '/raft'
+/** Enough for a new daemon to look for a manager, and to stop a container. */
+const recoveryMs = 30_000
 
 export interface HostWorld {
   readonly clock: SimClock
@@ -71,6 +74,8 @@ export class SimHost {
   gone = false
   /** It was away while all managers that it knew were replaced, so it finds no other. */
   stranded = false
+  /** When something last happened that delays the daemon's work. */
+  private troubledUntilMs = -Infinity
   private worker: Worker | undefined
   private managerRole: ManagerRole | undefined
   private readonly certificate: HeldCertificate
@@ -117,11 +122,24 @@ export class SimHost {
     return `${this.name}:2377`
   }
 
+  /** Whether the daemon runs, and nothing has delayed it lately. */
+  get isPunctual(): boolean {
+    const { process, engine, world } = this
+    if (!process || engine.luck.slow > 0) return false
+    return world.clock.nowMs() > Math.max(process.frozenUntilMs, this.troubledUntilMs) + recoveryMs
+  }
+
+  /** Its engine or its wall clock changes. */
+  noteTrouble(): void {
+    this.troubledUntilMs = this.world.clock.nowMs()
+  }
+
   /** Starts the daemon: the agent, and on a manager its manager. */
   start(start?: ManagerStart): void {
     const caller = { nodeId: this.name, role: this.role, clusterId: 'cluster' }
     const process: Process = { host: this.name, caller, dead: false, frozenUntilMs: 0, waiting: [] }
     this.process = process
+    this.noteTrouble()
     this.ending = new AbortController()
     this.world.log(`${this.name}: the daemon starts`)
     const identity = new SimIdentity(process, this.certificate, this.world.authority, this.world.clock)
@@ -147,6 +165,8 @@ export class SimHost {
     }
     const reporter = new Reporter()
     const dependencies = new Dependencies()
+    const records = this.records.viewOf(process)
+    const contact = new ManagerContact({ ...deps, records: records.bucket('manager-contact') })
     const description: NodeDescription = {
       hostname: this.name,
       platform: { architecture: 'x86_64', os: 'linux' },
@@ -171,6 +191,7 @@ export class SimHost {
       },
       networks: this.tables,
       reporter,
+      contact,
       describe: () => description,
       advertiseAddress: this.name,
       onManagers: (known) => (this.managers = known),
@@ -206,7 +227,8 @@ export class SimHost {
       this.log,
     )
     const worker = new Worker({
-      db: new TaskDb(this.records.viewOf(process)),
+      db: new TaskDb(records),
+      contact,
       executor,
       dependencies,
       reporter,

@@ -53,6 +53,8 @@ export async function live(
       else trouble(cluster)
       await cluster.run(20 + rng.below(rng.below(8) === 0 ? 12_000 : 1_500))
     }
+    // Long enough for nodes that are cut off to act alone, and for the managers to give up waiting for them.
+    if (turns >= turnsDefault && rng.below(6) === 0) await cluster.run(60_000)
     await settle(cluster, users, settleMs)
     return { digest: cluster.log.digest(), events: cluster.log.count, virtualMs: cluster.clock.nowMs() }
   } finally {

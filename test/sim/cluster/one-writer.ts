@@ -1,20 +1,32 @@
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import { mayOverlap } from '#manager/orchestrator/overlap.js'
-import type { StoreEvent } from '#manager/store/store.js'
+import type { ReadTx, StoreEvent } from '#manager/store/store.js'
+import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import type { SimContainer } from './engine.js'
 import { shortName, slotOf, type Running } from './running-containers.js'
 import { sharedVolume } from './specs.js'
 
-/** Under stop-first, no container starts in a slot or on a volume while another one still runs there. */
+/**
+ * Under stop-first, no container starts in a slot or on a volume while another one still runs there. Across hosts that
+ * ends where the managers have given a node up, unless its task has `--stop-on-disconnect`.
+ */
 export class OneWriter {
   /** The ids of services that have ever asked for start-first. */
   private readonly overlapping = new Set<string>()
+  /** The ids of the tasks that nodes had when they were found down, or were removed. */
+  private readonly givenUp = new Set<string>()
 
-  constructor(private readonly violation: (what: string) => void) {}
+  /** `isPunctual`: whether the host's daemon has been in a state to stop a container in time. */
+  constructor(
+    private readonly violation: (what: string) => void,
+    private readonly isPunctual: (host: string) => boolean,
+  ) {}
 
   /** A change of the cluster's state. */
-  observe(event: StoreEvent): void {
+  observe(event: StoreEvent, view: ReadTx): void {
     if (event.table === 'service' && mayOverlap(event.object)) this.overlapping.add(event.object.id)
+    if (event.table === 'node' && (event.action === 'remove' || event.object.status.state === 'down'))
+      for (const { id } of view.tasksByNode(event.object.id)) this.givenUp.add(id)
   }
 
   started(young: Running, others: readonly Running[]): void {
@@ -30,10 +42,18 @@ export class OneWriter {
   private conflict(old: Running, young: Running): string | undefined {
     const service = serviceOf(young.container)
     if (this.overlapping.has(service) && service === serviceOf(old.container)) return undefined
-    if (old.host !== young.host) return undefined
+    const isSameSlot = slotOf(old.container) === slotOf(young.container)
+    if (old.host !== young.host)
+      return isSameSlot && ![old, young].some((one) => this.isOutOfReach(one)) ? 'its slot' : undefined
     const volume = volumesOf(old.container).find((name) => volumesOf(young.container).includes(name))
     if (volume !== undefined && volume !== sharedVolume) return `the volume ${volume}`
-    return slotOf(old.container) === slotOf(young.container) ? 'its slot' : undefined
+    return isSameSlot ? 'its slot' : undefined
+  }
+
+  private isOutOfReach({ host, container }: Running): boolean {
+    const labels = container.body.Labels ?? {}
+    if (!this.givenUp.has(labels[TaskLabel.taskId] ?? '')) return false
+    return labels[stopOnDisconnectLabel] === undefined || !this.isPunctual(host)
   }
 }
 

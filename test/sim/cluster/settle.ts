@@ -6,7 +6,7 @@ import type { SimCluster } from './cluster.js'
 import { goodLuck } from './engine.js'
 import { nameOf } from './committed-state.js'
 import { freeze } from './process.js'
-import { isInZoneOf } from './specs.js'
+import { isInZoneA, isInZoneOf } from './specs.js'
 import { unsettledReason, wrongRole } from './unsettled.js'
 import { withImage, type Users } from './users.js'
 
@@ -55,9 +55,11 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
 function meetWishes(cluster: SimCluster, corrected: Set<string>): Promise<void> {
   return ask(cluster, 'the wishes of the users can be met', async (control) => {
     for (const { name } of cluster.hosts.filter(({ gone }) => gone)) await removeNode(control, name)
-    for (const { id, meta, spec } of await control.listNodes())
-      if (spec.availability !== 'active')
-        await control.updateNode(id, meta.version, { ...spec, availability: 'active' })
+    for (const { id, meta, spec } of await control.listNodes()) {
+      const zone = isInZoneA(id) ? 'a' : 'b'
+      if (spec.availability !== 'active' || spec.labels['zone'] !== zone)
+        await control.updateNode(id, meta.version, { ...spec, availability: 'active', labels: { zone } })
+    }
     for (const service of await control.listServices()) {
       const spec = corrected.has(service.id) ? undefined : correctionOf(cluster, service)
       if (!spec) continue
@@ -89,6 +91,7 @@ async function endTroubles(cluster: SimCluster): Promise<void> {
   for (const host of cluster.hosts) {
     host.engine.luck = goodLuck
     host.skewMs = 0
+    host.noteTrouble()
     if (host.process) freeze(cluster.clock, host.process, 0)
     if (!host.process && host.admitted && !host.gone && !host.lost) host.start()
   }

@@ -1,6 +1,7 @@
 import type { Rng } from '#base/rng.js'
 import type { MountSpec } from '#model/container-spec.js'
 import type { ServiceMode, ServiceSpec, UpdateConfig } from '#model/service.js'
+import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 
 /** The names that users give to services. The name says which mode a service has. */
@@ -78,6 +79,7 @@ export function randomSpec(rng: Rng, name: string): ServiceSpec {
       container: containerSpec({
         image,
         mounts: mountsOf(name),
+        labels: rng.below(name === 'db' ? 2 : 8) === 0 ? { [stopOnDisconnectLabel]: `${1 + rng.below(10)}s` } : {},
         stopGracePeriodNs: (1 + rng.below(8)) * 1e9,
         ...((rng.below(4) === 0 || image.startsWith('sick')) && {
           healthCheck: {

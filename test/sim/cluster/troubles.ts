@@ -44,9 +44,17 @@ export function trouble(cluster: SimCluster): void {
       pullFails: rng.below(60),
       slow: rng.below(4) === 0 ? rng.below(30) : 0,
     }
-  } else if (dice < 88) host.engine.luck = goodLuck
-  else if (dice < 91) host.skewMs = rng.below(20_000) - 10_000
-  else if (dice < 93) host.renewCertificate()
+    host.noteTrouble()
+  } else if (dice < 86) {
+    host.engine.luck = goodLuck
+    host.noteTrouble()
+  } else if (dice < 88) {
+    log.add(`${host.name}: all containers crash`)
+    host.engine.crashAll()
+  } else if (dice < 91) {
+    host.skewMs = rng.below(20_000) - 10_000
+    host.noteTrouble()
+  } else if (dice < 93) host.renewCertificate()
   else if (dice < 95) cluster.leader?.raft.transferLeadership().catch(() => undefined)
   else if (dice < 98 && cluster.hosts.length < 7) cluster.join()
   else if (host.role === 'worker' && host.process && cluster.members.length > 3) void host.leave()

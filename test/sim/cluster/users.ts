@@ -69,7 +69,8 @@ export class Users {
     else if (dice < 74) this.attempt(`remove ${name}`, () => this.remove(control, name))
     else if (dice < 82) this.attempt(`create network ${network}`, () => control.createNetwork(smallNetwork(network)))
     else if (dice < 87) this.attempt(`remove network ${network}`, () => control.removeNetwork(network))
-    else if (dice < 95) this.attempt(`look at ${name}`, () => this.look(control, name))
+    else if (dice < 92) this.attempt(`look at ${name}`, () => this.look(control, name))
+    else if (dice < 95) this.changeZone(control)
     else {
       const node = this.cluster.pick(this.cluster.members)?.name ?? ''
       const availability = this.cluster.pick(['active', 'drain', 'pause', 'active'] as const) ?? 'active'
@@ -117,6 +118,14 @@ export class Users {
         await pause()
         await update(force)
       })
+  }
+
+  private changeZone(control: Control): void {
+    const node = this.cluster.pick(this.cluster.members)?.name ?? ''
+    this.attempt(`move ${node} to the other zone`, async () => {
+      const { id, meta, spec } = await control.getNode(node)
+      await control.updateNode(id, meta.version, { ...spec, labels: { zone: spec.labels['zone'] === 'a' ? 'b' : 'a' } })
+    })
   }
 
   private changeRole(control: Control): void {

@@ -2,6 +2,8 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { nullLogger } from '#base/log.js'
 import { ContainerController } from '#agent/executor/container-controller.js'
+import { LocalRestarts } from '#agent/executor/local-restarts.js'
+import { ManagerContact } from '#agent/manager-contact.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session } from '#agent/session.js'
 import { StartGate } from '#agent/start-gate.js'
@@ -29,9 +31,12 @@ import { isEarlierVersion } from '#model/file-version.js'
 import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { ManagerRole } from '#node/manager-role.js'
+import type { NewTask } from '#manager/orchestrator/task-factory.js'
+import type { Task } from '#model/task.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/dispatcher-service.js'
+import { restartsWithoutManager, stopsOnDisconnect } from '../cluster/cut-off-node.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
 import { replaced, type PlantedFault } from './fault.js'
@@ -305,6 +310,45 @@ export const clusterFaults: readonly PlantedFault[] = [
           },
       ),
     check: life(10),
+  },
+  {
+    name: 'a slot is filled again while its last task still stops on another node',
+    plant: () =>
+      replaced(
+        RestartSupervisor.prototype,
+        'create',
+        () => (tx: Transaction, task: NewTask) => tx.create('task', task),
+      ),
+    check: life(3),
+  },
+  {
+    name: 'a rejected task counts as ended while its container runs',
+    plant: () =>
+      replaced(
+        Transaction.prototype,
+        'update',
+        (original) =>
+          function (this: Transaction, table: 'task', task: Task) {
+            const status = task.rejection && { ...task.status, state: Math.max(task.status.state, TaskState.rejected) }
+            original.call(this, table, status ? { ...task, status } : task)
+          },
+      ),
+    check: life(3),
+  },
+  {
+    name: 'a node that is cut off does not stop a task that asks for it',
+    plant: () => replaced(ManagerContact.prototype, 'whenCutOffFor', () => () => new Promise(() => undefined)),
+    check: stopsOnDisconnect,
+  },
+  {
+    name: 'a restarted daemon forgets since when it is cut off',
+    plant: () => replaced(ManagerContact.prototype, 'record', nothing),
+    check: stopsOnDisconnect,
+  },
+  {
+    name: 'a node without a manager ignores the limit of restarts',
+    plant: () => replaced(LocalRestarts.prototype, 'hasAttemptLeft', () => () => true),
+    check: restartsWithoutManager,
   },
   {
     name: 'a promoted node does not become a manager',

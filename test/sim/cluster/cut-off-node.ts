@@ -1,0 +1,61 @@
+import { must } from '#base/assert.js'
+import type { RestartPolicy } from '#model/service.js'
+import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { SimCluster } from './cluster.js'
+import type { SimHost } from './host.js'
+
+/** Runs a service of one task on a worker, cuts that worker off, and goes on with `story`. */
+async function cutOff(
+  { labels = {}, restart }: { labels?: Record<string, string>; restart?: RestartPolicy },
+  story: (cluster: SimCluster, host: SimHost, runsOn: () => string) => Promise<void>,
+): Promise<void> {
+  const cluster = new SimCluster(1)
+  const runsOn = (): string => cluster.containers.all.map(({ host }) => host).join()
+  try {
+    await cluster.found(1, 2)
+    const placement = { constraints: ['node.role==worker'], preferences: [], maxReplicas: 0, platforms: [] }
+    const container = containerSpec({ image: 'stubborn:1', labels })
+    const task = taskSpec({ container, placement, ...(restart && { restart }) })
+    void cluster.leader?.control.createService(serviceSpec('db', { task }))
+    await cluster.until('the task runs', 10_000, () => runsOn() !== '')
+    await cluster.run(1_000)
+    const host = must(
+      cluster.hosts.find(({ name }) => name === runsOn()),
+      'a host has the task',
+    )
+    cluster.wire.cut(host.name, 'n1')
+    cluster.wire.cut('n1', host.name)
+    await story(cluster, host, runsOn)
+  } finally {
+    cluster.end()
+  }
+}
+
+/** The cut lasts, and the daemon is killed during it. Throws unless the task stops before it runs elsewhere. */
+export function stopsOnDisconnect(): Promise<void> {
+  return cutOff({ labels: { [stopOnDisconnectLabel]: '60s' } }, async (cluster, host, runsOn) => {
+    await cluster.run(40_000)
+    host.kill()
+    await cluster.until('the task runs elsewhere', 120_000, () => runsOn() !== '' && runsOn() !== host.name)
+  })
+}
+
+/** A container crashes right after the cut, and later again. Throws unless its node restarts it as the policy says. */
+export function restartsWithoutManager(): Promise<void> {
+  const restart = { condition: 'any', delayNs: 2e9, maxAttempts: 2, windowNs: 0 } as const
+  return cutOff({ restart }, async (cluster, host, runsOn) => {
+    const runsHere = (): boolean => runsOn().includes(host.name)
+    for (let attempt = 1; attempt <= restart.maxAttempts; attempt++) {
+      host.engine.crashAll()
+      await cluster.until(`restart ${attempt} without a manager`, 20_000, runsHere)
+      await cluster.run(1_000)
+    }
+    host.engine.crashAll()
+    await cluster.run(30_000)
+    if (runsHere()) cluster.violate('a node restarts a container more often than its policy allows')
+    cluster.wire.heal()
+    await cluster.run(30_000)
+    await cluster.until('one container', 1_000, () => cluster.containers.all.length === 1)
+  })
+}
