@@ -20,6 +20,7 @@ import type { ConnectionPool } from '#wire/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
+import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
 import { ReconnectPace } from './reconnect-pace.js'
@@ -33,6 +34,8 @@ export interface SessionDeps {
   /** Without it, network tables are not requested. */
   networks?: NetworkConsumer
   reporter: Reporter
+  /** Hears of each heartbeat that is answered, and may ask for one. */
+  contact?: ManagerContact
   clock: Clock
   rng: Rng
   log: Logger
@@ -323,12 +326,13 @@ export class Session {
   }
 
   private async heartbeat(dispatcher: Client<DispatcherMethods>, signal: AbortSignal): Promise<void> {
-    const { clock, rng, log } = this.deps
+    const { clock, rng, log, contact } = this.deps
     let periodMs = firstHeartbeatMs
+    // Giving up on a busy manager would make it busier.
+    const timeoutMs = (): number => periodMs + this.pace.spreadMs / 4
     while (!signal.aborted) {
-      // Giving up on a busy manager would make it busier.
-      const timeoutMs = periodMs + this.pace.spreadMs / 4
-      const answer = await dispatcher.heartbeat({ sessionId: this.sessionId }, { signal, timeoutMs })
+      const sentMs = clock.monotonicMs()
+      const answer = await dispatcher.heartbeat({ sessionId: this.sessionId }, { signal, timeoutMs: timeoutMs() })
       const nextMs = answer.periodMs > 0 ? answer.periodMs : firstHeartbeatMs
       // Smaller differences are the managers' jitter.
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
@@ -336,7 +340,9 @@ export class Session {
       this.pace.spreadMs = answer.reconnectSpreadMs
       this.deps.reporter.holdBack(answer.reportDelayMs, clock)
       // Slightly early, because the transfer takes time too.
-      await delay(clock, answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1)), signal)
+      const waitMs = answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1))
+      contact?.heard(sentMs, waitMs + timeoutMs())
+      await (contact?.pause(waitMs, signal) ?? delay(clock, waitMs, signal))
     }
   }
 

@@ -73,12 +73,16 @@ const anyNode = { id: 'node', hostname: 'host', platform: { os: 'os', architectu
 function claimsOf(task: Task): Map<string, string> {
   const claims = new Map<string, string>()
   if (task.serviceId === '') return claims
-  for (const { type, source, readOnly } of task.spec.container?.mounts ?? []) {
+  for (const { type, source, target, readOnly } of task.spec.container?.mounts ?? []) {
     if (readOnly || source === '') continue
     const name = filledIn(source, task)
     if (type === 'volume') claims.set(`volume ${name}`, `the volume ${name}`)
     // Unrelated services bind the same sockets and folders. A service that is created again has its old name.
     else if (type === 'bind') claims.set(`bind ${task.serviceAnnotations.name} ${name}`, `the path ${name}`)
+    else if (type === 'cluster') {
+      const chosen = task.volumes?.attachments.find((one) => one.source === source && one.target === target)
+      if (chosen) claims.set(`cluster ${chosen.id}`, `the cluster volume ${source}`)
+    }
   }
   return claims.set(`slot ${task.serviceId} ${task.slot}`, 'its slot')
 }

@@ -3,12 +3,16 @@ import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { AssignmentConsumer, Assignments } from './assignments.js'
 import type { Dependencies } from './dependencies.js'
 import { ended } from './executor/advance.js'
-import type { Executor } from './executor/controller.js'
+import type { Controller, Executor } from './executor/controller.js'
+import { DisconnectStop } from './disconnect-stop.js'
+import { LocalRestarts } from './local-restarts.js'
+import type { ManagerContact } from './manager-contact.js'
 import { StartGate } from './start-gate.js'
 import type { TaskDb } from './task-db.js'
 import { TaskManager } from './task-manager.js'
@@ -21,6 +25,8 @@ export interface WorkerDeps {
   volumes?: { apply(assignments: Assignments): void }
   /** Receives the statuses. */
   reporter: { report(taskId: string, status: TaskStatus): void; forget(taskId: string): void }
+  /** Without it, the worker never acts in place of the managers. */
+  contact?: ManagerContact
   /** This node's id, which its statuses contain. */
   nodeId: () => string
   clock: Clock
@@ -146,9 +152,9 @@ export class Worker implements AssignmentConsumer {
   }
 
   private manage(task: Task): void {
-    const { executor, clock, rng, log } = this.deps
+    const { clock, rng, log } = this.deps
     this.gate.note(task)
-    const manager = new TaskManager(task, executor.controller(task), {
+    const manager = new TaskManager(task, this.controllerOf(task), {
       clock,
       rng,
       log,
@@ -156,6 +162,15 @@ export class Worker implements AssignmentConsumer {
       obstacle: (taskId) => this.obstacle(taskId),
     })
     this.managers.set(task.id, manager)
+  }
+
+  private controllerOf(task: Task): Controller {
+    const { executor, contact, clock, log } = this.deps
+    const plain = executor.controller(task)
+    if (!contact || !task.spec.container) return plain
+    const restarting = new LocalRestarts(task, plain, { contact, clock, log })
+    const stopAfterMs = stopOnDisconnectMs(task.spec)
+    return stopAfterMs === undefined ? restarting : new DisconnectStop(task, stopAfterMs, restarting, { contact, log })
   }
 
   private report(taskId: string, status: TaskStatus): void {

@@ -11,6 +11,7 @@ import type { Dispatcher } from './dispatcher/dispatcher.js'
 import type { LeaderLoop } from './leader.js'
 import type { LogBroker } from './logbroker/log-broker.js'
 import { constraintEnforcerLoop } from './orchestrator/constraint-enforcer.js'
+import { cutOffTasksLoop } from './orchestrator/cut-off-tasks.js'
 import { fileVersionReaperLoop } from './orchestrator/file-version-reaper.js'
 import { globalLoop } from './orchestrator/global/loop.js'
 import { jobLoops } from './orchestrator/jobs/loop.js'
@@ -80,6 +81,7 @@ export function leaderLoops({
     taskReaperLoop(orchestration),
     fileVersionReaperLoop(orchestration),
     constraintEnforcerLoop(orchestration),
+    cutOffTasksLoop(orchestration),
     startOrderLoop(orchestration),
     replicatedLoop(orchestration),
     globalLoop(orchestration),

@@ -65,7 +65,7 @@ export async function callController(drivers: CsiDrivers, request: ControllerReq
       return {}
     case 'publish': {
       if (!can.has(ControllerCapability.publishUnpublishVolume)) return { publishContext: {} }
-      const { volumeId, csiNodeId, volumeContext, accessMode } = request
+      const { volumeId, csiNodeId, volumeContext, accessMode, readOnly = false } = request
       const { publishContext } = await connection.call(
         csiMethods.controllerPublish,
         {
@@ -74,7 +74,7 @@ export async function callController(drivers: CsiDrivers, request: ControllerReq
           volumeContext,
           secrets,
           volumeCapability: capabilityOf(accessMode, knowsWriters),
-          readonly: accessMode.sharing === 'readonly' && can.has(ControllerCapability.publishReadonly),
+          readonly: (readOnly || accessMode.sharing === 'readonly') && can.has(ControllerCapability.publishReadonly),
         },
         longCallMs,
       )

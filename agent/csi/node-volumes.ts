@@ -50,8 +50,8 @@ export interface NodeVolumesDeps {
   bucket: Bucket<MountedVolume>
   /** For drivers that run outside of plugins. */
   folder: string
-  /** Whether a container that runs, or may still start, has this path. That of `exceptTask` does not count. */
-  isHeld(path: string, exceptTask?: string): boolean
+  /** Whether a container that runs, or may still start, has this path. */
+  isHeld(path: string): boolean
   clock: Clock
   rng: Rng
   log: Logger
@@ -85,17 +85,15 @@ export class NodeVolumes {
 
   /**
    * Mounts a volume for a task unless it is mounted, and returns its place. Throws `unavailable` until the managers
-   * have attached it to this node, `conflict` if only one task may have it and another one is still ending, and
-   * otherwise the driver's error.
+   * have attached it to this node as the task needs it, and otherwise the driver's error.
    */
-  mount(id: string, taskId: string): Promise<PublishedVolume> {
+  mount(id: string, readOnly: boolean): Promise<PublishedVolume> {
     return this.turns.run(id, async () => {
       const volume = this.assigned.get(id)
       if (!volume) throw unavailable('it is not attached to this node yet')
+      if (volume.readOnly && !readOnly) throw unavailable('it is not attached to this node for writing yet')
       const driver = await this.deps.drivers.find(volume.driver)
       const paths = pathsFor(driver, this.deps.folder, id)
-      if (volume.accessMode.sharing === 'none' && this.deps.isHeld(paths.target.host, taskId))
-        throw conflict('the container of another task still has it')
       const known = this.ready.get(id)
       if (known) return known
       await this.deps.bucket.put(id, {
@@ -185,7 +183,7 @@ export class NodeVolumes {
       await connection.call(csiMethods.nodeStage, common, longCallMs)
     }
     await mkdir(dirname(target.host), { recursive: true, mode: 0o750 })
-    const readonly = accessMode.sharing === 'readonly'
+    const readonly = volume.readOnly === true || accessMode.sharing === 'readonly'
     await connection.call(csiMethods.nodePublish, { ...common, targetPath: target.seen, readonly }, longCallMs)
   }
 

@@ -31,6 +31,11 @@ export class AttachmentController implements Controller {
     await this.deps.attached.left(this.task, signal)
   }
 
+  /** The container has a restart policy of its own. */
+  async restart(): Promise<boolean> {
+    return false
+  }
+
   async shutdown(): Promise<void> {
     await this.deps.attached.expel(this.task)
   }

@@ -6,7 +6,7 @@ import { TaskError, TemporaryError } from './controller.js'
 /** Mounts cluster volumes on this node. */
 export interface ClusterVolumes {
   /** Returns the folder or device. Throws `unavailable` until the managers have attached the volume to this node. */
-  mount(volumeId: string, taskId: string): Promise<{ path: string; isDevice: boolean }>
+  mount(volumeId: string, readOnly: boolean): Promise<{ path: string; isDevice: boolean }>
 }
 
 /** A cluster volume for one mount of a task. */
@@ -31,11 +31,11 @@ export async function mountVolumes(
   signal: AbortSignal,
 ): Promise<MountedSource[]> {
   const mounted: MountedSource[] = []
-  for (const { source, target } of clusterMounts(task)) {
+  for (const { source, target, readOnly } of clusterMounts(task)) {
     const chosen = task.volumes?.attachments.find((one) => one.source === source && one.target === target)
     if (!chosen || !volumes) throw new TaskError(`the managers chose no cluster volume for ${source}`)
     try {
-      mounted.push({ source, target, ...(await unlessAborted(volumes.mount(chosen.id, task.id), signal)) })
+      mounted.push({ source, target, ...(await unlessAborted(volumes.mount(chosen.id, readOnly), signal)) })
     } catch (thrown) {
       signal.throwIfAborted()
       const reason = `cluster volume ${source}: ${messageOf(thrown)}`

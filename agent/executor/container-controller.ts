@@ -5,13 +5,13 @@ import type { Semaphore } from '#base/semaphore.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { defaults } from '#model/defaults.js'
-import { hostShutDown } from '#model/host-shutdown.js'
+import { exitCodeUnknown, hostShutDown } from '#model/host-shutdown.js'
 import type { PortConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { mountVolumes, type ClusterVolumes } from './cluster-volumes.js'
 import { containerName, containerRequest, containerSpec, TaskLabel } from './container-spec.js'
-import { type Controller, type Observed, ExitError, TaskError } from './controller.js'
+import { type Controller, type Observed, ExitError, TaskError, TemporaryError } from './controller.js'
 import { runHooks, type TaskExecs } from './hooks.js'
 import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
@@ -58,6 +58,8 @@ export class ContainerController implements Controller {
   private sickness: string | undefined
   /** This run of the daemon has written the secrets and configs. */
   private hasFiles = false
+  /** This run of the daemon has seen the container run, so the host has not restarted since. */
+  private wasUp = false
 
   constructor(
     private task: Task,
@@ -141,6 +143,32 @@ export class ContainerController implements Controller {
     } finally {
       ended.abort(new TaskError('the wait is over'))
     }
+  }
+
+  async restart(signal: AbortSignal): Promise<boolean> {
+    const { engine, limit, volumes } = this.deps
+    const container = await this.find()
+    if (!container || !hasRun(container) || container.State?.Running) return false
+    const id = container.Id as string
+    const { exitCode, stoppedWithHost } = await engine.waitForEnd(id, () => undefined, signal)
+    // Nobody knows how long the host was off, and what runs elsewhere by now.
+    if (stoppedWithHost || (!this.wasUp && exitCode === exitCodeUnknown)) return false
+    try {
+      await mountVolumes(this.task, volumes, signal)
+    } catch (thrown) {
+      // Since the daemon has started, no manager has said that the volume is still this node's.
+      if (thrown instanceof TemporaryError) return false
+      throw thrown
+    }
+    this.sickness = undefined
+    try {
+      await limit.run(() => engine.revive(id), signal)
+    } catch (thrown) {
+      await this.retireEnded(id)
+      throw thrown
+    }
+    this.wasUp = true
+    return true
   }
 
   async shutdown(signal: AbortSignal): Promise<void> {
@@ -254,6 +282,7 @@ export class ContainerController implements Controller {
 
   private async startOnce(id: string): Promise<void> {
     await ignoring(['notModified'], this.deps.engine.start(id))
+    this.wasUp = true
   }
 
   private async healthy(id: string, events: AsyncIterable<EventMessage>, signal: AbortSignal): Promise<void> {
@@ -324,7 +353,9 @@ export class ContainerController implements Controller {
 
   private async find(): Promise<ContainerInspectResponse | undefined> {
     try {
-      return await this.deps.engine.inspect(this.id ?? this.name, { size: false })
+      const container = await this.deps.engine.inspect(this.id ?? this.name, { size: false })
+      this.wasUp ||= container.State?.Running === true
+      return container
     } catch (thrown) {
       if (kindOf(thrown) === 'notFound') return undefined
       throw thrown

@@ -23,7 +23,7 @@ export class TemporaryError extends Error {
 }
 
 /** The observed state of a task's container. */
-export type Observed = Pick<TaskStatus, 'container' | 'ports'>
+export type Observed = Pick<TaskStatus, 'container' | 'ports' | 'restarts' | 'message'>
 
 /**
  * Carries out one task. Each method is one step. Repeating it, even after a restart of the daemon, continues where it
@@ -42,6 +42,8 @@ export interface Controller {
   start(signal: AbortSignal, changed: () => void): Promise<void>
   /** Resolves when the container has exited with code 0. `changed` is called when `observe` has something new. */
   wait(signal: AbortSignal, changed: () => void): Promise<void>
+  /** Starts the container again after its end, to be followed by `start`. False if only a new task can go on. */
+  restart(signal: AbortSignal): Promise<boolean>
   /** Stops it with the task's signal and grace period, if it runs. */
   shutdown(signal: AbortSignal): Promise<void>
   /** Removes the container and everything created for the task, if there is anything. */

@@ -21,6 +21,8 @@ export interface TaskEngine {
   start(ref: string): Promise<void>
   /** Ends a container for good: stops it if it runs, and refuses further starts with `reason`. */
   retire(ref: string, reason: string, options: { timeoutSeconds?: number }): Promise<void>
+  /** Undoes `retire`, and starts the container. */
+  revive(ref: string): Promise<void>
   /**
    * Resolves when the container has ended and nothing starts it again, or it was removed. `restarted` is called when it
    * runs again after a user's restart.

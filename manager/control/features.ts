@@ -1,5 +1,7 @@
 import type { Control } from '#model/control.js'
+import { listsStartingTasks } from '#model/network-table.js'
 import type { ServiceSpec } from '#model/service.js'
+import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
 import { checkManagersHave, useRelease } from '../store/releases.js'
 import type { Store, WriteTx } from '../store/store.js'
@@ -15,6 +17,8 @@ interface ServiceFeature {
 
 const serviceFeatures: readonly ServiceFeature[] = [
   { name: '--volume-policy stay', since: '0.2.0', isUsedBy: (spec) => volumePolicyOf(spec) === 'stay' },
+  { name: '--stop-on-disconnect', since: '0.2.0', isUsedBy: ({ task }) => stopOnDisconnectMs(task) !== undefined },
+  { name: '--dns-starting-tasks', since: '0.2.0', isUsedBy: ({ labels }) => listsStartingTasks(labels) },
 ]
 
 /** Records the features that the spec uses. Throws `conflict` with the managers to upgrade for one of them. */

@@ -1,6 +1,6 @@
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { parseConstraints } from '#model/constraint.js'
-import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '#model/network-table.js'
+import { checkStartingTasks, proxyProtocolLabelPrefix, proxyProtocolPorts } from '#model/network-table.js'
 import {
   EndpointMode,
   FailureAction,
@@ -15,6 +15,7 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from '#model/service.js'
+import { checkStopOnDisconnect } from '#model/stop-on-disconnect.js'
 import { checkVolumePolicy } from '#model/volume-policy.js'
 import { validateAnnotations, validateChoice, validateWhole } from './annotations-validate.js'
 import { validateContainer } from './container-validate.js'
@@ -52,6 +53,8 @@ export function validateService(spec: ServiceSpec, presentName?: string): void {
   if (spec.endpoint) validateEndpoint(spec.endpoint)
   validateProxyProtocol(spec)
   checkVolumePolicy(spec)
+  checkStopOnDisconnect(spec)
+  checkStartingTasks(spec.labels)
 }
 
 function validateTask(task: TaskSpec): void {

@@ -156,6 +156,7 @@ function volumeAssignment(tx: ReadTx | undefined, volume: Volume, entry?: Volume
     ...{ id, name: spec.name, driver: spec.driver.name, volumeId: info?.volumeId ?? '', accessMode: spec.accessMode },
     volumeContext: info?.volumeContext ?? {},
     publishContext: entry?.publishContext ?? {},
+    ...(entry?.readOnly && { readOnly: true }),
     secrets: tx ? volumeSecrets(tx, volume) : {},
   }
 }

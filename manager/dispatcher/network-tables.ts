@@ -2,6 +2,7 @@ import { deepEqual } from '#model/equality.js'
 import type { NetworkId, NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import {
+  listsStartingTasks,
   preferLabel,
   proxyProtocolPorts,
   type NetworkEndpoint,
@@ -75,8 +76,12 @@ export class NetworkTables {
         const network = tx.get('network', id)
         return network ? this.setNetwork(network) : this.dropNetwork(id)
       }
-      case 'service':
-        return this.setService(event.object.id, tx.get('service', event.object.id))
+      case 'service': {
+        const { id, spec } = event.object
+        const isNews = event.old && listsStartingTasks(event.old.spec.labels) !== listsStartingTasks(spec.labels)
+        const tasks = isNews ? tx.tasksByService(id) : []
+        return [...this.setService(id, tx.get('service', id)), ...tasks.flatMap((one) => this.setTask(tx, one.id, one))]
+      }
       case 'task':
         return hasNetworks(event) ? this.setTask(tx, event.object.id, tx.get('task', event.object.id)) : []
       case 'node': {
@@ -182,6 +187,7 @@ export class NetworkTables {
     if (!task || !isPlaced(task)) this.leaving.delete(id)
     const away = task?.spec.attachment !== undefined && isDown(tx.get('node', task.nodeId))
     const endpoints = task && !away ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
+    if (task && isListedAsStarting(tx, task)) for (const row of endpoints) row.starting = true
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )
@@ -252,6 +258,13 @@ export function hasNetworks({ object, old }: { object: Task; old?: Task | undefi
 /** Whether the task accepts new connections. `running` is reported only after the health check has passed. */
 function isServing({ status, desiredState }: Task): boolean {
   return status.state === TaskState.running && desiredState < TaskState.shutdown
+}
+
+/** It is listed before its container runs, so that a program finds itself among the tasks from its first moment. */
+function isListedAsStarting(tx: ReadTx, { status, desiredState, serviceId }: Task): boolean {
+  if (status.state >= TaskState.running || desiredState < TaskState.running || desiredState >= TaskState.shutdown)
+    return false
+  return listsStartingTasks(tx.get('service', serviceId)?.spec.labels ?? {})
 }
 
 /** The cluster networks a task is on. */

@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { reportsEqual } from '#model/equality.js'
 import type { TaskStatus } from '#model/task.js'
+import { withRejection } from '../store/reject-task.js'
 import type { Store, WriteTx } from '../store/store.js'
 import { BatchWriter } from './batch-writer.js'
 
@@ -55,7 +56,7 @@ export class StatusBatcher {
   private decide(tx: WriteTx, taskId: string, reported: TaskStatus): void {
     const task = tx.get('task', taskId)
     if (!task || !isNews(reported, task.status)) return
-    const status = Object.assign({}, reported, {
+    const status = Object.assign({}, withRejection(task, reported), {
       appliedBy: this.managerId,
       appliedAtMs: Math.floor(this.clock.nowMs()),
     })

@@ -4,6 +4,7 @@ import { UpdateState, type Placement, type Service, type TaskSpec } from '#model
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { batch } from '../store/batch.js'
+import { rejectTask } from '../store/reject-task.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
@@ -138,17 +139,8 @@ class ConstraintEnforcer implements LoopHandler {
     const timestampMs = this.deps.clock.nowMs()
     await batch(this.deps.store, rejected, (tx, { id }) => {
       const task = tx.get('task', id)
-      if (!task || task.desiredState > TaskState.complete || task.status.state >= TaskState.complete) return
-      // Change the observed state, because the desired one belongs to the orchestrator, which then restarts the task.
-      const status = {
-        ...task.status,
-        state: TaskState.rejected,
-        timestampMs,
-        appliedAtMs: timestampMs,
-        message: 'task rejected by constraint enforcer',
-        err: 'assigned node no longer meets constraints',
-      }
-      tx.update('task', { ...task, status })
+      const err = 'assigned node no longer meets constraints'
+      if (task) rejectTask(tx, task, { message: 'task rejected by constraint enforcer', err }, timestampMs)
     })
   }
 }

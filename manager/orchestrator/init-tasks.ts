@@ -1,7 +1,8 @@
 import { TaskState } from '#model/task-state.js'
+import { restartDelayMs } from '#model/restart-policy.js'
 import { mayStart, type Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import { restartDelayMs } from './restart/policy.js'
+import { attemptsOfNode } from './restart/policy.js'
 import { byCreation, byStatusTime, groupBySlot, isWanted, statusTimeMs, type Slot, type SlotKey } from './slots.js'
 
 /** A restart of the last leader. */
@@ -45,8 +46,12 @@ export function inFlight(service: Service, tasks: readonly Task[], nowMs: number
     const version = known ? service.specVersion : Math.max(...ordered.map((task) => task.specVersion))
     const current = ordered.filter((task) => task.specVersion === version)
     // A restart created every task of the version but the first.
-    for (const replacement of current.slice(1))
-      found.restarts.push({ slot, replacement, agoMs: latestMs - replacement.meta.createdAtMs })
+    for (const [at, task] of current.entries()) {
+      if (at > 0) found.restarts.push({ slot, replacement: task, agoMs: latestMs - task.meta.createdAtMs })
+      // Those of a task that is still wanted are counted when it is replaced.
+      for (let left = isWanted(task) ? 0 : attemptsOfNode(task); left > 0; left--)
+        found.restarts.push({ slot, replacement: task, agoMs: latestMs - statusTimeMs(task) })
+    }
     const last = lastEnded(ordered)
     if (last) found.ended.push({ slot, task: last, agoMs: latestMs - statusTimeMs(last) })
     ordered.forEach((task, at) => {

@@ -48,7 +48,7 @@ export function act(tx: WriteTx, step: Step, { cluster, service, factory, restar
   switch (step.kind) {
     case 'create': {
       const version = step.old ? serviceForReplacement(service, step.old) : service
-      return tx.create('task', newTask(factory, cluster, version, step.place))
+      return restarts.create(tx, newTask(factory, cluster, version, step.place))
     }
     case 'restart': {
       const task = tx.get('task', step.task.id)

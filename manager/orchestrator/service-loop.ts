@@ -108,7 +108,7 @@ export class ServiceLoop implements LoopHandler {
       for (const { task, remainingMs, old } of delayed) this.restarts.delayStart(tx, task.id, remainingMs, old)
       for (const [at, task] of tasks.entries()) {
         if (at % stepsMax === 0) yield
-        if (isWanted(task) && this.kind.verdict(service, task, tx.get('node', task.nodeId)) !== 'keep')
+        if (isWanted(task) && this.verdict(service, task, tx.get('node', task.nodeId)) !== 'keep')
           this.changedTasks.add(task.id)
         const { state } = task.status
         // If nobody saw the task end, only its creation shows how long it may have run.
@@ -178,8 +178,7 @@ export class ServiceLoop implements LoopHandler {
     // Most changes are steps on the way to running, about which nothing is to decide. Each later one is observed too.
     const view = this.deps.store.view()
     const service = view.get('service', serviceId)
-    if (service && this.kind.verdict(service, task, view.get('node', task.nodeId)) !== 'keep')
-      this.changedTasks.add(task.id)
+    if (service && this.verdict(service, task, view.get('node', task.nodeId)) !== 'keep') this.changedTasks.add(task.id)
     // After a failure that an update tolerated, a later attempt has got its image. A rollout has to stop the old task.
     const isPrepared = task.desiredState === TaskState.ready && task.status.state === TaskState.ready
     if (isPrepared && !this.updates.isReplacing(serviceId, task) && wantedBeside(view, task).length > 0)
@@ -269,7 +268,7 @@ export class ServiceLoop implements LoopHandler {
     const service = tx.get('service', task.serviceId)
     if (!service || service.pendingDelete || !this.kind.relates(service)) return 0
     const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
-    switch (this.kind.verdict(service, task, node)) {
+    switch (this.verdict(service, task, node)) {
       case 'keep':
         return 0
       case 'restart':
@@ -282,6 +281,13 @@ export class ServiceLoop implements LoopHandler {
         this.dirty.add(service.id)
         return 0
     }
+  }
+
+  /** A task that the managers have rejected is replaced like one that has ended. */
+  private verdict(service: Service, task: Task, node: Node | undefined): TaskVerdict {
+    const isRejected = task.rejection !== undefined && task.status.state <= TaskState.running
+    const seen = isRejected ? { ...task, status: { ...task.status, state: TaskState.rejected } } : task
+    return this.kind.verdict(service, seen, node)
   }
 
   private viewOf(tx: ReadTx, service: Service): ServiceView {

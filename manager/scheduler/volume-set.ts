@@ -130,12 +130,15 @@ export class VolumeSet {
     const users = [...this.usersOf(volume).values()]
     const { scope, sharing } = spec.accessMode
     const elsewhere = [...users, ...published].find(({ nodeId }) => nodeId !== node.id)
-    if (scope === 'single' && elsewhere) return `${named} is in use on ${this.placeOf(elsewhere.nodeId)}`
+    // A node that has it mounted may write to the disk, also after its task has ended.
+    if ((scope === 'single' || sharing === 'none') && elsewhere)
+      return `${named} is in use on ${this.placeOf(elsewhere.nodeId)}`
     if (sharing === 'none' && users.length > 0) return `${named} is in use by another task`
     if (sharing === 'readonly' && !readOnly) return `${named} can only be mounted with readonly`
-    if (sharing === 'onewriter' && !readOnly && users.some((user) => !user.readOnly))
-      return `${named} has a writer already`
-    return undefined
+    if (sharing !== 'onewriter' || readOnly) return undefined
+    const lost = published.find((one) => !one.readOnly && this.nodeOf(one.nodeId)?.status.state === NodeState.down)
+    if (lost) return `${named} is attached for writing to ${this.placeOf(lost.nodeId)}`
+    return users.some((user) => !user.readOnly) ? `${named} has a writer already` : undefined
   }
 
   private usersOf({ id }: Volume): ReadonlyMap<string, Usage> {

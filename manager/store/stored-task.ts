@@ -6,8 +6,11 @@ type Optional<T> = { [K in keyof T]-?: undefined extends T[K] ? K : never }[keyo
 
 /** The compiler refuses these if the model has a field more, which the functions below would lose. */
 type Lists<T, Names extends Optional<T>> = Optional<T> extends Names ? T : never
-type CopiedTask = Lists<Task, 'endpoint' | 'logDriver' | 'jobIteration' | 'volumes' | 'inPlace'>
-type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs'>
+type CopiedTask = Lists<
+  Task,
+  'endpoint' | 'logDriver' | 'jobIteration' | 'volumes' | 'inPlace' | 'rejection' | 'attempts'
+>
+type CopiedStatus = Lists<TaskStatus, 'container' | 'appliedAtMs' | 'restarts'>
 
 /** Most lists of tasks are empty, and each would be an object for the garbage collector to visit. */
 const noItems = Object.freeze([]) as never[]
@@ -34,12 +37,15 @@ export function storedTask(task: Omit<Task, 'meta'>, meta: Meta, old: Task | und
   if (task.jobIteration !== undefined) stored.jobIteration = task.jobIteration
   if (task.volumes) stored.volumes = task.volumes
   if (task.inPlace) stored.inPlace = true
+  if (task.rejection) stored.rejection = task.rejection
+  if (task.attempts !== undefined) stored.attempts = task.attempts
   return stored
 }
 
 function storedStatus(status: TaskStatus): CopiedStatus {
   const { state, timestampMs, message, err, appliedBy, appliedAtMs, container } = status
   const ports = listOf(status.ports)
+  if (status.restarts !== undefined) return { ...status, ports }
   if (appliedAtMs === undefined)
     return { state, timestampMs, message, err, ports, appliedBy, ...(container && { container }) }
   return container

@@ -108,6 +108,7 @@ function publishing(volume: Volume, entry: VolumePublish): DriverCall | undefine
             ...{ call: 'publish', driver, secrets: volumeSecrets(tx, volume), volumeId, csiNodeId },
             accessMode: spec.accessMode,
             volumeContext: info?.volumeContext ?? {},
+            ...(entry.readOnly && { readOnly: true }),
           },
         }),
         succeeded: (tx, { publishContext = {} }) =>

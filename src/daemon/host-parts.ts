@@ -31,7 +31,6 @@ import { FileThreads } from '#engine/file-threads/pool.js'
 import { CsiDrivers, csiFolders } from '#agent/csi/drivers.js'
 import { NodeVolumes } from '#agent/csi/node-volumes.js'
 import { AttachedNetworks } from '#agent/executor/attached-networks.js'
-import { TaskLabel } from '#agent/executor/container-spec.js'
 import { requireLogDriver } from '#engine/log-drivers/plugins.js'
 import { NetworkController } from '#engine/network/controller.js'
 import { PluginManager } from '#engine/plugin/plugin-manager.js'
@@ -214,7 +213,7 @@ export async function openHostParts(
     drivers: csiDrivers,
     bucket: db.bucket('cluster-volumes'),
     folder: join(dataRoot, 'csi'),
-    isHeld: (path, exceptTask) => isPathHeld(opened.engine, path, exceptTask),
+    isHeld: (path) => isPathHeld(opened.engine, path),
     clock,
     rng,
     log: log.child({ part: 'volumes' }),
@@ -378,10 +377,9 @@ function volumeUsers(engine: Engine | undefined): ReadonlyMap<string, readonly s
 }
 
 /** Whether a container that runs, or may still start, has the path as a mount or device. */
-function isPathHeld(engine: Engine | undefined, path: string, exceptTask: string | undefined): boolean {
-  return (engine?.all() ?? []).some(({ status, record: { hostConfig, config, retired } }) => {
+function isPathHeld(engine: Engine | undefined, path: string): boolean {
+  return (engine?.all() ?? []).some(({ status, record: { hostConfig, retired } }) => {
     if (status === 'exited' || status === 'dead' || (status === 'created' && retired !== undefined)) return false
-    if (exceptTask !== undefined && config.Labels?.[TaskLabel.taskId] === exceptTask) return false
     const { Mounts: mounts, Devices: devices } = hostConfig
     return (
       (mounts ?? []).some(({ Source: source }) => source === path) ||

@@ -33,6 +33,8 @@ export type CsiRequest =
       csiNodeId: string
       accessMode: VolumeAccess
       volumeContext: Record<string, string>
+      /** Also if the volume's sharing allows a writer. */
+      readOnly?: boolean
     })
   | (DriverRequest & { call: 'unpublish'; volumeId: string; csiNodeId: string })
   /** The asked node unmounts the volume with this id of the cluster. */

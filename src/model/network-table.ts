@@ -1,3 +1,5 @@
+import { invalid } from '#base/errors.js'
+import { parseBool } from '#base/values.js'
 import type { NetworkId, NodeId, ServiceId, TaskId } from './ids.js'
 import type { EndpointMode, PortConfig } from './service.js'
 
@@ -22,6 +24,8 @@ export interface NetworkEndpoint {
   aliases: string[]
   /** Whether it gets new connections: it runs, is healthy, and is not about to stop. */
   serving: boolean
+  /** `tasks.NAME` lists it although it does not serve yet, because its service asks for that. Since 0.2.0. */
+  starting?: boolean
   /** Absent: derived from the IPv4 address. */
   macAddress?: string
 }
@@ -81,6 +85,20 @@ export interface NetworkRows {
 
 /** A label of services. With `local`, clients prefer tasks on their own node. */
 export const preferLabel = 'skep.lb.prefer'
+
+/** A label of services. With `true`, `tasks.NAME` lists tasks from the moment they are to start. */
+export const startingTasksLabel = 'skep.dns.starting-tasks'
+
+export function listsStartingTasks(labels: Readonly<Record<string, string>>): boolean {
+  return parseBool(labels[startingTasksLabel] ?? '') === true
+}
+
+/** Throws `invalid` if the label has a wrong value. */
+export function checkStartingTasks(labels: Readonly<Record<string, string>>): void {
+  const value = labels[startingTasksLabel]
+  if (value !== undefined && parseBool(value) === undefined)
+    throw invalid(`invalid value ${JSON.stringify(value)} of the label ${startingTasksLabel}: use true or false`)
+}
 
 /**
  * Labels of services: `skep.ingress.proxy-protocol.<published port>` with the value `v2` adds a PROXY protocol v2

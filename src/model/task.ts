@@ -35,6 +35,10 @@ export interface Task {
   volumes?: { attachments: VolumeAttachment[] }
   /** The task got the room of the one that it replaces, such as a host port, and starts only after that has stopped. */
   inPlace?: boolean
+  /** The managers have rejected the task, which may still run. Its status says this once its node has stopped it. */
+  rejection?: Pick<TaskStatus, 'message' | 'err'>
+  /** The restart attempts that its slot had used when it was created. Absent without any, or without a limit. */
+  attempts?: number
 }
 
 /** The observed state. It belongs to the manager up to `assigned`, then to the agent. */
@@ -48,6 +52,8 @@ export interface TaskStatus {
   container?: ContainerStatus
   /** Ports published in host mode, with the numbers that the node chose. */
   ports: PortConfig[]
+  /** The attempts that its node has used by restarting the container without a manager, if the policy limits them. */
+  restarts?: number
   /** The manager or node that wrote this. */
   appliedBy: string
   appliedAtMs?: number

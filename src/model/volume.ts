@@ -19,6 +19,11 @@ export interface VolumeAccess {
   mountFlags: string[]
 }
 
+/** Whether several nodes may read the volume while one writes: CSI's `MULTI_NODE_SINGLE_WRITER`, with readers. */
+export function hasOneWritingNode({ scope, sharing }: VolumeAccess): boolean {
+  return scope === 'multi' && sharing === 'onewriter'
+}
+
 /** Whether tasks may use a volume. With `pause` its tasks stay, with `drain` they are replaced. */
 export const VolumeAvailability = { active: 'active', pause: 'pause', drain: 'drain' } as const
 export type VolumeAvailability = (typeof VolumeAvailability)[keyof typeof VolumeAvailability]
@@ -71,6 +76,8 @@ export interface VolumePublish {
   state: PublishState
   /** The driver's data for the node. */
   publishContext: Record<string, string>
+  /** The node may only read it, because one node at a time may write. Since 0.2.0. */
+  readOnly?: boolean
   /** Why the next state is not reached yet. Empty if nothing has failed. */
   message: string
 }
@@ -115,6 +122,8 @@ export interface VolumeAssignment {
   accessMode: VolumeAccess
   volumeContext: Record<string, string>
   publishContext: Record<string, string>
+  /** See `VolumePublish`. */
+  readOnly?: boolean
   /** The content of its secrets, by the driver's names for them. */
   secrets: Record<string, string>
 }

@@ -108,13 +108,13 @@ describe('a storage driver (CSI)', () => {
   })
 
   it('mounts a volume for tasks, and unmounts it if it is withdrawn during a restart of the daemon', async () => {
-    await assert.rejects(volumes.mount('v1', 't'), /not attached to this node yet/)
+    await assert.rejects(volumes.mount('v1', false), /not attached to this node yet/)
     assign(await attach())
-    const { path, isDevice } = await volumes.mount('v1', 't')
+    const { path, isDevice } = await volumes.mount('v1', false)
     assert.equal(isDevice, false)
     writeFileSync(join(path, 'x'), 'here')
     assert.equal(readFileSync(join(folder, 'storage/data/x'), 'utf8'), 'here')
-    assert.deepEqual(await volumes.mount('v1', 't2'), { path, isDevice })
+    assert.deepEqual(await volumes.mount('v1', false), { path, isDevice })
     await assert.rejects(volumes.release('v1'), /assigned to this node again/)
     volumes.close()
     open()
@@ -127,9 +127,24 @@ describe('a storage driver (CSI)', () => {
     await volumes.release('v1')
   })
 
+  it('mounts a volume read-only on the node of a reader, where a writer has to wait', async () => {
+    const volume = await attach()
+    assign({ ...volume, accessMode: { ...volume.accessMode, scope: 'multi', sharing: 'onewriter' }, readOnly: true })
+    const { path } = await volumes.mount('v1', true)
+    assert.throws(() => writeFileSync(join(path, 'x'), 'here'), { code: 'EROFS' })
+    await assert.rejects(volumes.mount('v1', false), /not attached to this node for writing yet/)
+  })
+
+  it('lets a task prepare on a volume that the container of its predecessor still has', async () => {
+    assign(await attach())
+    const first = await volumes.mount('v1', false)
+    held = true
+    assert.deepEqual(await volumes.mount('v1', false), first)
+  })
+
   it('is asked again until it has unmounted a withdrawn volume', async () => {
     assign(await attach())
-    await volumes.mount('v1', 't')
+    await volumes.mount('v1', false)
     server.faults.set('NodeUnpublishVolume', { code: Code.unavailable, details: 'busy' })
     volumes.apply({ kind: 'incremental', volumes: [], removedVolumes: ['v1'] })
     await eventually('it was asked', () => server.calls.includes('NodeUnpublishVolume data'))
@@ -142,7 +157,7 @@ describe('a storage driver (CSI)', () => {
 
   it('that is gone leaves no mounts on a node that leaves the swarm', async () => {
     assign(await attach())
-    await volumes.mount('v1', 't')
+    await volumes.mount('v1', false)
     server.kill()
     await volumes.clear()
     assert.deepEqual([mountsBelow(folder), kv.bucket('volumes').list()], [[], []])
@@ -183,7 +198,7 @@ describe('a storage driver (CSI)', () => {
     symlinkSync('/etc', join(root, 'data/published/v1'))
     server.faults.set('NodePublishVolume', 'nothing')
     server.faults.set('NodeStageVolume', 'nothing')
-    await assert.rejects(volumes.mount('v1', 't'), /said that it mounted the volume, but there is nothing at/)
+    await assert.rejects(volumes.mount('v1', false), /said that it mounted the volume, but there is nothing at/)
     assert.ok(
       server.targets.every((path) => path.startsWith('/data/')),
       server.targets.join(),

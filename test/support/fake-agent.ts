@@ -1,3 +1,4 @@
+import { withRejection } from '#manager/store/reject-task.js'
 import type { Store } from '#manager/store/store.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -78,7 +79,13 @@ export class FakeAgent implements Disposable {
         const nowMs = this.clock.nowMs()
         tx.update('task', {
           ...task,
-          status: { ...task.status, state, timestampMs: nowMs, appliedAtMs: nowMs, message: 'agent' },
+          status: withRejection(task, {
+            ...task.status,
+            state,
+            timestampMs: nowMs,
+            appliedAtMs: nowMs,
+            message: 'agent',
+          }),
         })
       }
     })

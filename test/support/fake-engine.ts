@@ -158,6 +158,11 @@ export class FakeEngine implements TaskEngine {
     this.exit(ref, 143)
   }
 
+  async revive(ref: string): Promise<void> {
+    this.find(ref).retired = false
+    await this.start(ref)
+  }
+
   /** A user restarts the container. */
   restart(ref: string): void {
     const container = this.find(ref)

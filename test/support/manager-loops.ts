@@ -8,6 +8,7 @@ import type { Task } from '#model/task.js'
 import { allocatorLoop, type AllocatorDeps } from '#manager/allocator/allocator.js'
 import { ReleasedAddresses } from '#manager/allocator/released-addresses.js'
 import { constraintEnforcerLoop } from '#manager/orchestrator/constraint-enforcer.js'
+import { cutOffTasksLoop } from '#manager/orchestrator/cut-off-tasks.js'
 import { fileVersionReaperLoop } from '#manager/orchestrator/file-version-reaper.js'
 import { globalLoop } from '#manager/orchestrator/global/loop.js'
 import { jobLoops } from '#manager/orchestrator/jobs/loop.js'
@@ -65,6 +66,7 @@ export class TestManager implements AsyncDisposable {
       locationRecorderLoop(deps),
       schedulerLoop(deps),
       constraintEnforcerLoop(deps),
+      cutOffTasksLoop(deps),
       taskReaperLoop(deps),
       fileVersionReaperLoop(deps),
       startOrderLoop(deps),

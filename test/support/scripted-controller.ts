@@ -43,6 +43,11 @@ export class ScriptedController implements Controller {
     this.changed = changed
     return this.act('wait', signal)
   }
+  restart(): Promise<boolean> {
+    this.calls.push(`${this.task.id}:restart`)
+    this.scripts.wait.push('hang')
+    return Promise.resolve(true)
+  }
   shutdown(signal: AbortSignal): Promise<void> {
     return this.act('shutdown', signal)
   }

@@ -65,7 +65,7 @@ import { startRestarting } from './life/start-restarting.js'
 import { cgroupPath } from './life/set-up.js'
 import { taskStates, type TaskStates } from './view/task-states.js'
 import { readStats, statsSampler } from './view/stats.js'
-import { retireContainer } from './life/retire.js'
+import { retireContainer, reviveContainer } from './life/retire.js'
 import { killContainer, pauseContainer, stopContainer, unpauseContainer, type StopOptions } from './life/stop.js'
 import { signalNumber } from './signals.js'
 import { superviseContainers } from './life/supervision.js'
@@ -314,6 +314,11 @@ export class Engine implements AsyncDisposable {
   /** See `retireContainer`. */
   async retire(ref: string, reason: string, options: StopOptions = {}): Promise<void> {
     await retireContainer(this.context, this.find(ref), reason, options)
+  }
+
+  /** Undoes `retire`, and starts the container. */
+  async revive(ref: string): Promise<void> {
+    await this.timed('start', () => reviveContainer(this.context, this.find(ref)))
   }
 
   private async stopAndStart(container: Container, options: StopOptions): Promise<void> {

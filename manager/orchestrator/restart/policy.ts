@@ -1,34 +1,18 @@
-import { defaults } from '#model/defaults.js'
-import { RestartCondition, type Service } from '#model/service.js'
+import { conditionAllows } from '#model/restart-policy.js'
+import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { byStatusTime, isJob, isWanted, type Slot } from '../slots.js'
 import type { RestartRecord } from './history.js'
 
 const nanosPerMilli = 1_000_000
-
-/** How long a replacement waits before it starts. */
-export function restartDelayMs(task: Pick<Task, 'spec'>): number {
-  return (task.spec.restart?.delayNs ?? defaults.restartDelayNs) / nanosPerMilli
-}
+/** Limits the work for a node's report. */
+const attemptsOfNodeMax = 10_000
 
 /** Whether restarts are limited within a window of time. */
 export function hasWindow(task: Pick<Task, 'spec'>): boolean {
   const policy = task.spec.restart
   return policy !== undefined && policy.maxAttempts > 0 && policy.windowNs > 0
-}
-
-/** Whether the condition allows a replacement, regardless of the attempts. */
-export function conditionAllows(task: Pick<Task, 'spec' | 'status'>, job: boolean): boolean {
-  switch (task.spec.restart?.condition ?? RestartCondition.any) {
-    case RestartCondition.none:
-      return false
-    case RestartCondition.onFailure:
-      return task.status.state !== TaskState.complete
-    case RestartCondition.any:
-      // Repeating a completed task of a job would never end.
-      return !job || task.status.state !== TaskState.complete
-  }
 }
 
 /**
@@ -37,13 +21,24 @@ export function conditionAllows(task: Pick<Task, 'spec' | 'status'>, job: boolea
  */
 export function shouldRestart(task: Task, job: boolean, record: RestartRecord | undefined, endedAtMs: number): boolean {
   if (!conditionAllows(task, job)) return false
-  const policy = task.spec.restart
-  if (!policy || policy.maxAttempts === 0) return true
-  if (!record || record.specVersion !== task.specVersion) return true
-  if (policy.windowNs === 0) return record.restarts < policy.maxAttempts
-  const sinceMs = endedAtMs - policy.windowNs / nanosPerMilli
-  const inWindow = record.restartedAtMs.filter((atMs) => atMs > sinceMs)
-  return inWindow.length < policy.maxAttempts
+  const maxAttempts = task.spec.restart?.maxAttempts ?? 0
+  return maxAttempts === 0 || attemptsUsed(task, record, endedAtMs) < maxAttempts
+}
+
+/** The restarts of the task's slot that count against its limit at `atMs`. */
+export function attemptsUsed(
+  task: Pick<Task, 'spec' | 'specVersion'>,
+  record: RestartRecord | undefined,
+  atMs: number,
+): number {
+  if (!record || record.specVersion !== task.specVersion) return 0
+  const windowMs = (task.spec.restart?.windowNs ?? 0) / nanosPerMilli
+  return windowMs === 0 ? record.restarts : record.restartedAtMs.filter((one) => one > atMs - windowMs).length
+}
+
+/** The attempts that the task's node has used without a manager. More than the limit would change nothing. */
+export function attemptsOfNode({ spec, status }: Pick<Task, 'spec' | 'status'>): number {
+  return Math.min(status.restarts ?? 0, spec.restart?.maxAttempts ?? 0, attemptsOfNodeMax)
 }
 
 /**

@@ -3,6 +3,9 @@ import type { Cluster } from '#model/cluster.js'
 import type { TaskId } from '#model/ids.js'
 import { NodeState } from '#model/node.js'
 import { defaults } from '#model/defaults.js'
+import { hostShutDown } from '#model/host-shutdown.js'
+import { conditionAllows, restartDelayMs } from '#model/restart-policy.js'
+import { stoppedOnDisconnect } from '#model/stop-on-disconnect.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -10,13 +13,14 @@ import { wantedBeside } from '../../store/slot-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
 import { isGlobal, isInvalidNode, isJob, isWanted, runState, slotKey, type SlotKey } from '../slots.js'
-import { newTask, serviceForReplacement, serviceInVersionOf, type TaskFactory } from '../task-factory.js'
+import { newTask, serviceForReplacement, serviceInVersionOf, type NewTask, type TaskFactory } from '../task-factory.js'
 import type { PastEnd, PastRestart } from '../init-tasks.js'
 import { HeldStarts, taskInTheWay } from './held-starts.js'
 import { RestartHistory } from './history.js'
-import { conditionAllows, hasWindow, restartDelayMs, shouldRestart } from './policy.js'
+import { attemptsOfNode, attemptsUsed, hasWindow, shouldRestart } from './policy.js'
+import { isAwaitable, taskToAwait } from './predecessors.js'
 
-/** The shortest time to wait for an old task that does not stop. Then its replacement starts beside it. */
+/** The shortest time to wait for an old task that does not stop. Then, with start-first, its replacement starts. */
 const oldTaskTimeoutMs = 60_000
 
 /** A replacement in desired state `ready` that waits for its delay, and for its predecessor to stop. */
@@ -86,20 +90,25 @@ export class RestartSupervisor {
   }
 
   /**
-   * Stops a task and, if its policy allows, creates a replacement in its slot. A task whose node is down, removed or
-   * drained did not fail: it is replaced without a delay, and this does not count as an attempt. A task that is still
-   * waiting to start is left until then, so that a missing image does not cause a tight loop.
+   * Stops a task and, if its policy allows, creates a replacement in its slot. A task whose node is down, removed,
+   * drained, shut down or cut off did not fail: it is replaced without a delay, and this does not count as an attempt. A
+   * task that is still waiting to start is left until then, so that a missing image does not cause a tight loop.
    */
   restart(tx: WriteTx, cluster: Cluster | undefined, service: Service, task: Task): void {
     if (this.delays.has(task.id) || !isWanted(task)) return
     tx.update('task', { ...task, desiredState: TaskState.shutdown })
     const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
     const job = isJob(service)
-    const lost = task.status.state <= TaskState.running && task.nodeId !== '' && isInvalidNode(node)
+    const { state, err } = task.status
+    const lost =
+      state <= TaskState.running
+        ? task.nodeId !== '' && isInvalidNode(node)
+        : state === TaskState.orphaned || err === hostShutDown || err === stoppedOnDisconnect
     const key = slotKey(service, task)
     const nowMs = this.clock.monotonicMs()
     this.history.skipIdle(key, task, nowMs, nowMs - (this.runningSinceMs.get(task.id) ?? nowMs))
     this.runningSinceMs.delete(task.id)
+    for (let left = attemptsOfNode(task); left > 0; left--) this.history.record(key, task, nowMs)
     const record = this.history.get(service.id, key)
     const allowed = lost ? conditionAllows(task, job) : shouldRestart(task, job, record, nowMs)
     if (!allowed) return this.history.recordLast(key, task)
@@ -107,7 +116,7 @@ export class RestartSupervisor {
     const place = isGlobal(service) ? { nodeId: task.nodeId } : { slot: task.slot }
     const delayMs = lost ? 0 : restartDelayMs(task)
     const others = wantedBeside(tx, task)
-    const waits = this.mustStopFirst(tx, task) || others.length > 0
+    const waits = isAwaitable(tx, task) || others.length > 0
     // The task's successor has yet to show that it can start, so the slot keeps the version that worked.
     const hasSuccessor = others.some(({ desiredState }) => desiredState === TaskState.ready)
     const replacement = newTask(
@@ -117,9 +126,18 @@ export class RestartSupervisor {
       place,
       delayMs === 0 && !waits ? runState(service) : TaskState.ready,
     )
-    tx.create('task', replacement)
     if (!lost) this.history.record(key, replacement, nowMs)
+    const attempts = attemptsUsed(replacement, this.history.get(service.id, key), nowMs)
+    if (attempts > 0) replacement.attempts = attempts
+    this.create(tx, replacement)
     if (replacement.desiredState === TaskState.ready) this.delayStart(tx, replacement.id, delayMs, task)
+  }
+
+  /** Creates a task. If an older one of its slot is still stopping, it starts only after that. */
+  create(tx: WriteTx, task: NewTask): void {
+    const old = task.desiredState > TaskState.ready ? taskToAwait(tx, task) : undefined
+    tx.create('task', old ? { ...task, desiredState: TaskState.ready } : task)
+    if (old) this.delayStart(tx, task.id, 0, old)
   }
 
   /**
@@ -130,7 +148,7 @@ export class RestartSupervisor {
     this.cancel(taskId)
     const delay: DelayedStart = { elapsed: delayMs <= 0, timers: [] }
     this.delays.set(taskId, delay)
-    if (old && this.mustStopFirst(tx, old)) {
+    if (old && isAwaitable(tx, old)) {
       delay.waitsFor = { taskId: old.id, nodeId: old.nodeId }
       const waiting = this.waiters.get(old.id) ?? new Set()
       this.waiters.set(old.id, waiting.add(taskId))
@@ -192,6 +210,11 @@ export class RestartSupervisor {
         this.held.hold(taskId, old.id)
         continue
       }
+      const stopping = taskToAwait(tx, task)
+      if (stopping) {
+        this.delayStart(tx, taskId, 0, stopping)
+        continue
+      }
       const desiredState = task.jobIteration === undefined ? TaskState.running : TaskState.complete
       tx.update('task', { ...task, desiredState })
       started++
@@ -229,13 +252,5 @@ export class RestartSupervisor {
     if (!delay || !delay.elapsed || delay.waitsFor) return
     this.due.add(taskId)
     this.wake()
-  }
-
-  /** Whether an agent has the task and can still report that it stopped. */
-  private mustStopFirst(tx: ReadTx, task: Task): boolean {
-    if (task.nodeId === '' || task.status.state < TaskState.assigned || task.status.state > TaskState.running)
-      return false
-    const node = tx.get('node', task.nodeId)
-    return node !== undefined && node.status.state !== NodeState.down
   }
 }

@@ -1,18 +1,33 @@
 import { newestFieldOf } from '#model/container-spec.js'
-import { nodeCount, type Filter, type Refusal } from './filter.js'
+import { listsStartingTasks } from '#model/network-table.js'
+import { runsAtLeast } from '#model/release.js'
+import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { nodeCount, type Check, type Filter, type Refusal } from './filter.js'
 
 /**
  * Agents of older releases ignore fields that they do not know: a container would start without its security options or
  * limits. Such tasks go to newer nodes only.
  */
 export const knownFieldsFilter: Filter = {
-  prepare({ spec }) {
+  prepare({ spec, serviceAnnotations }) {
     if (!spec.container) return undefined
+    // 0.2.0 knows all fields too.
+    if (stopOnDisconnectMs(spec) !== undefined) return needs('0.2.0', '--stop-on-disconnect')
+    if (listsStartingTasks(serviceAnnotations.labels)) return needs('0.2.0', '--dns-starting-tasks')
     const newest = newestFieldOf(spec.container)
     const hasFixed = spec.networks.some(({ macAddress, addresses }) => macAddress !== undefined || addresses.length > 0)
     const name = newest?.name ?? (hasFixed ? 'fixed addresses' : undefined)
     if (name === undefined) return undefined
-    const refusal: Refusal = (nodes) => `${nodeCount(nodes)} with an older skepd, which does not know ${name}`
+    const refusal = refusalFor(name)
     return ({ node }) => ((node.description?.containerFieldMax ?? 0) >= (newest?.id ?? 1) ? undefined : refusal)
   },
+}
+
+function needs(release: string, name: string): Check {
+  const refusal = refusalFor(name)
+  return ({ node }) => (runsAtLeast(node, release) ? undefined : refusal)
+}
+
+function refusalFor(name: string): Refusal {
+  return (nodes) => `${nodeCount(nodes)} with an older skepd, which does not know ${name}`
 }

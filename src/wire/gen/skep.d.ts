@@ -10316,6 +10316,12 @@ export namespace skep {
             /** Task inPlace. */
             inPlace?: (boolean|null);
 
+            /** Task rejection. */
+            rejection?: (skep.v1.TaskRejection.$Properties|null);
+
+            /** Task attempts. */
+            attempts?: (number|null);
+
             /**
              * Creates a new Task instance using the specified properties.
              * @param [properties] Properties to set
@@ -10402,12 +10408,89 @@ export namespace skep {
                 /** Task inPlace */
                 inPlace?: (boolean|null);
 
+                /** Task rejection */
+                rejection?: (skep.v1.TaskRejection.$Properties|null);
+
+                /** Task attempts */
+                attempts?: (number|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Task. */
             type $Shape = skep.v1.Task.$Properties;
+        }
+
+        /**
+         * Properties of a TaskRejection.
+         * @deprecated Use skep.v1.TaskRejection.$Properties instead.
+         */
+        interface ITaskRejection extends skep.v1.TaskRejection.$Properties {
+        }
+
+        /** Represents a TaskRejection. */
+        class TaskRejection {
+
+            /**
+             * Constructs a new TaskRejection.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskRejection.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskRejection message. */
+            message: string;
+
+            /** TaskRejection err. */
+            err: string;
+
+            /**
+             * Creates a new TaskRejection instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskRejection instance
+             */
+            static create(properties: skep.v1.TaskRejection.$Shape): skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape;
+            static create(properties?: skep.v1.TaskRejection.$Properties): skep.v1.TaskRejection;
+
+            /**
+             * Encodes the specified TaskRejection message. Does not implicitly {@link skep.v1.TaskRejection.verify|verify} messages.
+             * @param message TaskRejection message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskRejection.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskRejection message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape} TaskRejection
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskRejection & skep.v1.TaskRejection.$Shape;
+        }
+
+        namespace TaskRejection {
+
+            /** Properties of a TaskRejection. */
+            interface $Properties {
+
+                /** TaskRejection message */
+                message?: (string|null);
+
+                /** TaskRejection err */
+                err?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskRejection. */
+            type $Shape = skep.v1.TaskRejection.$Properties;
         }
 
         /**
@@ -11191,6 +11274,9 @@ export namespace skep {
             /** VolumePublish csiNodeId. */
             csiNodeId: string;
 
+            /** VolumePublish readOnly. */
+            readOnly?: (boolean|null);
+
             /**
              * Creates a new VolumePublish instance using the specified properties.
              * @param [properties] Properties to set
@@ -11237,6 +11323,9 @@ export namespace skep {
 
                 /** VolumePublish csiNodeId */
                 csiNodeId?: (string|null);
+
+                /** VolumePublish readOnly */
+                readOnly?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13317,6 +13406,9 @@ export namespace skep {
             /** VolumeAssignment secrets. */
             secrets: { [k: string]: string };
 
+            /** VolumeAssignment readOnly. */
+            readOnly?: (boolean|null);
+
             /**
              * Creates a new VolumeAssignment instance using the specified properties.
              * @param [properties] Properties to set
@@ -13372,6 +13464,9 @@ export namespace skep {
 
                 /** VolumeAssignment secrets */
                 secrets?: ({ [k: string]: string }|null);
+
+                /** VolumeAssignment readOnly */
+                readOnly?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13814,6 +13909,9 @@ export namespace skep {
             /** NetworkEndpoint macAddress. */
             macAddress?: (string|null);
 
+            /** NetworkEndpoint starting. */
+            starting?: (boolean|null);
+
             /**
              * Creates a new NetworkEndpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -13875,6 +13973,9 @@ export namespace skep {
 
                 /** NetworkEndpoint macAddress */
                 macAddress?: (string|null);
+
+                /** NetworkEndpoint starting */
+                starting?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

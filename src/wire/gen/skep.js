@@ -15630,6 +15630,8 @@ export const skep = $root.skep = (() => {
             Task.prototype.jobIteration = null;
             Task.prototype.volumes = null;
             Task.prototype.inPlace = null;
+            Task.prototype.rejection = null;
+            Task.prototype.attempts = null;
 
             let $oneOfFields;
 
@@ -15642,6 +15644,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(Task.prototype, "_inPlace", {
                 get: $util.oneOfGetter($oneOfFields = ["inPlace"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(Task.prototype, "_attempts", {
+                get: $util.oneOfGetter($oneOfFields = ["attempts"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -15694,6 +15702,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.TaskVolumes.encode(message.volumes, writer.uint32(138).fork(), _depth + 1).ldelim();
                 if (message.inPlace != null)
                     writer.uint32(144).bool(message.inPlace);
+                if (message.rejection != null)
+                    $root.skep.v1.TaskRejection.encode(message.rejection, writer.uint32(154).fork(), _depth + 1).ldelim();
+                if (message.attempts != null)
+                    writer.uint32(160).uint64(message.attempts);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15859,6 +15871,19 @@ export const skep = $root.skep = (() => {
                             message._inPlace = "inPlace";
                             continue;
                         }
+                    case 19: {
+                            if (wireType !== 2)
+                                break;
+                            message.rejection = $root.skep.v1.TaskRejection.decode(reader, reader.size(), $undefined, _depth + 1, message.rejection);
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            message.attempts = reader.uint64();
+                            message._attempts = "attempts";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -15877,6 +15902,104 @@ export const skep = $root.skep = (() => {
             };
 
             return Task;
+        })();
+
+        v1.TaskRejection = (function() {
+
+            const TaskRejection = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TaskRejection.prototype.message = "";
+            TaskRejection.prototype.err = "";
+
+            TaskRejection.create = function(properties) {
+                return new TaskRejection(properties);
+            };
+
+            TaskRejection.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.message != null && message.message !== "")
+                    writer.uint32(10).string(message.message);
+                if (message.err != null && message.err !== "")
+                    writer.uint32(18).string(message.err);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TaskRejection.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.TaskRejection();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.message = value;
+                            else
+                                delete message.message;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.err = value;
+                            else
+                                delete message.err;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TaskRejection;
         })();
 
         v1.TaskVolumes = (function() {
@@ -16990,6 +17113,15 @@ export const skep = $root.skep = (() => {
             VolumePublish.prototype.publishContext = $util.emptyObject;
             VolumePublish.prototype.message = "";
             VolumePublish.prototype.csiNodeId = "";
+            VolumePublish.prototype.readOnly = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumePublish.prototype, "_readOnly", {
+                get: $util.oneOfGetter($oneOfFields = ["readOnly"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             VolumePublish.create = function(properties) {
                 return new VolumePublish(properties);
@@ -17013,6 +17145,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(34).string(message.message);
                 if (message.csiNodeId != null && message.csiNodeId !== "")
                     writer.uint32(42).string(message.csiNodeId);
+                if (message.readOnly != null)
+                    writer.uint32(48).bool(message.readOnly);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17116,6 +17250,13 @@ export const skep = $root.skep = (() => {
                                 message.csiNodeId = value;
                             else
                                 delete message.csiNodeId;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            message.readOnly = reader.bool();
+                            message._readOnly = "readOnly";
                             continue;
                         }
                     }
@@ -20218,6 +20359,15 @@ export const skep = $root.skep = (() => {
             VolumeAssignment.prototype.volumeContext = $util.emptyObject;
             VolumeAssignment.prototype.publishContext = $util.emptyObject;
             VolumeAssignment.prototype.secrets = $util.emptyObject;
+            VolumeAssignment.prototype.readOnly = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeAssignment.prototype, "_readOnly", {
+                get: $util.oneOfGetter($oneOfFields = ["readOnly"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             VolumeAssignment.create = function(properties) {
                 return new VolumeAssignment(properties);
@@ -20249,6 +20399,8 @@ export const skep = $root.skep = (() => {
                 if (message.secrets != null)
                     for (let keys = $Object.keys(message.secrets), i = 0; i < keys.length; ++i)
                         writer.uint32(66).fork().uint32(10).string(keys[i]).uint32(18).string(message.secrets[keys[i]]).ldelim();
+                if (message.readOnly != null)
+                    writer.uint32(72).bool(message.readOnly);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20430,6 +20582,13 @@ export const skep = $root.skep = (() => {
                             if (key === "__proto__")
                                 $util.makeProp(message.secrets, key);
                             message.secrets[key] = value;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.readOnly = reader.bool();
+                            message._readOnly = "readOnly";
                             continue;
                         }
                     }
@@ -20995,12 +21154,19 @@ export const skep = $root.skep = (() => {
             NetworkEndpoint.prototype.aliases = $util.emptyArray;
             NetworkEndpoint.prototype.serving = false;
             NetworkEndpoint.prototype.macAddress = null;
+            NetworkEndpoint.prototype.starting = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NetworkEndpoint.prototype, "_macAddress", {
                 get: $util.oneOfGetter($oneOfFields = ["macAddress"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworkEndpoint.prototype, "_starting", {
+                get: $util.oneOfGetter($oneOfFields = ["starting"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -21037,6 +21203,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(72).bool(message.serving);
                 if (message.macAddress != null)
                     writer.uint32(82).string(message.macAddress);
+                if (message.starting != null)
+                    writer.uint32(88).bool(message.starting);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21154,6 +21322,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.macAddress = reader.stringVerify();
                             message._macAddress = "macAddress";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.starting = reader.bool();
+                            message._starting = "starting";
                             continue;
                         }
                     }

@@ -35,7 +35,7 @@ describe('cluster volumes', () => {
       askDriver: async (nodeId, request) => {
         const subject = 'name' in request ? request.name : 'volumeId' in request ? request.volumeId : '(volume)'
         const place = 'csiNodeId' in request ? ` for ${request.csiNodeId}` : ''
-        calls.push(`${request.call} ${subject}${place} on ${nodeId}`)
+        calls.push(`${request.call} ${subject}${place}${'readOnly' in request ? ' read-only' : ''} on ${nodeId}`)
         const info = { capacityBytes: 1, volumeContext: {}, volumeId: subject, accessibleTopology: [] }
         return (await driver(request)) ?? (request.call === 'create' ? { info } : { publishContext: { lun: '7' } })
       },
@@ -183,6 +183,94 @@ describe('cluster volumes', () => {
     assert.match(reasons('writer').join(), /cluster volume shared has a writer already/)
     await run('lost', 'nowhere')
     assert.equal(reasons('lost').join(), 'no suitable node (cluster volume nowhere not found)')
+  })
+
+  describe('with scope multi', () => {
+    const runOn = async (name: string, constraint: string, readOnly = false): Promise<void> => {
+      const placement = { constraints: [constraint], preferences: [], maxReplicas: 0, platforms: [] }
+      const restart = { condition: 'any', delayNs: 0, maxAttempts: 0, windowNs: 0 } as const
+      await manager.create(name, { task: taskSpec({ container: withMount('data', readOnly), placement, restart }) })
+    }
+    const moveLabel = (to: string): Promise<void> =>
+      manager.store
+        .update((tx) => {
+          for (const node of tx.list('node'))
+            tx.update('node', { ...node, spec: { ...node.spec, labels: { db: node.id === to ? 'here' : '' } } })
+        })
+        .then(() => manager.quiet())
+    const modes = (): string[] =>
+      control
+        .get('data')
+        .published.map(({ nodeId, readOnly }) => `${nodeId} ${readOnly ? 'reads' : 'writes'}`)
+        .sort()
+    const share = (sharing: VolumeAccess['sharing']) =>
+      create('data', { accessMode: { ...access, scope: 'multi', sharing } })
+
+    for (const sharing of ['none', 'onewriter'] as const)
+      it(`and sharing ${sharing} follow a label only after the old task has stopped and its node has let go`, async () => {
+        await share(sharing)
+        await moveLabel('n1')
+        await runOn('db', 'node.labels.db==here')
+        manager.agent.behave = () => 'stubborn'
+        await moveLabel('n2')
+        await manager.pass(120_000, 10_000)
+        assert.deepEqual([states('data'), manager.running('db')], [['n1 published'], []])
+        let unmounted = (_: CsiAnswer): void => undefined
+        driver = ({ call }) => (call === 'release' ? new Promise((resolve) => (unmounted = resolve)) : undefined)
+        manager.agent.behave = () => 'run'
+        await manager.agent.poke()
+        await manager.quiet()
+        assert.deepEqual(states('data'), ['n1 pending-node-unpublish'])
+        unmounted({})
+        await manager.quiet()
+        assert.deepEqual([states('data'), manager.running('db')[0]?.nodeId], [['n2 published'], 'n2'])
+        assert.deepEqual(reasons('db'), ['assigned node no longer meets constraints'])
+      })
+
+    it('are writable on one node at any moment, while their writer moves among the nodes of readers', async () => {
+      let writersMax = 0
+      using _watch = manager.store.watch((event) => {
+        if (event.table === 'volume')
+          writersMax = Math.max(writersMax, event.object.published.filter(({ readOnly }) => !readOnly).length)
+        return false
+      })
+      await share('onewriter')
+      for (const id of ['n1', 'n2', 'n3']) await runOn(`reader-${id}`, `node.id==${id}`, true)
+      assert.ok(calls.includes('publish data for csi2 read-only on n1'), calls.join('\n'))
+      await moveLabel('n1')
+      await runOn('db', 'node.labels.db==here')
+      assert.deepEqual(modes(), ['n1 writes', 'n2 reads', 'n3 reads'])
+      await moveLabel('n2')
+      assert.deepEqual([modes(), writersMax], [['n1 reads', 'n2 writes', 'n3 reads'], 1])
+      const counts = (name: string): number[] => [manager.running(name).length, manager.tasks(name).length]
+      assert.deepEqual(['reader-n1', 'reader-n2', 'reader-n3'].map(counts), [
+        [1, 3],
+        [1, 2],
+        [1, 1],
+      ])
+      assert.deepEqual(reasons('reader-n2'), ['cluster volume data is attached again, because its writer moves'])
+    })
+
+    it('get no second writer while the node of the first is down', async () => {
+      await share('onewriter')
+      await moveLabel('n2')
+      await runOn('db', 'node.labels.db==here')
+      manager.agent.silent.add('n2')
+      await manager.setNode('n2', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+      await moveLabel('n3')
+      assert.match(reasons('db').join(), /data is attached for writing to node n2, which is down: make sure that/)
+    })
+
+    it('stay writable for a reader on a node of 0.1.0, which holds up no writer', async () => {
+      await manager.setNode('n2', (node) => ({
+        ...node,
+        description: { ...node.description!, engineVersion: '0.1.0' },
+      }))
+      await share('onewriter')
+      await runOn('reader', 'node.id==n2', true)
+      await runOn('db', 'node.id==n3')
+      assert.deepEqual([modes(), manager.tasks('reader').length], [['n2 writes', 'n3 writes'], 1])
+    })
   })
 
   it('of a group stand in for one another, where their topology allows it', async () => {

@@ -189,7 +189,9 @@ export const anyTaskStatus = record<Task['status']>(
     ports: list(port),
     appliedBy: text,
     appliedAtMs: timeMs,
+    restarts: count,
   },
+  'restarts',
   'container',
   'appliedAtMs',
 )
@@ -229,12 +231,16 @@ export const anyTask = record<Task>(
       attachments: list(record<VolumeAttachment>({ id, source: text, target: text })),
     }),
     inPlace: fc.boolean(),
+    rejection: record<NonNullable<Task['rejection']>>({ message: text, err: text }),
+    attempts: count,
   },
   'endpoint',
   'logDriver',
   'jobIteration',
   'volumes',
   'inPlace',
+  'rejection',
+  'attempts',
 )
 
 export const anyNode = record<Node>(
@@ -341,13 +347,17 @@ export const anyVolume = record<Volume>(
       accessibleTopology: list(topology),
     }),
     published: list(
-      record<VolumePublish>({
-        nodeId: id,
-        csiNodeId: text,
-        state: oneOf(PublishState),
-        publishContext: labels,
-        message: text,
-      }),
+      record<VolumePublish>(
+        {
+          nodeId: id,
+          csiNodeId: text,
+          state: oneOf(PublishState),
+          publishContext: labels,
+          message: text,
+          readOnly: fc.boolean(),
+        },
+        'readOnly',
+      ),
     ),
     problem: text,
   },

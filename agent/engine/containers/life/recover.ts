@@ -2,6 +2,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { messageOf } from '#base/errors.js'
 import { identify, isAlive, sendSignal, type ProcessIdentity } from '../../kernel/process.js'
+import { exitCodeUnknown } from '#model/host-shutdown.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
@@ -12,9 +13,6 @@ import { isMarkedRemoved, removeContainer } from './remove.js'
 import { shouldStartWithDaemon } from './restart-policy.js'
 import { belongsTo, readPid, tearDown } from './set-up.js'
 import { signalNumber } from '../signals.js'
-
-/** Exit code of a container whose end was not recorded, because its supervisor is gone or the host restarted. */
-const exitCodeUnknown = 255
 
 /**
  * Makes the stored and the actual state equal after the daemon ended in any way: adopts running containers, records

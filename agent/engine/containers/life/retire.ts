@@ -2,6 +2,7 @@ import { ErrorKind, kindOf } from '#base/errors.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { saveWithRetry } from '../late-record.js'
+import { startContainer } from './start.js'
 import { stopContainer, type StopOptions } from './stop.js'
 
 /**
@@ -28,4 +29,10 @@ export async function retireContainer(
   await container.exclusive(async () => {
     if (context.store.byExactId(container.id)) await saveWithRetry(context, container)
   })
+}
+
+/** Starts a container although it was retired. Throws as `startContainer`. */
+export async function reviveContainer(context: EngineContext, container: Container): Promise<void> {
+  delete container.record.retired
+  await startContainer(context, container)
 }

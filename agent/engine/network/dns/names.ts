@@ -76,6 +76,8 @@ export function clusterScope(table: ClusterNetwork): NameScope {
   const index = indexOf(table)
   const backends = ({ serviceId }: NetworkService): string[] =>
     tasksOf(table, serviceId).flatMap(({ addresses }) => addresses)
+  const starting = ({ serviceId }: NetworkService): string[] =>
+    [...(table.byService.get(serviceId) ?? [])].flatMap((endpoint) => (endpoint.starting ? endpoint.addresses : []))
   return {
     networkName: table.network.spec.name,
     lookup(name) {
@@ -90,7 +92,8 @@ export function clusterScope(table: ClusterNetwork): NameScope {
           shuffle: true,
         }
       const all = name.startsWith('tasks.') ? index.services.get(name.slice('tasks.'.length)) : undefined
-      if (all) return { addresses: all.flatMap(backends), shuffle: true }
+      if (all)
+        return { addresses: all.flatMap((service) => [...backends(service), ...starting(service)]), shuffle: true }
       const tasks = index.tasks.get(name)
       return tasks && { addresses: tasks.flatMap(({ addresses }) => addresses), shuffle: true }
     },

@@ -1,5 +1,7 @@
 import { invalid } from '#base/errors.js'
+import { parseDuration } from '#base/values.js'
 import type { ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
+import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import { parseCpus } from '../../options/formats.js'
 import { optionsOf } from '../../options/key-value.js'
 import { splitWords } from '#base/words.js'
@@ -35,6 +37,11 @@ export function applyCommonFlags(spec: ServiceSpec, flags: CommonFlagValues, giv
 function applyContainer(container: ContainerSpec, flags: CommonFlagValues, given: ReadonlySet<string>): void {
   for (const [name, field] of Object.entries(containerFields)) {
     if (given.has(name)) Object.assign(container, { [field]: flags[name as keyof typeof containerFields] })
+  }
+  const stopAfter = flags['stop-on-disconnect']
+  if (stopAfter !== undefined) {
+    const { [stopOnDisconnectLabel]: _, ...others } = container.Labels ?? {}
+    container.Labels = parseDuration(stopAfter) === 0 ? others : { ...others, [stopOnDisconnectLabel]: stopAfter }
   }
   if (flags.entrypoint !== undefined) container.Command = splitWords(flags.entrypoint)
   const withPrefix = (names: string[]): string[] =>

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { preferLabel } from '#model/network-table.js'
+import { preferLabel, startingTasksLabel } from '#model/network-table.js'
 import { volumePolicyLabel } from '#model/volume-policy.js'
 import { verb } from '../../command.js'
 import { warnAndFollow } from '../../progress/converge.js'
@@ -57,6 +57,7 @@ function createSpec(
       ...labelsOf(flags.label),
       ...proxyProtocolLabels(flags.publish),
       ...(flags['prefer-local'] && { [preferLabel]: 'local' }),
+      ...(flags['dns-starting-tasks'] && { [startingTasksLabel]: 'true' }),
       ...(flags['volume-policy'] !== undefined && { [volumePolicyLabel]: flags['volume-policy'] }),
     },
     TaskTemplate: {

@@ -19,6 +19,7 @@ const commonFlags = {
   'cap-add': flag.list('Add Linux capabilities'),
   'cap-drop': flag.list('Drop Linux capabilities'),
   detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
+  'dns-starting-tasks': flag.bool('List tasks in tasks.NAME before they are healthy'),
   'endpoint-mode': flag.string('Endpoint mode (vip or dnsrr)'),
   entrypoint: flag.string('Overwrite the default ENTRYPOINT of the image', { valueName: 'command' }),
   'health-cmd': flag.string('Command to run to check health'),
@@ -71,6 +72,9 @@ const commonFlags = {
     { valueName: 'uint' },
   ),
   'stop-grace-period': flag.duration('Time to wait before force killing a container (ns|us|ms|s|m|h) (default 10s)'),
+  'stop-on-disconnect': flag.string('Stop tasks on a node that has had no manager for this long (s|m|h), 0 for never', {
+    valueName: 'duration',
+  }),
   'stop-signal': flag.string('Signal to stop the container'),
   tty: flag.bool('Allocate a pseudo-TTY', { short: 't' }),
   'update-delay': flag.duration('Delay between updates (ns|us|ms|s|m|h) (default 0s)'),

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { preferLabel, proxyProtocolLabelPrefix } from '#model/network-table.js'
+import { preferLabel, proxyProtocolLabelPrefix, startingTasksLabel } from '#model/network-table.js'
 import { volumePolicyLabel } from '#model/volume-policy.js'
 import { environmentOf, labelsOf, pairsOf } from '../../options/key-value.js'
 import { parsePublish } from '#model/publication.js'
@@ -44,11 +44,13 @@ export function updatedSpec(
     ...labelsOf(flags['label-add']),
     ...proxyProtocolLabels(flags['publish-add']),
     ...(flags['prefer-local'] && { [preferLabel]: 'local' }),
+    ...(flags['dns-starting-tasks'] && { [startingTasksLabel]: 'true' }),
     ...(flags['volume-policy'] !== undefined && { [volumePolicyLabel]: flags['volume-policy'] }),
   }
   spec.Labels = editRecord(spec.Labels, addedLabels, [
     ...flags['label-rm'],
     ...(given.has('prefer-local') ? [preferLabel] : []),
+    ...(given.has('dns-starting-tasks') ? [startingTasksLabel] : []),
   ])
   container.Labels = editRecord(container.Labels, labelsOf(flags['container-label-add']), flags['container-label-rm'])
   container.Sysctls = editRecord(container.Sysctls, pairsOf(flags['sysctl-add'], 'sysctl'), flags['sysctl-rm'])

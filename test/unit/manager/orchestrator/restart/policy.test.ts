@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { RestartHistory } from '#manager/orchestrator/restart/history.js'
-import { restartDelayMs, shouldRestart, updatableTasks } from '#manager/orchestrator/restart/policy.js'
+import { restartDelayMs } from '#model/restart-policy.js'
+import { shouldRestart, updatableTasks } from '#manager/orchestrator/restart/policy.js'
 import type { RestartPolicy, Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'

@@ -1,0 +1,72 @@
+import { messageOf } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import { stoppedOnDisconnect } from '#model/stop-on-disconnect.js'
+import type { Task } from '#model/task.js'
+import type { ManagerContact } from './manager-contact.js'
+import { type Controller, type Observed, TaskError, TemporaryError } from './executor/controller.js'
+import { ForwardingController } from './executor/forwarding-controller.js'
+
+/** In the task's status, from which a restarted daemon learns that it has to go on with the stop. */
+const stopping = 'stopping, because the node has no manager'
+
+/** Stops a task, and fails it, when its node has been cut off from the managers for `afterMs`. */
+export class DisconnectStop extends ForwardingController {
+  private isStopping: boolean
+
+  constructor(
+    private readonly task: Task,
+    private readonly afterMs: number,
+    inner: Controller,
+    private readonly deps: { contact: ManagerContact; log: Logger },
+  ) {
+    super(inner)
+    this.isStopping = task.status.message === stopping
+  }
+
+  override start(signal: AbortSignal, changed: () => void): Promise<void> {
+    const { contact } = this.deps
+    return this.guard(signal, changed, async (either) => {
+      // A daemon that has just started looks for a manager first, but must not start what may run elsewhere.
+      if (contact.isCutOffFor(this.afterMs) && !(await contact.reachesManager(0, either))) return
+      await this.inner.start(either, changed)
+    })
+  }
+
+  override wait(signal: AbortSignal, changed: () => void): Promise<void> {
+    return this.guard(signal, changed, (either) => this.inner.wait(either, changed))
+  }
+
+  override async observe(): Promise<Partial<Observed>> {
+    return { ...(await this.inner.observe()), ...(this.isStopping && { message: stopping }) }
+  }
+
+  private async guard(signal: AbortSignal, changed: () => void, step: (signal: AbortSignal) => Promise<void>) {
+    const { contact, log } = this.deps
+    if (!this.isStopping) {
+      const over = new AbortController()
+      const either = AbortSignal.any([signal, over.signal])
+      contact.whenCutOffFor(this.afterMs, either).then(
+        () => {
+          log.warn('stopping a task, because no manager has answered for too long', { task: this.task.id })
+          this.isStopping = true
+          over.abort(new TaskError(stoppedOnDisconnect))
+        },
+        () => undefined,
+      )
+      try {
+        await step(either)
+      } catch (thrown) {
+        if (!this.isStopping) throw thrown
+      } finally {
+        over.abort(new TaskError('the step is over'))
+      }
+      if (!this.isStopping) return
+    }
+    changed()
+    await this.inner.shutdown(signal).catch((thrown: unknown) => {
+      // It may still run, so the task has not ended.
+      throw new TemporaryError(messageOf(thrown))
+    })
+    throw new TaskError(stoppedOnDisconnect)
+  }
+}
