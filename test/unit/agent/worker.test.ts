@@ -103,6 +103,19 @@ describe('the worker', () => {
     assert.deepEqual(await show(9), ['complete', 8])
   })
 
+  it('rejects new tasks while the disk refuses them, and still stops and removes old ones', async () => {
+    executor.prepareController = (one) => (one.scripts.wait = ['hang'])
+    await give(complete(taskOf('stopped'), taskOf('removed', { slot: 2 })))
+    kv.refusal = new Error('no space left on device')
+    const tasks = [taskOf('stopped', { desiredState: TaskState.shutdown }), taskOf('new', { slot: 3 })]
+    await give(change({ tasks, removedTasks: ['removed'] }))
+    assert.deepEqual([seen('new'), last('new').err], [['rejected'], 'no space left on device'])
+    assert.deepEqual([seen('stopped').at(-1), forgotten], ['shutdown', ['removed']])
+    kv.refusal = undefined
+    await give(change({ tasks: [taskOf('later', { slot: 3 })] }))
+    assert.equal(seen('later').at(-1), 'running')
+  })
+
   it('works on fifty tasks at the same time', async () => {
     executor.prepareController = (one) => (one.scripts.prepare = ['hang'])
     await give(complete(...Array.from({ length: 50 }, (_, i) => taskOf(`t${i}`))))

@@ -88,6 +88,14 @@ describe('the container controller', () => {
     await assert.rejects(controllerOf().wait(never, unchanged), { message: 'the host was shut down' })
   })
 
+  it('rejects a new task on a node that is short of space, but adopts a container that exists', async () => {
+    await running()
+    deps.spaceProblem = () => Promise.resolve('short of disk space')
+    await controllerOf().prepare(never)
+    await assert.rejects(controllerOf(taskOf('new')).prepare(never), { message: 'the node is short of disk space' })
+    assert.equal(engine.containers.size, 1)
+  })
+
   it('finds its container under another name', async () => {
     const controller = await running()
     const container = engine.find(name)
