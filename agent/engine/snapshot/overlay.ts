@@ -491,19 +491,26 @@ export class OverlaySnapshotter implements Snapshotter {
     const base = join(this.root, id)
     const merged = join(base, 'merged')
     try {
-      for (const name of ['lower', 'diff', 'work', 'merged']) await mkdir(join(base, name), { recursive: true })
+      // Not recursive, because Node.js then reports a full disk as ENOENT.
+      for (const name of ['', 'lower', 'diff', 'work', 'merged']) await mkdir(join(base, name))
       await attempt({ id, ephemeral: false }, merged, [join(base, 'lower')])
       unmountAll(merged)
+    } catch (thrown) {
+      // The layers show that it has worked, and the daemon has to start for users to remove some.
+      if (!this.hasLayers || !['ENOSPC', 'EDQUOT'].includes(errnoOf(thrown) ?? '')) throw thrown
     } finally {
       await this.discard(id)
     }
   }
 
+  private get hasLayers(): boolean {
+    return this.layersByChain.size + this.writablesByKey.size > 0
+  }
+
   /** The kernel does not understand all marks of fuse-overlayfs, so layers that it has written stay with it. */
   private async chooseDriver(fuse: FuseOverlay | undefined): Promise<void> {
-    const hasLayers = this.layersByChain.size + this.writablesByKey.size > 0
     let reason = `the layers in ${this.root} were made with ${fuseDriver}`
-    if (!hasLayers || this.settings.get('driver') !== fuseDriver) {
+    if (!this.hasLayers || this.settings.get('driver') !== fuseDriver) {
       try {
         await this.probe()
         if (this.settings.get('driver') !== undefined) await this.settings.delete('driver')
@@ -522,7 +529,7 @@ export class OverlaySnapshotter implements Snapshotter {
         )
       },
     )
-    await this.settings.put('driver', fuseDriver)
+    if (this.settings.get('driver') !== fuseDriver) await this.settings.put('driver', fuseDriver)
     this.fuse = fuse
     this.log.info(`layers are mounted with ${fuseDriver}`, { reason })
   }
