@@ -161,7 +161,7 @@ const endToEndBesideOthers = [
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
-    ...['network-subnets', 'rootless', 'full-disk', 'encrypted-network'],
+    ...['network-subnets', 'rootless', 'full-disk', 'encrypted-network', 'local-volumes'],
   ],
 ].map((names) => names.map((name) => `${name}.test.ts`))
 const endToEndAlone = (file) => file.endsWith('.test.ts') && !endToEndBesideOthers.flat().includes(file)

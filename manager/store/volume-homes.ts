@@ -190,6 +190,7 @@ export function homeProblem(
   const explain = (state: string, remedy: string): string => waitText(task, { ...home, nodeName: name }, state, remedy)
   if (!node) return explain('was removed from the swarm', 'Restore the data on a node and constrain the service to it')
   if (node.status.state === NodeState.down) return explain('is down', `Bring ${name} back`)
+  if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)
   if (node.spec.availability === Availability.active) return undefined
   const state = node.spec.availability === Availability.drain ? 'is drained' : 'is paused'
   return explain(state, `Run "skep node update --availability active ${name}"`)

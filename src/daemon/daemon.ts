@@ -44,6 +44,8 @@ import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { reload } from './reload.js'
 import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
+import { volumeKindsQuestion } from '#model/volume-location.js'
+import { answerVolumeKinds } from '#node/volume-kinds.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { SwarmNode } from '#node/swarm-node.js'
 import { version } from './version.js'
@@ -147,6 +149,7 @@ export async function startDaemon(
       rng,
     })
     agent.questions.set('trace', (body) => view.answerTrace(body))
+    agent.questions.set(volumeKindsQuestion, (body) => answerVolumeKinds(parts.volumes, body))
     const doctor = new Doctor({ config, parts, tools, swarm, clock })
     for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })

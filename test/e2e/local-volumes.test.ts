@@ -1,0 +1,64 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { must } from '#base/assert.js'
+import type { LabHost } from '../lab/lab-host.js'
+import type { Lab } from '../lab/lab.js'
+import { eventually } from '../support/eventually.js'
+import { converged, spread, startSwarm, tasks } from './support.js'
+
+describe('services with local volumes in a swarm', function () {
+  this.timeout(120_000)
+  let lab: Lab
+  let manager: LabHost
+  before(async () => {
+    lab = await startSwarm({ hosts: 2, managers: 1 })
+    manager = lab.host(1)
+  })
+  after(() => lab?.close())
+  afterEach(async () => {
+    for (const { name } of lab.hosts) await manager.docker('node', 'update', '--availability', 'active', name)
+  })
+
+  const create = (name: string, ...flags: string[]): string[] => [
+    ...['service', 'create', '-d', '--no-resolve-image', '--init', '--restart-delay', '100ms', '--name', name],
+    ...['--mount', `src=${name},dst=/data`, ...flags, 'busybox:latest', 'sleep', '1d'],
+  ]
+  const hostOf = async (service: string): Promise<string> =>
+    must(Object.keys(await spread(manager, await converged(manager, service, 1)))[0], `${service} runs`)
+
+  it('keeps a task waiting for its drained node, until the policy lets it go', async () => {
+    await manager.docker(...create('db'))
+    const home = await hostOf('db')
+    const drain = await manager.trySkep('node', 'update', '--availability', 'drain', home)
+    assert.equal(drain.stdout.trim(), home)
+    assert.match(
+      drain.stderr,
+      new RegExp(`^WARNING: new tasks of db.1 wait: .*${home} holds its volume db, but is drained`),
+    )
+    await eventually('the task says what it waits for', async () =>
+      (await tasks(manager, 'db')).some(
+        ({ Status }) => Status.State === 'pending' && Status.Err?.includes('holds its volume db'),
+      ),
+    )
+    const update = await manager.trySkep('service', 'update', '-d', '--volume-policy', 'fresh', 'db')
+    assert.match(update.stderr, /may start without the data of the volume db/)
+    assert.notEqual(await hostOf('db'), home)
+  })
+
+  it("warns Docker's client of replicas that share a name", async () => {
+    const { stderr } = await manager.tryDocker(...create('shared', '--replicas', '2'))
+    assert.match(stderr, /the 2 replicas of shared share the name of the local volume shared/)
+  })
+
+  it('moves a task whose volume was created on the nodes as a mount', async () => {
+    const share = join(lab.folder, 'share')
+    mkdirSync(share)
+    for (const host of lab.hosts)
+      await host.docker('volume', 'create', '-o', 'type=none', '-o', 'o=bind', '-o', `device=${share}`, 'files')
+    await manager.docker(...create('files'))
+    const first = await hostOf('files')
+    await manager.docker('node', 'update', '--availability', 'drain', first)
+    await eventually('the task runs on the other node', async () => (await hostOf('files')) !== first)
+  })
+})
