@@ -4,6 +4,7 @@ import type { ManagerConnection } from '#wire/transport.js'
 import type { AssignmentConsumer } from '#agent/assignments.js'
 import type { NetworkConsumer } from '#agent/network-stream.js'
 import type { AttachmentManagers } from '#agent/executor/attached-networks.js'
+import type { ManagerContact } from '#agent/manager-contact.js'
 import type { Reporter } from '#agent/reporter.js'
 
 /** The result of this node's health checks of the data path. */
@@ -32,6 +33,8 @@ export interface AgentSide {
   readonly consumer: AssignmentConsumer
   readonly networks: NetworkConsumer
   readonly reporter: Reporter
+  /** Tells the tasks whether the node has a manager. */
+  readonly contact?: ManagerContact
   /** Called when this host takes part in a swarm as this node. Known tasks continue. */
   begin(nodeId: string, place: SwarmPlace): Promise<void>
   /** Stops managing tasks. Their containers keep running. */

@@ -31,6 +31,8 @@ export interface ManagerRoleDeps {
   /** Called for each manager that this node becomes, and when it ends. */
   onManager?: (manager: Manager, signal: AbortSignal) => void
   networkPlugins?: NetworkPluginCalls
+  /** Asks the host of a node whose daemon is away whether it is still there. */
+  probeNode?: ManagerOptions['probeNode']
   /** The host's own network and disk, unless a test passes others. */
   host?: Pick<ManagerOptions, 'network' | 'storage'>
   clock: Clock
@@ -177,6 +179,7 @@ export async function managerOptions(
     state,
     identity,
     networkPlugins,
+    probeNode,
     clock,
     rng,
     ids,
@@ -201,9 +204,7 @@ export async function managerOptions(
     advertiseAddress: state.advertiseAddress,
     ...(keys && { seal: { keys, follow, renewed: (keyId) => lock.renewed(keyId) } }),
     ...(networkPlugins && { networkPlugins }),
-    // Loaded late, because the simulation bundles this file and cannot load the library for system calls.
-    probeNode: async (peer, signal) =>
-      (await import('#engine/network/cluster/data-path-probe.js')).probeOnce(peer, rng, signal),
+    ...(probeNode && { probeNode }),
     clock,
     rng,
     ids,

@@ -10,6 +10,7 @@ import { caService } from '#wire/ca-service.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc-client.js'
 import { clientOf } from '#wire/transport.js'
 import type { NodeIdentity } from '#agent/identity/node-identity.js'
+import { probeOnce } from '#engine/network/cluster/data-path-probe.js'
 import { ManagerList } from '#agent/managers.js'
 import { Session } from '#agent/session.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
@@ -79,6 +80,7 @@ export class SwarmMembership {
       consumer: agent.consumer,
       networks: agent.networks,
       reporter: agent.reporter,
+      ...(agent.contact && { contact: agent.contact }),
       clock,
       rng,
       log: log.child({ part: 'session' }),
@@ -102,6 +104,7 @@ export class SwarmMembership {
       state: { ...state, listenAddress },
       identity,
       otherManagers,
+      probeNode: (peer, signal) => probeOnce(peer, rng, signal),
       signal: this.scope.signal,
       onManager: (manager, ended) => {
         this.managers.addOwn(state.advertiseAddress, ended)

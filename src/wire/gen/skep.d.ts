@@ -2644,6 +2644,9 @@ export namespace skep {
             /** TaskStatus appliedAtMs. */
             appliedAtMs?: (number|null);
 
+            /** TaskStatus restarts. */
+            restarts?: (number|null);
+
             /**
              * Creates a new TaskStatus instance using the specified properties.
              * @param [properties] Properties to set
@@ -2699,6 +2702,9 @@ export namespace skep {
 
                 /** TaskStatus appliedAtMs */
                 appliedAtMs?: (number|null);
+
+                /** TaskStatus restarts */
+                restarts?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

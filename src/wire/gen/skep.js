@@ -3858,12 +3858,19 @@ export const skep = $root.skep = (() => {
             TaskStatus.prototype.ports = $util.emptyArray;
             TaskStatus.prototype.appliedBy = "";
             TaskStatus.prototype.appliedAtMs = null;
+            TaskStatus.prototype.restarts = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(TaskStatus.prototype, "_appliedAtMs", {
                 get: $util.oneOfGetter($oneOfFields = ["appliedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TaskStatus.prototype, "_restarts", {
+                get: $util.oneOfGetter($oneOfFields = ["restarts"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -3895,6 +3902,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(58).string(message.appliedBy);
                 if (message.appliedAtMs != null)
                     writer.uint32(65).double(message.appliedAtMs);
+                if (message.restarts != null)
+                    writer.uint32(72).uint64(message.restarts);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3992,6 +4001,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.appliedAtMs = reader.double();
                             message._appliedAtMs = "appliedAtMs";
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 0)
+                                break;
+                            message.restarts = reader.uint64();
+                            message._restarts = "restarts";
                             continue;
                         }
                     }
