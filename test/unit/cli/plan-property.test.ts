@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import type { PlannedChange } from '#model/change-plan.js'
+import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { groupBySlot, isJob, isWanted } from '#manager/orchestrator/slots.js'
 import { startManagerDaemon } from '#test/support/manager-daemon.js'
@@ -19,6 +20,7 @@ const settings = {
   order: fc.constantFrom('stop-first', 'start-first'),
   parallelism: fc.integer({ min: 0, max: 2 }),
   constraint: fc.constantFrom('node.role==worker', 'node.id!=n1', 'node.id!=n2'),
+  memory: fc.constantFrom('0', '0', '0', '0', '100M', '100M', '100M', '100M', '9G'),
   hasConfig: fc.boolean(),
   dependency: fc.constantFrom('none', 'waits', 'restarts'),
 }
@@ -59,6 +61,7 @@ function stackFile(kinds: readonly string[], all: readonly Settings[], content: 
         mode,
         ...(mode.startsWith('replicated') && { replicas: isService ? one.replicas : one.replicas + 1 }),
         labels: { label: one.label },
+        resources: { reservations: { memory: one.memory } },
         placement: { constraints: [one.constraint] },
         ...(isService && { update_config: { order: one.order, parallelism: one.parallelism, monitor: '1s' } }),
       },
@@ -75,7 +78,11 @@ function slotsOf({ store }: TestManager): Map<string, Map<string, Task | undefin
   return new Map(
     view.list('service').map((service) => {
       const slots = [...groupBySlot(service, view.tasksByService(service.id).filter(isWanted))]
-      for (const [, tasks] of slots) assert.equal(tasks.length, 1, `${service.spec.name} has not settled`)
+      for (const [, tasks] of slots)
+        assert.ok(
+          tasks.length === 1 && tasks[0]!.status.state >= TaskState.running,
+          `${service.spec.name} has not settled`,
+        )
       return [service.spec.name, new Map(slots.map(([key, [task]]) => [isJob(service) ? String(task?.id) : key, task]))]
     }),
   )
@@ -136,11 +143,19 @@ describe('a random plan', () => {
 
         const expected = code === 2 ? planned : []
         // A service behind a dependency that was rolled back waits, as its plan has said.
-        const waits = expected.some(({ waitsFor }) => waitsFor.includes('rolled back'))
-        if (waits) return
+        if (expected.some(({ waitsFor }) => waitsFor.includes('rolled back'))) return
+        const troubled = expected.filter(({ problem }) => problem !== '')
+        for (const { name, problem } of troubled.filter(({ waitsFor }) => waitsFor === '')) {
+          const { id: serviceId = '' } = manager.store.view().byName('service', name) ?? {}
+          assert.ok(
+            manager.tasks(serviceId).some(({ status }) => status.err === problem),
+            `${line}\n${stdout}`,
+          )
+        }
+        if (troubled.length > 0) return
         assert.deepEqual(effectsBetween(before, slotsOf(manager)), effects(expected), `${line}\n${stdout}`)
       }
     })
-    await fc.assert(holds, { numRuns: Number(process.env['RUNS'] ?? 25) })
+    await fc.assert(holds, { numRuns: 25 })
   })
 })

@@ -192,7 +192,6 @@ export const updateFlags = {
   'host-add': flag.list('Add a custom host-to-IP mapping ("host:ip")'),
   'host-rm': flag.list('Remove a custom host-to-IP mapping ("host:ip")'),
   image: flag.string('Service image tag'),
-  plan: flag.bool('Show what would change and what that does, and change nothing'),
   'label-add': flag.list('Add or update a service label'),
   'label-rm': flag.list('Remove a label by its key'),
   'mount-add': flag.list('Add or update a mount on a service', { valueName: 'mount', check: parseMount }),
