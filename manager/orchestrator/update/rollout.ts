@@ -14,6 +14,8 @@ export interface RolloutView {
   slot(key: SlotKey): Slot
   task(id: TaskId): Task | undefined
   isDirty(task: Task): boolean
+  /** Whether the task was told to stop, and its node can still report that it has. */
+  isStopping(task: Task): boolean
   /** The number of slots in which a task should run and for which there is no node. */
   withoutNode(): number
   /** Whether the new tasks have to wait until something else has happened. */
@@ -44,6 +46,8 @@ interface MadeTask {
   startedAtMs?: number
   /** Since when the rollout waits because there is no node for it. */
   unplacedSinceMs?: number
+  /** At the last look, a task that was stopping may have held its room. */
+  awaitsRoom?: boolean
 }
 
 /** After this time without a node for a new task, the update has failed. A node that restarts is back by then. */
@@ -233,11 +237,14 @@ export class Rollout {
   private watchPlacement(task: Task, made: MadeTask, view: RolloutView, nowMs: number): RolloutAction | undefined {
     const work = this.active.get(made.slot)
     const waits = work?.phase === 'starting' && work.taskId === task.id && this.lacksNode(task, made.slot, view)
-    // A task that is being stopped may still hold the room.
-    if (!waits || view.slot(made.slot).some(isStopping)) {
+    if (!waits) {
       delete made.unplacedSinceMs
       return undefined
     }
+    // The time counts from the end of that stop. It also wakes the rollout, because no task changes if the node goes down.
+    const awaitsRoom = view.slot(made.slot).some((other) => view.isStopping(other))
+    if (awaitsRoom || made.awaitsRoom) made.unplacedSinceMs = nowMs
+    made.awaitsRoom = awaitsRoom
     made.unplacedSinceMs ??= nowMs
     if (nowMs - made.unplacedSinceMs < unplacedMaxMs) return undefined
     delete made.unplacedSinceMs
@@ -371,12 +378,6 @@ export class Rollout {
 /** Whether the allocator or the scheduler has said why the task cannot get a node now. */
 export function isUnplaced({ status }: Pick<Task, 'status'>): boolean {
   return status.state < TaskState.assigned && status.err !== '' && status.message !== waitsForStartOrder
-}
-
-/** Whether the task's node has yet to report that it stopped. */
-function isStopping(task: Task): boolean {
-  const { state } = task.status
-  return !isWanted(task) && state >= TaskState.assigned && state <= TaskState.running
 }
 
 /** The start of a reason, for a message of one line. */

@@ -10,6 +10,7 @@ import { missingReference } from '../../store/resolve.js'
 import type { WriteTx } from '../../store/store.js'
 import { deepEqual } from '#model/equality.js'
 import { raiseDesired, type Plan } from '../plan.js'
+import { isAwaitable } from '../restart/predecessors.js'
 import type { RestartSupervisor } from '../restart/supervisor.js'
 import { groupBySlot, isGlobal, isWanted, slotKey } from '../slots.js'
 import { isTaskDirty, newTask, type TaskFactory } from '../task-factory.js'
@@ -164,6 +165,7 @@ export class UpdateSupervisor {
         return tx.get('task', id)
       },
       isDirty: (task) => this.isDirty(tx, service, task),
+      isStopping: (task) => !isWanted(task) && isAwaitable(tx, task),
       withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
       make: (_, like) =>

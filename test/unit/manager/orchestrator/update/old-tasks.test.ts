@@ -86,6 +86,17 @@ describe('the old tasks of an update', () => {
     assert.deepEqual([state(manager), ids(manager)], ['rollback_completed', before])
   })
 
+  it('do not keep the update from ending if their node goes down and there is no other', async () => {
+    await using manager = await TestManager.lead(1)
+    await manager.create('web', { task, update: update() })
+    const nowhere = { ...placement, constraints: ['node.labels.zone==moon'] }
+    await manager.updateSpec('web', (spec) => ({ ...spec, task: { ...task, placement: nowhere } }))
+    manager.agent.silent.add('n1')
+    await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+    await manager.pass(150_000, 10_000)
+    assert.equal(state(manager), 'paused')
+  })
+
   it('run on after failures that the update tolerates, and stop once a later attempt has the image', async () => {
     await using manager = await TestManager.lead(2)
     const mode = { kind: 'replicated', replicas: 2 } as const

@@ -67,6 +67,7 @@ class SteppedRollout {
       slot: (key) => [...this.tasks.values()].filter((one) => String(one.slot) === key),
       task: (id) => this.tasks.get(id),
       isDirty: (one) => one.specVersion !== 2,
+      isStopping: (one) => !isWanted(one) && one.status.state <= TaskState.running,
       withoutNode: () => 0,
       mustWait: () => false,
       make: (key) => {
