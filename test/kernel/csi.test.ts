@@ -70,7 +70,7 @@ describe('a storage driver (CSI)', () => {
       },
       ...{ requiredBytes: 5, limitBytes: 0, requisite: [], preferred: [] },
     })
-  const attach = async (): Promise<VolumeAssignment> => {
+  const attach = async (readOnly = false): Promise<VolumeAssignment> => {
     const { info } = await create()
     const { volumeId, volumeContext } = info!
     const access = { ...accessMode, mountFlags: [] }
@@ -83,6 +83,7 @@ describe('a storage driver (CSI)', () => {
         csiNodeId: 'here',
         accessMode: access,
         volumeContext,
+        readOnly,
       },
     })
     const id = 'v1' as VolumeId
@@ -127,8 +128,9 @@ describe('a storage driver (CSI)', () => {
     await volumes.release('v1')
   })
 
-  it('mounts a volume read-only on the node of a reader, where a writer has to wait', async () => {
-    const volume = await attach()
+  it('attaches and mounts a volume read-only on the node of a reader, where a writer has to wait', async () => {
+    const volume = await attach(true)
+    assert.equal(volume.publishContext['access'], 'read')
     assign({ ...volume, accessMode: { ...volume.accessMode, scope: 'multi', sharing: 'onewriter' }, readOnly: true })
     const { path } = await volumes.mount('v1', true)
     assert.throws(() => writeFileSync(join(path, 'x'), 'here'), { code: 'EROFS' })

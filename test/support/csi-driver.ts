@@ -113,7 +113,7 @@ export class CsiDriverServer implements AsyncDisposable {
   private readonly handlers: Handlers = {
     probe: () => ({}),
     pluginCapabilities: () => capabilities(1, 2),
-    controllerCapabilities: () => capabilities(1, 2),
+    controllerCapabilities: () => capabilities(1, 2, 8),
     createVolume: ({ name, parameters, secrets, capacityRange }) => {
       mkdirSync(this.folderOf(name), { recursive: true })
       const accessibleTopology = this.options.segments ? [{ segments: this.options.segments }] : []
@@ -126,14 +126,14 @@ export class CsiDriverServer implements AsyncDisposable {
       rmSync(this.folderOf(volumeId), { recursive: true, force: true })
       return {}
     },
-    controllerPublish: ({ volumeId, nodeId, volumeCapability }) => {
+    controllerPublish: ({ volumeId, nodeId, volumeCapability, readonly }) => {
       if (!existsSync(this.folderOf(volumeId))) throw new Refusal(Code.notFound, `there is no volume ${volumeId}`)
       const nodes = this.nodesOf(volumeId)
       const single = [1, 2, 6, 7].includes(volumeCapability.accessMode.mode)
       if (single && [...nodes].some((other) => other !== nodeId))
         throw new Refusal(Code.failedPrecondition, `the volume is attached to ${[...nodes].join()}`)
       nodes.add(nodeId)
-      return { publishContext: { device: `${volumeId}@${nodeId}` } }
+      return { publishContext: { device: `${volumeId}@${nodeId}`, ...(readonly && { access: 'read' }) } }
     },
     controllerUnpublish: ({ volumeId, nodeId }) => {
       this.nodesOf(volumeId).delete(nodeId)

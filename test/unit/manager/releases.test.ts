@@ -3,7 +3,7 @@ import { must } from '#base/assert.js'
 import { withFeatureChecks } from '#manager/control/features.js'
 import type { NodeRole } from '#model/node.js'
 import { testNode } from '#test/support/manager-loops.js'
-import { cluster, serviceSpec } from '#test/support/objects.js'
+import { cluster, containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import { controlFixture, refused } from './control/fixture.js'
 
 const withFeature = serviceSpec('db', { labels: { 'skep.volume-policy': 'stay' } })
@@ -50,6 +50,27 @@ describe('a swarm with nodes of several releases', () => {
     )
     await upgrade('n3')
     await control.updateService(id, meta.version, withFeature, false)
+  })
+
+  it('holds for --stop-on-disconnect and --dns-starting-tasks, whose labels are checked', async () => {
+    const { control, upgrade } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
+    const stopAfter = (text: string) =>
+      control.createService(
+        serviceSpec('a', {
+          task: taskSpec({ container: containerSpec({ labels: { 'skep.stop-on-disconnect': text } }) }),
+        }),
+      )
+    const labelled = (label: string, value: string) =>
+      control.createService(serviceSpec('b', { labels: { [label]: value } }))
+    await refused('conflict', /^--stop-on-disconnect needs skep 0.2.0/, stopAfter('30s'))
+    await refused('conflict', /^--dns-starting-tasks needs skep 0.2.0/, labelled('skep.dns.starting-tasks', 'true'))
+    await upgrade('n2')
+    for (const text of ['30', '-1s', '', '999h'])
+      await refused('invalid', /use a duration such as 30s/, stopAfter(text))
+    await refused('invalid', /is a label of containers, not of services/, labelled('skep.stop-on-disconnect', '30s'))
+    await refused('invalid', /use true or false/, labelled('skep.dns.starting-tasks', 'please'))
+    await stopAfter('30s')
+    await labelled('skep.dns.starting-tasks', 'true')
   })
 
   it('refuses the feature before an older leader can accept and ignore it', async () => {

@@ -9,14 +9,17 @@ import { clusterNetwork } from '#test/support/network-rows.js'
 import { node, service, task } from '#test/support/objects.js'
 import { dispatcherFixture, Reader } from './fixture.js'
 
-/** The changed rows of each message, such as `incremental +t1! -t2`. `!` marks tasks that receive connections. */
+/** The changed rows of each message, such as `incremental +t1! -t2`. `!` marks tasks that receive connections, `?` starting ones. */
 function rows(messages: readonly NetworksMessage[]): string[] {
   return messages.map(({ type, changes }) =>
     [
       type,
       ...changes.map(({ action, network, endpoint, service: one, peer }) => {
         const name =
-          network?.id ?? one?.name ?? peer?.address ?? `${endpoint?.taskId ?? ''}${endpoint?.serving ? '!' : ''}`
+          network?.id ??
+          one?.name ??
+          peer?.address ??
+          `${endpoint?.taskId ?? ''}${endpoint?.serving ? '!' : ''}${endpoint?.starting ? '?' : ''}`
         return `${action === 'update' ? '+' : '-'}${name}`
       }),
     ].join(' '),
@@ -59,6 +62,25 @@ describe('the network tables of a node', () => {
       fixture.dispatcher.handlers.acknowledgeNetworks({ sessionId: agent.sessionId, sequence }, agent.call())
     return { agent, reader, acknowledge }
   }
+
+  it('mark starting tasks while their service asks for that, but none that waits or stops', async () => {
+    await fixture.assign('t1', 'n1', on('back', '10.0.1.3'))
+    await fixture.assign('t2', 'n2', on('back', '10.0.1.4', { desiredState: TaskState.ready }))
+    const { reader } = await follow('n1')
+    await reader.takeAll()
+    await fixture.store.update((tx) => {
+      const web = must(tx.get('service', 'web'), 'the service is there')
+      tx.update('service', { ...web, spec: { ...web.spec, labels: { 'skep.dns.starting-tasks': 'true' } } })
+    })
+    await state('t1', TaskState.starting)
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental +t1?'])
+    await state('t1', TaskState.running)
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental +t1!'])
+    await state('t2', TaskState.starting)
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental +t2?'])
+    await state('t2', TaskState.starting, TaskState.shutdown)
+    assert.deepEqual(rows(await reader.takeAll()), ['incremental +t2'])
+  })
 
   it('contain the networks of its tasks, and all nodes', async () => {
     await fixture.assign('t1', 'n1', on('back', '10.0.1.3'))

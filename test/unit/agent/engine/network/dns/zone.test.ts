@@ -63,6 +63,19 @@ describe('names on networks', () => {
     assert.deepEqual(ask('db'), ['10.0.1.6'])
   })
 
+  it('include tasks that are marked as starting, for tasks.<service> alone', () => {
+    const members = new ClusterTables()
+    members.apply('complete', [
+      { action: 'update', network: clusterNetwork('back') },
+      { action: 'update', service: serviceRow('back', 'web', '') },
+      { action: 'update', endpoint: endpointRow('back', 't1', '10.0.1.3') },
+      { action: 'update', endpoint: endpointRow('back', 't2', '10.0.1.4', { serving: false, starting: true }) },
+    ])
+    const back = members.networks.get('back')
+    const found = ['web', 'tasks.web'].map((name) => back && clusterScope(back).lookup(name)?.addresses)
+    assert.deepEqual(found, [['10.0.1.3'], ['10.0.1.3', '10.0.1.4']])
+  })
+
   it('resolve to a virtual IP of each family, which has a reverse record', () => {
     const six = new ClusterTables()
     six.apply('complete', [
