@@ -38,20 +38,14 @@ export function inFlight(service: Service, tasks: readonly Task[], nowMs: number
   const found: InFlight = { delayed: [], restarts: [], ended: [] }
   for (const [slot, members] of groupBySlot(service, tasks)) {
     // Most slots have one task, which runs.
-    if (members.length === 1 && members[0]?.desiredState === TaskState.running) continue
+    if (members.length === 1 && members[0]?.desiredState === TaskState.running && !members[0].attempts) continue
     const ordered = [...members].sort(byAge)
     const latestMs = Math.max(nowMs, ...ordered.flatMap((task) => [task.meta.createdAtMs, statusTimeMs(task)]))
     // After a rollback, the service's version is older than some of its tasks'.
     const known = ordered.some((task) => task.specVersion === service.specVersion)
     const version = known ? service.specVersion : Math.max(...ordered.map((task) => task.specVersion))
     const current = ordered.filter((task) => task.specVersion === version)
-    // A restart created every task of the version but the first.
-    for (const [at, task] of current.entries()) {
-      if (at > 0) found.restarts.push({ slot, replacement: task, agoMs: latestMs - task.meta.createdAtMs })
-      // Those of a task that is still wanted are counted when it is replaced.
-      for (let left = isWanted(task) ? 0 : attemptsOfNode(task); left > 0; left--)
-        found.restarts.push({ slot, replacement: task, agoMs: latestMs - statusTimeMs(task) })
-    }
+    for (const restart of pastRestarts(current, latestMs)) found.restarts.push({ slot, ...restart })
     const last = lastEnded(ordered)
     if (last) found.ended.push({ slot, task: last, agoMs: latestMs - statusTimeMs(last) })
     ordered.forEach((task, at) => {
@@ -73,6 +67,35 @@ export function inFlight(service: Service, tasks: readonly Task[], nowMs: number
     })
   }
   return found
+}
+
+/** The restarts of a slot, from its tasks of one version. Both are oldest first. */
+function pastRestarts(tasks: readonly Task[], latestMs: number): Omit<PastRestart, 'slot'>[] {
+  let restarts: Omit<PastRestart, 'slot'>[] = []
+  const counted = tasks.findLast(({ attempts }) => attempts !== undefined)
+  for (const [at, task] of tasks.entries()) {
+    const agoMs = latestMs - task.meta.createdAtMs
+    // A restart created every task of the version but the first.
+    if (at > 0 || task.attempts) restarts.push({ replacement: task, agoMs })
+    if (task === counted) restarts = withCount(restarts, task.attempts ?? 0)
+    // Those of a task that is still wanted are counted when it is replaced.
+    for (let left = isWanted(task) ? 0 : attemptsOfNode(task); left > 0; left--)
+      restarts.push({ replacement: task, agoMs: latestMs - statusTimeMs(task) })
+  }
+  return restarts
+}
+
+/** The last `count` restarts. Those that have left the task history are taken to have come at the pace of the others. */
+function withCount<T extends { agoMs: number }>(known: readonly T[], count: number): T[] {
+  const [oldest] = known
+  if (!oldest || count <= known.length) return known.slice(known.length - count)
+  const gapMs = (oldest.agoMs - (known.at(-1) ?? oldest).agoMs) / Math.max(1, known.length - 1)
+  const missing = count - known.length
+  const earlier = Array.from({ length: missing }, (_, at) => ({
+    ...oldest,
+    agoMs: oldest.agoMs + (missing - at) * gapMs,
+  }))
+  return [...earlier, ...known]
 }
 
 /** A task that waits to start is the newest of its slot, whatever the clocks of its managers said. */

@@ -25,11 +25,11 @@ function retentionOf(tx: ReadTx): number {
   return tx.list('cluster')[0]?.spec.orchestration.taskHistoryRetentionLimit ?? defaults.taskHistoryRetentionLimit
 }
 
-/** The number of tasks that a slot keeps. Undefined keeps all. Restart limits need one more than their attempts. */
+/** The number of tasks that a slot keeps. Undefined keeps all. With a restart limit, the last one has the count. */
 function historyLimit(service: Service, retentionLimit: number): number | undefined {
   const attempts = service.spec.task.restart?.maxAttempts ?? 0
-  if (attempts > 0) return attempts + 1
-  return retentionLimit < 0 ? undefined : retentionLimit
+  if (retentionLimit < 0) return attempts > 0 ? attempts + 1 : undefined
+  return attempts > 0 ? Math.min(attempts + 1, Math.max(1, retentionLimit)) : retentionLimit
 }
 
 /**

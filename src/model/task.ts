@@ -37,7 +37,7 @@ export interface Task {
   inPlace?: boolean
   /** The managers have rejected the task, which may still run. Its status says this once its node has stopped it. */
   rejection?: Pick<TaskStatus, 'message' | 'err'>
-  /** The restart attempts that its slot had used when it was created. Absent without any, or without a limit. */
+  /** The restart attempts that its slot had used when it was created. Absent without a limit, or unless it replaces a task that ended. */
   attempts?: number
 }
 

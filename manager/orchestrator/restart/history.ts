@@ -17,7 +17,7 @@ export interface RestartRecord {
 
 /**
  * Restarts per slot, for policies that limit them. It is held by the leader. A new leader rebuilds it from the task
- * history, which keeps one task more than there are attempts.
+ * history and the count in each replacement.
  */
 export class RestartHistory {
   private readonly services = new Map<string, Map<SlotKey, RestartRecord>>()

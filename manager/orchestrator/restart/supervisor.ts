@@ -128,7 +128,7 @@ export class RestartSupervisor {
     )
     if (!lost) this.history.record(key, replacement, nowMs)
     const attempts = attemptsUsed(replacement, this.history.get(service.id, key), nowMs)
-    if (attempts > 0) replacement.attempts = attempts
+    if (replacement.spec.restart?.maxAttempts) replacement.attempts = attempts
     this.create(tx, replacement)
     if (replacement.desiredState === TaskState.ready) this.delayStart(tx, replacement.id, delayMs, task)
   }

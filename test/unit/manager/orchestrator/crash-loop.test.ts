@@ -1,0 +1,48 @@
+import { strict as assert } from 'node:assert'
+import { hostShutDown } from '#model/host-shutdown.js'
+import { TaskState } from '#model/task-state.js'
+import { TestManager } from '#test/support/manager-loops.js'
+import { taskSpec } from '#test/support/objects.js'
+
+async function changeLeader(manager: TestManager): Promise<void> {
+  await manager.stop()
+  manager.start()
+  await manager.quiet()
+}
+
+describe('restart attempts', () => {
+  for (const windowNs of [0, 60e9])
+    it(`outnumber the task history and are counted across leaders, ${windowNs ? 'with' : 'without'} a window`, async () => {
+      await using manager = await TestManager.lead(1)
+      const seen = new Set<string>()
+      manager.agent.behave = ({ id }) => {
+        seen.add(id)
+        return 'fail'
+      }
+      const restart = { condition: 'any', delayNs: 1e9, maxAttempts: 20, windowNs } as const
+      await manager.create('web', { task: taskSpec({ restart }) })
+      for (let round = 0; round < 6; round++) {
+        await manager.pass(7_500, 500)
+        assert.ok(manager.tasks('web').length <= 6, `${manager.tasks('web').length} tasks are kept`)
+        await changeLeader(manager)
+      }
+      assert.equal(seen.size, 21)
+    })
+
+  it('are not used up by reboots of the only manager', async () => {
+    await using manager = await TestManager.lead(1)
+    const restart = { condition: 'on-failure', delayNs: 0, maxAttempts: 1, windowNs: 0 } as const
+    await manager.create('web', { task: taskSpec({ restart }) })
+    const running: number[] = []
+    for (const err of [hostShutDown, hostShutDown, 'crashed', hostShutDown, 'crashed']) {
+      await changeLeader(manager)
+      await manager.store.update((tx) => {
+        for (const task of manager.running('web'))
+          tx.update('task', { ...task, status: { ...task.status, state: TaskState.failed, err } })
+      })
+      await manager.pass(1_000, 500)
+      running.push(manager.running('web').length)
+    }
+    assert.deepEqual(running, [1, 1, 1, 1, 0])
+  })
+})
