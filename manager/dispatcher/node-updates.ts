@@ -86,7 +86,7 @@ const problemLengthMax = 300
 const subnetLengthMax = 64
 
 /** A node's description of its host, without malformed or oversized parts. */
-function bounded({ hostNetworks, encryptionProblem, csi, ...rest }: NodeDescription): NodeDescription {
+function bounded({ hostNetworks, encryptionProblem, spaceProblem, csi, ...rest }: NodeDescription): NodeDescription {
   return {
     ...rest,
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),
@@ -94,6 +94,7 @@ function bounded({ hostNetworks, encryptionProblem, csi, ...rest }: NodeDescript
       hostNetworks: { subnets: hostNetworks.subnets.filter(isHostSubnet).slice(0, hostSubnetsMax) },
     }),
     ...(encryptionProblem !== undefined && { encryptionProblem: encryptionProblem.slice(0, problemLengthMax) }),
+    ...(spaceProblem !== undefined && { spaceProblem: spaceProblem.slice(0, problemLengthMax) }),
   }
 }
 

@@ -10,6 +10,7 @@ import { platformFilter } from './filters/platform.js'
 import { pluginFilter } from './filters/plugin.js'
 import { readyFilter } from './filters/ready.js'
 import { resourcesFilter } from './filters/resources.js'
+import { spaceFilter } from './filters/space.js'
 import type { NodeInfo } from './node-info.js'
 
 /** The filters in order. The first refusal is reported. */
@@ -24,6 +25,7 @@ export const defaultFilters: readonly Filter[] = [
   platformFilter,
   hostPortFilter,
   maxReplicasFilter,
+  spaceFilter,
 ]
 
 /** The filters for one kind of task. */

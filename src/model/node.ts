@@ -87,7 +87,12 @@ export interface NodeDescription {
   containerFieldMax?: number
   /** Its storage drivers for cluster volumes. Absent in releases that know no such volumes. */
   csi?: { drivers: CsiDriver[] }
+  /** Set while it has too little disk space for new tasks. It begins with `shortOfSpace`. */
+  spaceProblem?: string
 }
+
+/** The start of the message of a node whose disk is full. */
+export const shortOfSpace = 'short of disk space'
 
 /** A node's name for users: its own name, or else its host name or id. */
 export function nodeName({ id, spec, description }: Pick<Node, 'id' | 'spec' | 'description'>): string {

@@ -11,7 +11,7 @@ export function encodeNode(node: Node): NodeJson {
     ...encodeMeta(node.id, node.meta),
     Spec: nodeSpec.toJson(node.spec),
     Description: node.description ? encodeDescription(node.description) : {},
-    Status: { State: node.status.state, ...omitEmpty({ Message: node.status.message, Addr: node.status.address }) },
+    Status: { State: node.status.state, ...omitEmpty({ Message: statusMessage(node), Addr: node.status.address }) },
     ...(managerStatus && {
       ManagerStatus: {
         ...omitEmpty({ Leader: managerStatus.leader }),
@@ -20,6 +20,12 @@ export function encodeNode(node: Node): NodeJson {
       },
     }),
   }
+}
+
+/** What a node last said about its disk counts only while it has a session. */
+function statusMessage({ status, description }: Node): string {
+  const space = status.state === 'ready' ? description?.spaceProblem : undefined
+  return [space, status.message].filter(Boolean).join('; ')
 }
 
 function encodeDescription(description: NodeDescription): DescriptionJson {

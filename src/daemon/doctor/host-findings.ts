@@ -3,6 +3,7 @@ import type { StatsFs } from 'node:fs'
 import { messageOf } from '#base/errors.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
 import type { Finding } from '#model/doctor-report.js'
+import { shortageOf } from '#node/space-watch.js'
 
 const ok = (Check: string, Message: string): Finding => ({ Check, Level: 'ok', Message })
 const dayMs = 24 * 3600_000
@@ -49,17 +50,20 @@ export function delegatedFinding({ cpu, memory, pids }: Pick<CgroupSupport, 'cpu
   }
 }
 
-export function diskFinding(path: string, { bsize, blocks, bavail, files, ffree }: StatsFs): Finding {
+export function diskFinding(path: string, stats: StatsFs): Finding {
+  const { bsize, blocks, bavail, files, ffree } = stats
   const bytes = blocks === 0 ? 1 : bavail / blocks
   // Some file systems have no limit of files.
   const inodes = files === 0 ? 1 : ffree / files
   const share = Math.min(bytes, inodes)
   const free = `${path} has ${((bavail * bsize) / 1e9).toFixed(1)} GB free (${Math.floor(bytes * 100)}%)`
   if (share >= lowShare) return ok('disk', free)
+  const left = inodes < bytes ? `${path} has room for only ${ffree} more files (${Math.floor(inodes * 100)}%)` : free
+  const isShort = shortageOf(path, stats) !== undefined
   return {
     Check: 'disk',
-    Level: share < emptyShare ? 'problem' : 'warning',
-    Message: inodes < bytes ? `${path} has room for only ${ffree} more files (${Math.floor(inodes * 100)}%)` : free,
+    Level: isShort || share < emptyShare ? 'problem' : 'warning',
+    Message: isShort ? `${left}: too little for new tasks of a swarm` : left,
     Remedy: 'see what uses it with "skep system df", and remove what is unused with "skep system prune"',
   }
 }

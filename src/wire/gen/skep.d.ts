@@ -1376,6 +1376,9 @@ export namespace skep {
             /** NodeDescription csi. */
             csi?: (skep.v1.CsiDrivers.$Properties|null);
 
+            /** NodeDescription spaceProblem. */
+            spaceProblem?: (string|null);
+
             /**
              * Creates a new NodeDescription instance using the specified properties.
              * @param [properties] Properties to set
@@ -1449,6 +1452,9 @@ export namespace skep {
 
                 /** NodeDescription csi */
                 csi?: (skep.v1.CsiDrivers.$Properties|null);
+
+                /** NodeDescription spaceProblem */
+                spaceProblem?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1889,6 +1889,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.encryption = null;
             NodeDescription.prototype.containerFieldMax = null;
             NodeDescription.prototype.csi = null;
+            NodeDescription.prototype.spaceProblem = null;
 
             let $oneOfFields;
 
@@ -1913,6 +1914,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeDescription.prototype, "_containerFieldMax", {
                 get: $util.oneOfGetter($oneOfFields = ["containerFieldMax"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeDescription.prototype, "_spaceProblem", {
+                get: $util.oneOfGetter($oneOfFields = ["spaceProblem"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1957,6 +1964,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(248).uint32(message.containerFieldMax);
                 if (message.csi != null)
                     $root.skep.v1.CsiDrivers.encode(message.csi, writer.uint32(258).fork(), _depth + 1).ldelim();
+                if (message.spaceProblem != null)
+                    writer.uint32(322).string(message.spaceProblem);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2114,6 +2123,13 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.csi = $root.skep.v1.CsiDrivers.decode(reader, reader.size(), $undefined, _depth + 1, message.csi);
+                            continue;
+                        }
+                    case 40: {
+                            if (wireType !== 2)
+                                break;
+                            message.spaceProblem = reader.stringVerify();
+                            message._spaceProblem = "spaceProblem";
                             continue;
                         }
                     }

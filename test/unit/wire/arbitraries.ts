@@ -266,6 +266,7 @@ export const anyNode = record<Node>(
         dataPathProbePort: small,
         hostNetworks: record<NonNullable<NonNullable<Node['description']>['hostNetworks']>>({ subnets: list(text) }),
         encryptionProblem: text,
+        spaceProblem: text,
         encryption: record<NonNullable<NonNullable<Node['description']>['encryption']>>({
           keys: list(record<EncryptionKey>({ publicKey: text, port: small })),
         }),
@@ -283,6 +284,7 @@ export const anyNode = record<Node>(
       'dataPathProbePort',
       'hostNetworks',
       'encryptionProblem',
+      'spaceProblem',
       'encryption',
     ),
     status: record<Node['status']>({ state: oneOf(NodeState), message: text, address: text }),

@@ -46,7 +46,7 @@ describe('the findings of skep doctor', () => {
     assert.equal(disk(100, 900).Level, 'problem')
     assert.deepEqual(
       [disk(5e4, 10).Level, disk(5e4, 10).Message],
-      ['problem', '/data has room for only 10 more files (1%)'],
+      ['problem', '/data has room for only 10 more files (1%): too little for new tasks of a swarm'],
     )
     // btrfs has no limit of files.
     const unlimited = { type: 0, bsize: 1, blocks: 10, bfree: 9, bavail: 9, files: 0, ffree: 0 }
