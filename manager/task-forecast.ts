@@ -10,6 +10,7 @@ import { RestartSupervisor } from './orchestrator/restart/supervisor.js'
 import { isJob, isOver, isWanted, type Slot } from './orchestrator/slots.js'
 import { isTaskDirty, type Place } from './orchestrator/task-factory.js'
 import type { ReadTx } from './store/store.js'
+import { ownLocation } from './store/volume-homes.js'
 
 /** What the orchestrator does to the tasks of a service. */
 export interface TaskChanges {
@@ -80,6 +81,7 @@ function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource
     nodes: tx.list('node'),
     node: (id) => tx.get('node', id),
     restarts: (slot) => supervisor.history.get(service.id, slot),
+    slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
   })
   const isDirty = (task: Task): boolean => isTaskDirty(service, task, tx.get('node', task.nodeId))
   // In a slot with two tasks, the first one is what the slot has now, and the second one is on its way.

@@ -34,6 +34,8 @@ export interface ServiceView {
   nodes: Node[]
   node(id: string): Node | undefined
   restarts(slot: SlotKey): RestartRecord | undefined
+  /** The slot that is recorded as the user of this local volume. */
+  slotWithVolume(name: string): number | undefined
 }
 
 export interface ActContext {

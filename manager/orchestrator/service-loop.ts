@@ -7,6 +7,7 @@ import { TransactionTooLargeError } from '../store/memory-store.js'
 import { wantedBeside } from '../store/slot-tasks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { ownLocation } from '../store/volume-homes.js'
 import type { LoopDeps, LoopHandler, StoreChange } from '../store/store-loop.js'
 import { inFlight } from './init-tasks.js'
 import { fitsSameTasks } from './placement.js'
@@ -297,6 +298,7 @@ export class ServiceLoop implements LoopHandler {
       nodes: this.kind.followsNodes ? tx.list('node') : [],
       node: (id) => tx.get('node', id),
       restarts: (slot) => this.restarts.history.get(service.id, slot),
+      slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
     }
   }
 }

@@ -46,7 +46,7 @@ export class VolumeHomes {
 
   /** One for each volume that the task has to stay with, and that some node has. */
   of(task: VolumeUser): VolumeHome[] {
-    return this.lookUp(task).flatMap(({ home }) => home ?? [])
+    return this.lookUp(task).flatMap(({ home }) => (home ? this.withCurrentName(home) : []))
   }
 
   /** Volumes with which the task starts empty, because its constraints exclude the nodes that have them. */
@@ -133,9 +133,16 @@ export class VolumeHomes {
     return node !== undefined && matches(parseConstraints(constraints), node)
   }
 
-  private holder(volume: string, { serviceId, serviceAnnotations }: VolumeUser, nodeId: NodeId): Holder {
+  /** Commands take a name only if no other node has it. */
+  private withCurrentName({ volume, nodeId, nodeName: recorded }: VolumeHome): VolumeHome {
     const node = this.view.get('node', nodeId)
-    return { volume, nodeId, nodeName: node ? nodeName(node) : nodeId, serviceId, serviceName: serviceAnnotations.name }
+    if (!node) return { volume, nodeId, nodeName: recorded }
+    const isUnique = this.view.allByName('node', nodeName(node)).length <= 1
+    return { volume, nodeId, nodeName: isUnique ? nodeName(node) : nodeId }
+  }
+
+  private holder(volume: string, { serviceId, serviceAnnotations }: VolumeUser, nodeId: NodeId): Holder {
+    return { volume, nodeId, nodeName: nodeId, serviceId, serviceName: serviceAnnotations.name }
   }
 }
 
@@ -184,10 +191,10 @@ export function homeProblem(
 ): string | undefined {
   const [home] = homes
   if (!home) return undefined
-  const name = node ? nodeName(node) : home.nodeName
+  const name = home.nodeName
   const other = homes.find(({ nodeId }) => nodeId !== home.nodeId)
   if (other) return waitText(task, home, `${other.nodeName} holds ${other.volume}`, 'Use the volumes of one node')
-  const explain = (state: string, remedy: string): string => waitText(task, { ...home, nodeName: name }, state, remedy)
+  const explain = (state: string, remedy: string): string => waitText(task, home, state, remedy)
   if (!node) return explain('was removed from the swarm', 'Restore the data on a node and constrain the service to it')
   if (node.status.state === NodeState.down) return explain('is down', `Bring ${name} back`)
   if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)

@@ -96,7 +96,7 @@ function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): 
 function keepDataFirst(view: ServiceView, slots: LiveSlot[]): LiveSlot[] {
   const volumes = volumePolicyOf(view.service.spec) === 'fresh' ? [] : localVolumesOf(volumeUserOf(view.service, 1))
   if (volumes.some(({ isPerSlot }) => isPerSlot)) return slots
-  const withData = new Set(volumes.map(() => slots[0]?.slot))
+  const withData = new Set(volumes.map(({ name }) => view.slotWithVolume(name)))
   return keepFirst(view, slots).sort((a, b) => Number(withData.has(b.slot)) - Number(withData.has(a.slot)))
 }
 

@@ -15,6 +15,7 @@ import { OneWriter } from './one-writer.js'
 import { RunningContainers } from './running-containers.js'
 import { isInZoneA } from './specs.js'
 import { stateReport } from './state-report.js'
+import { StaysWithVolume } from './volume-homes.js'
 import { SimWire } from './wire.js'
 
 /** A promise that was broken, with the seed and the last events. */
@@ -48,6 +49,7 @@ export class SimCluster {
     this.log = new EventLog(() => this.clock.nowMs(), print)
     const log = (line: string): void => this.log.add(line)
     const violation = (what: string): void => this.violate(what)
+    const staysWithVolume = new StaysWithVolume(violation)
     const oneWriter = new OneWriter(violation, (name) =>
       this.hosts.some((host) => host.name === name && host.isPunctual),
     )
@@ -64,7 +66,9 @@ export class SimCluster {
       log,
       note,
       violation,
-      observe: (event, view) => oneWriter.observe(event, view),
+      observe: (event, view) => {
+        for (const check of [oneWriter, staysWithVolume]) check.observe(event, view)
+      },
     })
     this.world = {
       clock: this.clock,

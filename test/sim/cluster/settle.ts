@@ -1,7 +1,8 @@
 import { messageOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import type { Service, ServiceSpec } from '#model/service.js'
-import { taskStateName } from '#model/task-state.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
+import { volumePolicyLabel } from '#model/volume-policy.js'
 import type { SimCluster } from './cluster.js'
 import { goodLuck } from './engine.js'
 import { nameOf } from './committed-state.js'
@@ -28,7 +29,9 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
   // A failure from the time of trouble may be reported only now, and end an update that was under way.
   const needsUser = (): boolean =>
     (cluster.leader?.store.view().list('service') ?? []).some(
-      (service) => !corrected.has(service.id) && correctionOf(cluster, service) !== undefined,
+      (service) =>
+        waitsForVolumeInVain(cluster, service) ||
+        (!corrected.has(service.id) && correctionOf(cluster, service) !== undefined),
     )
   // Looking at everything takes longer than most events, so it is done only once a second.
   let nextMs = 0
@@ -62,10 +65,26 @@ function meetWishes(cluster: SimCluster, corrected: Set<string>): Promise<void> 
     }
     for (const service of await control.listServices()) {
       const spec = corrected.has(service.id) ? undefined : correctionOf(cluster, service)
+      if (!spec && waitsForVolumeInVain(cluster, service)) {
+        const labels = { ...service.spec.labels, [volumePolicyLabel]: 'fresh' }
+        await control.updateService(service.id, service.meta.version, { ...service.spec, labels }, false)
+      }
       if (!spec) continue
       await control.updateService(service.id, service.meta.version, spec, false)
       corrected.add(service.id)
     }
+  })
+}
+
+/** Whether a task waits for a node that is gone for good, or that has no room for it or fails its constraints. */
+function waitsForVolumeInVain(cluster: SimCluster, { id, spec }: Service): boolean {
+  if (spec.labels[volumePolicyLabel] === 'fresh') return false
+  return (cluster.leader?.store.view().tasksByService(id) ?? []).some(({ status, desiredState }) => {
+    const [, holder, problem] = /\((\S+) holds its volume \S+ but (.*)/.exec(status.err) ?? []
+    if (problem === undefined || desiredState > TaskState.complete) return false
+    return (
+      /^(was removed|cannot take it)/.test(problem) || cluster.hosts.some(({ name, lost }) => name === holder && lost)
+    )
   })
 }
 

@@ -25,6 +25,7 @@ import { readyFilter } from '#manager/scheduler/filters/ready.js'
 import { GenericPool } from '#manager/scheduler/generic.js'
 import { NodeInfo } from '#manager/scheduler/node-info.js'
 import { Transaction } from '#manager/store/transaction.js'
+import { VolumeHomes } from '#manager/store/volume-homes.js'
 import { RaftNode } from '#manager/raft/node.js'
 import { AddressRange } from '#model/address-range.js'
 import { isEarlierVersion } from '#model/file-version.js'
@@ -296,6 +297,11 @@ export const clusterFaults: readonly PlantedFault[] = [
           },
       ),
     check: life(7),
+  },
+  {
+    name: 'a task is placed without regard to its volume',
+    plant: () => replaced(VolumeHomes.prototype, 'of', () => () => []),
+    check: life(3),
   },
   {
     name: 'a task starts on a volume that a stopping task still has',

@@ -32,6 +32,7 @@ function steps(nodes: Node[], tasks: Task[]): string[] {
     nodes,
     node: (id) => nodes.find((one) => one.id === id),
     restarts: () => undefined,
+    slotWithVolume: () => undefined,
   })
   const lines = plan.steps.map(
     (step) => `${step.kind} ${step.kind === 'create' ? JSON.stringify(step.place) : step.task.id}: ${step.cause}`,

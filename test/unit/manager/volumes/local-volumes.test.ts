@@ -207,6 +207,22 @@ describe('a service with a local volume', () => {
     assert.deepEqual(nodesOf('db'), [home])
   })
 
+  it('keeps the replica with the data in scaling down, also if that is not the first slot', async () => {
+    await deploy('db', replicas(2))
+    const [first, second] = manager.running(idOf('db'))
+    // Scaling down removes a slot that has no node first.
+    for (const id of ['n1', 'n2', 'n3']) await setAvailability(id, 'pause')
+    await setAvailability(must(first, 'slot 1 runs').nodeId, 'drain')
+    await deploy('db')
+    for (const id of ['n1', 'n2', 'n3']) await setAvailability(id, 'active')
+    await deploy('db', replicas(3))
+    await deploy('db')
+    assert.deepEqual(
+      manager.running(idOf('db')).map(({ id }) => id),
+      [second?.id],
+    )
+  })
+
   it('shares a node with the services and jobs that use the same volume, also if they are created together', async () => {
     const job: Settings = { mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 } }
     await Promise.all(

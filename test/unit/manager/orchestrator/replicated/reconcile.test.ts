@@ -27,7 +27,14 @@ function view(replicas: number, tasks: Task[]): ServiceView {
     ...service('web', { spec: serviceSpec('web', { mode: { kind: 'replicated', replicas } }) }),
     meta,
   } as Service
-  return { service: owner, tasks, nodes: [], node: () => undefined, restarts: () => undefined }
+  return {
+    service: owner,
+    tasks,
+    nodes: [],
+    node: () => undefined,
+    restarts: () => undefined,
+    slotWithVolume: () => undefined,
+  }
 }
 const plan = (replicas: number, ...lines: string[]) => reconcileReplicated(view(replicas, lines.map(parse)))
 const steps = (replicas: number, ...lines: string[]) => plan(replicas, ...lines).steps.map(describeStep)
