@@ -3,6 +3,7 @@ import { SimCluster } from './cluster.js'
 import { restartsWithoutManager, stopsOnDisconnect } from './cut-off-node.js'
 import { live, shortLife, shortSeeds } from './life.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
+import { followsLabel, scalesDownAndUp } from './slow-stops.js'
 
 describe('a simulated swarm', () => {
   for (const seed of shortSeeds)
@@ -15,6 +16,10 @@ describe('a simulated swarm', () => {
   })
 
   it('shows an acknowledged change on every manager, or fails on a leader that was replaced', readsAtReplacedLeader)
+
+  it('starts a task that follows a label only after the old one has stopped', followsLabel)
+
+  it('fills a slot again only after its last task has stopped on another node', scalesDownAndUp)
 
   it('stops a task with --stop-on-disconnect before it runs elsewhere', stopsOnDisconnect)
 

@@ -40,6 +40,7 @@ import type { NetworkChange } from '#wire/dispatcher-service.js'
 import { restartsWithoutManager, stopsOnDisconnect } from '../cluster/cut-off-node.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
+import { followsLabel, scalesDownAndUp } from '../cluster/slow-stops.js'
 import { replaced, type PlantedFault } from './fault.js'
 
 /**
@@ -325,7 +326,7 @@ export const clusterFaults: readonly PlantedFault[] = [
         'create',
         () => (tx: Transaction, task: NewTask) => tx.create('task', task),
       ),
-    check: life(3),
+    check: scalesDownAndUp,
   },
   {
     name: 'a rejected task counts as ended while its container runs',
@@ -339,7 +340,7 @@ export const clusterFaults: readonly PlantedFault[] = [
             original.call(this, table, status ? { ...task, status } : task)
           },
       ),
-    check: life(3),
+    check: followsLabel,
   },
   {
     name: 'a node that is cut off does not stop a task that asks for it',
