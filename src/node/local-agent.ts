@@ -119,7 +119,7 @@ export class LocalAgent implements AgentSide {
   async begin(nodeId: string, place: SwarmPlace): Promise<void> {
     this.nodeId = nodeId
     this.place = place
-    await this.cluster.begin(nodeId, place.dataPathAddress)
+    await this.cluster.begin(nodeId, place.dataPathAddress, place.publicDataPathAddress)
     await this.dataPath.begin(nodeId, place)
     this.host.begin(place, this.deps.parts.events)
     this.storage.begin(() => place.describeAgain())
@@ -189,7 +189,7 @@ export class LocalAgent implements AgentSide {
         ...storage.filter(({ nodeId }) => nodeId !== '').map(({ name }) => ({ type: 'csinode', name })),
       ],
       tls: { trustRootPem, issuerSubject: subject, issuerPublicKey: publicKey },
-      ...(this.place && { dataPathAddress: this.place.dataPathAddress }),
+      ...(this.place && { dataPathAddress: this.place.publicDataPathAddress ?? this.place.dataPathAddress }),
       ...(this.dataPath.port !== undefined && { dataPathProbePort: this.dataPath.port }),
       ...facts,
       ...(encryption && { encryption }),
