@@ -99,7 +99,7 @@ export function isPlaced({ nodeId, status }: Pick<Task, 'nodeId' | 'status'>): b
   return nodeId !== '' && status.state >= TaskState.assigned && status.state <= TaskState.running
 }
 
-/** Whether the task was given up before a node got it. It keeps its state for good, because nobody reports its end. */
+/** Whether the task was given up before a node got it. No node will report its end. */
 export function isWithdrawn({ status, desiredState }: Pick<Task, 'status' | 'desiredState'>): boolean {
   return status.state < TaskState.assigned && desiredState > TaskState.complete
 }

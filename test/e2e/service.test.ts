@@ -142,6 +142,23 @@ describe('a service on three hosts', function () {
     assert.equal(failed?.Status.ContainerStatus?.ExitCode, 3)
   })
 
+  it('keeps the tasks that have a host port until their replacements have an image', async () => {
+    const port = ['--mode', 'global', '-p', 'mode=host,published=8099,target=80', '--update-parallelism', '0']
+    await manager.docker('service', 'create', '-d', '--no-resolve-image', '--name', 'web', ...port, 'web:1')
+    const ids = (found: TaskJson[]): string[] => found.map(({ ID: id }) => id).sort()
+    const before = ids(await converged(manager, 'web', 3))
+    const update = (image: string) =>
+      manager.docker('service', 'update', '-d', '--no-resolve-image', '--image', image, 'web')
+    await update('127.0.0.1:1/web:2')
+    assert.match(await updateState(manager, 'web', 'paused'), /No such image/)
+    assert.deepEqual(ids(await running(manager, 'web')), before)
+    await update('web:2')
+    await eventually('the new tasks run', async () => {
+      const now = await running(manager, 'web')
+      return now.length === 3 && now.every((task) => task.Spec.ContainerSpec.Image === 'web:2')
+    })
+  })
+
   it('rolls back automatically with --update-failure-action rollback', async () => {
     await manager.docker(
       'service',
