@@ -20,6 +20,7 @@ import { TemporaryError } from '#agent/executor/controller.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
 import { ClusterNetworking } from '#engine/network/cluster/cluster-networking.js'
+import { ManagerContact } from '#agent/manager-contact.js'
 import { Reporter } from '#agent/reporter.js'
 import { TaskDb } from '#agent/task-db.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
@@ -53,6 +54,7 @@ const stepsAtOnce = 16
 /** Runs tasks on this host: its engine behind a worker. */
 export class LocalAgent implements AgentSide {
   readonly reporter = new Reporter()
+  readonly contact: ManagerContact
   readonly consumer: AgentSide['consumer'] = {
     onAssignments: (assignments) =>
       this.worker ? this.worker.onAssignments(assignments) : Promise.reject(new Error('this node is not ready')),
@@ -72,6 +74,7 @@ export class LocalAgent implements AgentSide {
   private readonly files: TmpfsFileKeeper
 
   constructor(private readonly deps: LocalAgentDeps) {
+    this.contact = new ManagerContact({ ...deps, records: deps.parts.db.bucket('manager-contact') })
     this.files = new TmpfsFileKeeper(join(deps.config['exec-root'], 'tasks'))
     this.cluster = new ClusterNetworking({
       controller: deps.parts.networks,
@@ -300,6 +303,7 @@ export class LocalAgent implements AgentSide {
       dependencies,
       volumes: parts.clusterVolumes,
       reporter: this.reporter,
+      contact: this.contact,
       nodeId: () => this.nodeId,
       clock,
       rng,
