@@ -42,6 +42,11 @@ export interface ReadTx {
   tasksUsing(table: 'network' | 'secret' | 'config' | 'volume', id: string): Task[]
   /** Tasks with a slot whose spec names this local volume. Templates are not filled in. */
   tasksWithLocalVolume(name: string): Task[]
+  /**
+   * Tasks with a slot that write to a named volume or a path, or have `--stop-on-disconnect`, of all services that have
+   * had this name.
+   */
+  tasksWithData(serviceName: string, slot?: number): Task[]
 }
 
 /**

@@ -1,6 +1,8 @@
 import { localVolumeMounts } from '#model/local-volumes.js'
 import type { Meta } from '#model/object.js'
 import type { TaskSpec } from '#model/service.js'
+import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { writtenSources } from '#model/task.js'
 import type { TableName, Tables } from './store.js'
 import { storedTask } from './stored-task.js'
 
@@ -112,6 +114,13 @@ export const taskTable = table('task', {
     node: {
       keysOf: ({ nodeId }) => (nodeId === '' ? [] : [nodeId]),
       isUnchanged: (old, next) => old.nodeId === next.nodeId,
+    },
+    data: {
+      keysOf: (task) =>
+        task.slot > 0 && (writtenSources(task).length > 0 || stopOnDisconnectMs(task.spec) !== undefined)
+          ? [indexKey(task.serviceAnnotations.name, slotKey(task.slot))]
+          : [],
+      isUnchanged: (old, next) => old.spec === next.spec,
     },
     localVolumes: {
       keysOf: ({ spec, slot }) =>

@@ -77,6 +77,10 @@ export class View implements ReadTx {
     return this.tasks('localVolumes', name)
   }
 
+  tasksWithData(serviceName: string, slot?: number): Task[] {
+    return this.tasks('data', slot === undefined ? serviceName : indexKey(serviceName, slotKey(slot)))
+  }
+
   private tasks(index: string, key: string): Task[] {
     const tasks: Task[] = []
     for (const id of idsIn(this.state, 'task', index, key)) {

@@ -108,3 +108,10 @@ export function isWithdrawn({ status, desiredState }: Pick<Task, 'status' | 'des
 export function clusterMounts({ spec }: Pick<Task, 'spec'>): MountSpec[] {
   return (spec.container?.mounts ?? []).filter(({ type }) => type === 'cluster')
 }
+
+/** The named volumes and paths of the host that a task may write to. Templates are not filled in. */
+export function writtenSources({ spec }: Pick<Task, 'spec'>): string[] {
+  return (spec.container?.mounts ?? []).flatMap(({ type, source, readOnly }) =>
+    (type === 'volume' || type === 'bind') && source !== '' && !readOnly ? source : [],
+  )
+}

@@ -1,7 +1,7 @@
 import { NodeState } from '#model/node.js'
-import { UpdateOrder } from '#model/service.js'
+import { UpdateOrder, type Service } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
-import { isPlaced, type Task } from '#model/task.js'
+import { isPlaced, writtenSources, type Task } from '#model/task.js'
 import { othersInSlot } from '../../store/slot-tasks.js'
 import type { ReadTx } from '../../store/store.js'
 import { isWanted } from '../slots.js'
@@ -15,12 +15,36 @@ export function isAwaitable(tx: ReadTx, task: Task): boolean {
 }
 
 /**
- * A task of the slot that was told to stop, and that has to end before this one starts, however long it takes. It need
- * not be the direct predecessor: changes may follow each other faster than tasks stop.
+ * An older task that has to end before this one starts, however long it takes. It need not be the direct predecessor:
+ * changes may follow each other faster than tasks stop.
  */
 export function taskToAwait(tx: ReadTx, task: NewTask): Task | undefined {
-  const stopping = othersInSlot(tx, task).filter((other) => !isWanted(other) && isAwaitable(tx, other))
-  const service = stopping.length > 0 ? tx.get('service', task.serviceId) : undefined
-  if (!service || task.inPlace || rolloutConfigOf(service).order === UpdateOrder.stopFirst) return stopping[0]
-  return stopping.find(({ spec }) => stopOnDisconnectMs(spec) !== undefined)
+  const service = tx.get('service', task.serviceId)
+  if (!service) return undefined
+  const stopsFirst = task.inPlace === true || rolloutConfigOf(service).order === UpdateOrder.stopFirst
+  const isInTheWay = (old: Task): boolean => {
+    if (!isAwaitable(tx, old)) return false
+    if (old.serviceId !== service.id) return tx.get('service', old.serviceId) === undefined
+    return !isWanted(old) && (stopsFirst || stopsOnDisconnect(old))
+  }
+  return othersInSlot(tx, task).find(isInTheWay) ?? earlierWriters(tx, service, task).find(isInTheWay)
+}
+
+const stopsOnDisconnect = ({ spec }: Pick<Task, 'spec'>): boolean => stopOnDisconnectMs(spec) !== undefined
+
+/**
+ * Tasks that may have the task's data open on other nodes, because it is on a share: those in its slot of a service that
+ * had its name, and for an only replica those of any slot.
+ */
+function earlierWriters(tx: ReadTx, { spec }: Service, task: NewTask): Task[] {
+  const sources = writtenSources(task)
+  if (task.slot === 0 || (sources.length === 0 && !stopsOnDisconnect(task))) return []
+  const isAlone = spec.mode.kind === 'replicated' && spec.mode.replicas === 1
+  const sharesData = (old: Task): boolean =>
+    writtenSources(old).some(
+      (source) => sources.includes(source) && (old.slot === task.slot || !source.includes('.Slot')),
+    )
+  return tx
+    .tasksWithData(spec.name, isAlone ? undefined : task.slot)
+    .filter((old) => old.id !== task.id && (stopsOnDisconnect(old) || sharesData(old)))
 }

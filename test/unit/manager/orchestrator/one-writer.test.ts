@@ -4,7 +4,7 @@ import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { TestManager } from '#test/support/manager-loops.js'
-import { taskSpec } from '#test/support/objects.js'
+import { containerSpec, service, taskSpec } from '#test/support/objects.js'
 
 describe('a slot whose old task stops slowly', () => {
   let manager: TestManager
@@ -66,6 +66,43 @@ describe('a slot whose old task stops slowly', () => {
     const { state, err } = manager.store.view().get('task', old.id)?.status ?? {}
     assert.deepEqual([state, err], [TaskState.rejected, 'assigned node no longer meets constraints'])
     assert.equal(started().length, 1)
+  })
+
+  describe('with data on a share', () => {
+    const mount = { type: 'bind', source: '/mnt/nfs', target: '/data', readOnly: false, consistency: '' } as const
+    const task = taskSpec({ container: containerSpec({ mounts: [mount] }) })
+    const createAgain = async (): Promise<void> => {
+      const { spec } = manager.service('db')
+      await manager.store.update((tx) => {
+        tx.remove('service', 'db')
+        tx.create('service', service('again', { spec }))
+      })
+      await manager.quiet()
+    }
+
+    it('starts no task of a service that was created again', async () => {
+      await begin({ task })
+      await createAgain()
+      await manager.pass(200_000, 10_000)
+      assert.deepEqual(manager.running('again'), [])
+      await manager.agent.end(old.id, TaskState.shutdown)
+      await manager.quiet()
+      assert.equal(manager.running('again').length, 1)
+    })
+
+    it('starts no only replica in another slot', async () => {
+      await begin({ task, mode: { kind: 'replicated', replicas: 2 } })
+      old = manager.running('db').find(({ slot }) => slot === 2) as Task
+      await scale(0)
+      await scale(1)
+      await startsOnlyAfterIt()
+    })
+
+    it('holds up no service without data that is created again', async () => {
+      await begin()
+      await createAgain()
+      assert.equal(manager.running('again').length, 1)
+    })
   })
 
   it('starts the next task as soon as the node of the old one is down', async () => {
