@@ -1,4 +1,5 @@
 import { NodeState } from '#model/node.js'
+import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type NetworkAttachment, type Task } from '#model/task.js'
 import type { ReadTx } from '../store/store.js'
@@ -6,7 +7,7 @@ import type { ReadTx } from '../store/store.js'
 /**
  * The tasks that hold addresses on these networks although they were given up, on nodes that are down and so cannot
  * report their end. Each comes without those addresses. Its node, if it returns, learns from this that the container
- * has to leave the network at once.
+ * has to leave the network at once. A task that its node stops without the managers keeps them until that is certain.
  */
 export function withoutStrandedAddresses(tx: ReadTx, networkIds: ReadonlySet<string>): Task[] {
   const isNeeded = ({ network, addresses }: NetworkAttachment): boolean =>
@@ -16,6 +17,7 @@ export function withoutStrandedAddresses(tx: ReadTx, networkIds: ReadonlySet<str
     .filter(({ status }) => status.state === NodeState.down)
     .flatMap(({ id }) => tx.tasksByNode(id))
     .filter((task) => isPlaced(task) && task.desiredState > TaskState.complete && task.networks.some(isNeeded))
+    .filter(({ spec }) => stopOnDisconnectMs(spec) === undefined)
     .map((task) => ({
       ...task,
       networks: task.networks.map((one) => (isNeeded(one) ? { ...one, addresses: [] } : one)),

@@ -1,8 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { newestContainerField } from '#model/container-spec.js'
 import type { NodeState } from '#model/node.js'
+import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import { TestManager } from '#test/support/manager-loops.js'
-import { network, networkSpec, taskSpec } from '#test/support/objects.js'
+import { containerSpec, network, networkSpec, taskSpec } from '#test/support/objects.js'
 
 describe('the addresses of a node that is down', () => {
   const setState = (manager: TestManager, id: string, state: NodeState): Promise<void> =>
@@ -16,7 +17,7 @@ describe('the addresses of a node that is down', () => {
       .sort()
 
   /** Runs a service on n1, which then dies. */
-  async function loseNode(subnet: string, replicas: number, addresses: string[]): Promise<TestManager> {
+  async function loseNode(subnet: string, replicas: number, addresses: string[], labels = {}): Promise<TestManager> {
     const manager = await TestManager.lead(2)
     const ipam = {
       driver: { name: 'default', options: {} },
@@ -26,12 +27,17 @@ describe('the addresses of a node that is down', () => {
     for (const id of ['n1', 'n2'])
       await manager.setNode(id, ({ description, ...node }) => ({
         ...node,
-        ...(description && { description: { ...description, containerFieldMax: newestContainerField } }),
+        ...(description && {
+          description: { ...description, engineVersion: '0.2.0', containerFieldMax: newestContainerField },
+        }),
       }))
     await setState(manager, 'n2', 'down')
     await manager.create('db', {
       mode: { kind: 'replicated', replicas },
-      task: taskSpec({ networks: [{ target: 'back', aliases: [], addresses, driverOptions: {} }] }),
+      task: taskSpec({
+        container: containerSpec({ labels }),
+        networks: [{ target: 'back', aliases: [], addresses, driverOptions: {} }],
+      }),
     })
     await setState(manager, 'n2', 'ready')
     manager.agent.silent.add('n1')
@@ -56,6 +62,17 @@ describe('the addresses of a node that is down', () => {
     assert.equal(manager.running('db').length, 3)
     assert.equal(new Set(holders(manager)).size, 3)
     assert.ok(holders(manager).every((one) => one.startsWith('n2')))
+  })
+
+  it('stay with a task that stops by itself, until it must have stopped', async () => {
+    await using manager = await loseNode('10.9.0.0/24', 1, ['10.9.0.53'], { [stopOnDisconnectLabel]: '30s' })
+    await manager.pass(30_000, 5_000)
+    assert.deepEqual(holders(manager), ['n1 10.9.0.53/24'])
+    await manager.pass(60_000, 5_000)
+    assert.deepEqual(
+      manager.running('db').map(({ nodeId }) => nodeId),
+      ['n2'],
+    )
   })
 
   it('stay with their tasks while the subnet has others', async () => {
