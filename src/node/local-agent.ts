@@ -1,3 +1,4 @@
+import { statfs } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
@@ -38,6 +39,7 @@ import type { AgentSide, SwarmPlace } from './agent-side.js'
 import { DataPathWatch } from './data-path-watch.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
+import { SpaceWatch } from './space-watch.js'
 import { TaskPuller } from './task-puller.js'
 
 interface LocalAgentDeps {
@@ -65,6 +67,7 @@ export class LocalAgent implements AgentSide {
   private readonly cluster: ClusterNetworking
   private readonly dataPath: DataPathWatch
   private readonly host: HostWatch
+  private readonly space: SpaceWatch
   private readonly storage: DriverWatch
   private worker: Worker | undefined
   private readonly applying = new Sequencer()
@@ -101,6 +104,8 @@ export class LocalAgent implements AgentSide {
       clock: deps.clock,
       log: deps.log.child({ part: 'network' }),
     })
+    const paths = [deps.config['data-root'], deps.config['exec-root']]
+    this.space = new SpaceWatch({ paths, statfs, clock: deps.clock, log: deps.log })
     this.storage = new DriverWatch({ look: () => deps.parts.csiDrivers.look(), clock: deps.clock })
     this.questions.set(csiQuestion, (body) => this.answerStorage(body))
     this.networks = {
@@ -125,6 +130,7 @@ export class LocalAgent implements AgentSide {
     await this.cluster.begin(nodeId, place.dataPathAddress, place.publicDataPathAddress)
     await this.dataPath.begin(nodeId, place)
     this.host.begin(place, this.deps.parts.events)
+    this.space.begin(() => place.describeAgain())
     this.storage.begin(() => place.describeAgain())
     this.worker = this.createWorker()
     this.worker.start()
@@ -144,6 +150,7 @@ export class LocalAgent implements AgentSide {
     this.worker = undefined
     this.dataPath.end()
     this.host.end()
+    this.space.end()
     this.storage.end()
     await worker?.close()
   }
@@ -157,6 +164,7 @@ export class LocalAgent implements AgentSide {
     await this.deps.parts.clusterVolumes.clear()
     this.dataPath.end()
     this.host.end()
+    this.space.end()
     this.storage.end()
     await this.cluster.end()
     this.deps.parts.attached.follow('none')
@@ -198,6 +206,7 @@ export class LocalAgent implements AgentSide {
       ...(encryption && { encryption }),
       containerFieldMax: newestContainerField,
       csi: { drivers: storage },
+      ...(this.space.problem !== undefined && { spaceProblem: this.space.problem }),
     }
   }
 
@@ -289,6 +298,7 @@ export class LocalAgent implements AgentSide {
         },
         drain: (taskId, signal) => this.drain(taskId, signal),
         volumes: parts.clusterVolumes,
+        spaceProblem: () => this.space.check(),
         files: this.files,
         fileSource: dependencies,
         limit: new Semaphore(stepsAtOnce),
