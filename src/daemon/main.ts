@@ -28,10 +28,10 @@ async function main(words: readonly string[]): Promise<number> {
     await holdForNextDaemon(words[1])
     return 0
   }
-  if (words[0] === HiddenCommand.answerProbes) {
+  if (words[0] === HiddenCommand.answerProbes && words[1] !== undefined) {
     const { answerProbes } = await import('#node/probe-stand-in.js')
     outliveTerminal()
-    await answerProbes(systemClock, systemRng)
+    await answerProbes(words[1], systemClock, systemRng)
     return 0
   }
   if (words[0] === HiddenCommand.serveNames && words[1] !== undefined) {

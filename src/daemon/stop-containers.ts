@@ -7,6 +7,7 @@ import { EnginePaths } from '#engine/containers/paths.js'
 import { StateDb } from '#engine/containers/state-db.js'
 import { isAlive } from '#engine/kernel/process.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
+import { endStandIn } from '#node/probe-stand-in.js'
 import type { AdjustableLogger } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
@@ -29,6 +30,8 @@ export async function stopContainersWithoutDaemon(config: DaemonConfig, log: Adj
     const clock = systemClock
     scope.use(await lockFolder({ path: dataRoot, role: 'data', flag: 'data-root', mode: 0o710 }, clock, log))
     scope.use(await lockFolder({ path: execRoot, role: 'exec', flag: 'exec-root', mode: 0o711 }, clock, log))
+    // The managers need not wait for tasks that are about to stop.
+    await endStandIn(execRoot, clock)
     if (!(await anyRuns(database))) return
     const { cgroupParent } = new EnginePaths(execRoot, dataRoot)
     const parts = await openHostParts(scope, {

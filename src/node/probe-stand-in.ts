@@ -1,6 +1,5 @@
 import { readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { json } from 'node:stream/consumers'
 import { delay, withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
@@ -17,7 +16,7 @@ import { HiddenCommand, ownCommand } from '#daemon/own-command.js'
  * last task, so its answers show the managers that tasks run, and not only that the host does.
  */
 
-/** What the stand-in reads from its standard input. It may be of a newer release than the daemon that writes this. */
+/** What the stand-in reads from its record. It may be of a newer release than the daemon that writes this. */
 export interface StandInRequest {
   nodeId: string
   /** The address of the probe's socket. */
@@ -42,10 +41,12 @@ export async function startStandIn(
   clock: Clock,
 ): Promise<void> {
   const [program, ...args] = ownCommand(HiddenCommand.answerProbes)
-  const child = spawnWithFds(program, args, { descriptors: ['input', 'output', 'ignore', socket], env: {}, cwd: '/' })
-  child.writer(0).end(JSON.stringify(request))
+  const path = recordPath(execRoot)
+  writeBootRecord(path, request)
+  const descriptors = ['ignore', 'output', 'ignore', socket] as const
+  const child = spawnWithFds(program, [...args, path], { descriptors, env: {}, cwd: '/' })
   try {
-    writeBootRecord(recordPath(execRoot), { standIn: identify(child.pid) })
+    writeBootRecord(path, { ...request, standIn: identify(child.pid) })
   } catch (thrown) {
     // The next daemon could not end it.
     child.kill('SIGKILL')
@@ -75,8 +76,10 @@ function hasEnded(standIn: ProcessIdentity): boolean {
 }
 
 /** Runs in the stand-in. Resolves when no task runs, or when the managers no longer ask. */
-export async function answerProbes(clock: Clock, rng: Rng): Promise<void> {
-  const { nodeId, address, processes } = (await json(process.stdin)) as StandInRequest
+export async function answerProbes(path: string, clock: Clock, rng: Rng): Promise<void> {
+  const request = readBootRecord<StandInRequest>(path)
+  if (!request) return
+  const { nodeId, address, processes } = request
   using _probe = await DataPathProbe.onSocket(socketDescriptor, {
     nodeId,
     address,

@@ -132,6 +132,7 @@ describe('a restart of skepd', function () {
 
     // The host shuts down after the goodbye. Its kernel still answers.
     await worker.stop()
+    assert.equal(helpers(/answer-probes/).length, 1)
     for (const pid of containerProcesses(lab, worker)) signal(pid, 'SIGKILL')
     await eventually('h2 is down', async () => (await statusOf(worker)) === 'Down')
     await eventually('no helper is left', () => helpers(/serve-names|answer-probes/).length === 0)

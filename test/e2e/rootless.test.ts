@@ -168,6 +168,22 @@ describe('a daemon without root', function () {
     const client = ['run', '--rm', '--network', 'wide', image, 'sh', '-c']
     assert.equal(await other.docker(...client, 'wget -qO- here'), 'served')
     assert.equal(await skep(...client, 'wget -qO- there; cat /sys/class/net/eth0/mtu'), 'served1450')
+
+    // While its daemon is away, names resolve, and the managers' probes are answered.
+    const pid = await skep('inspect', '-f', '{{.State.Pid}}', await skep('ps', '-q', '--filter', 'name=here'))
+    const state = (): Promise<string> => other.docker('node', 'inspect', '-f', '{{.Status.State}}', id)
+    await end('SIGTERM')
+    assert.equal(await state(), 'disconnected')
+    assert.equal(await host.runOk('nsenter', ['-t', pid, '-n', '-m', '/bin/wget', '-qO-', 'there']), 'served')
+    const probe = Buffer.concat([Buffer.from('skep-dp1\x01'), Buffer.alloc(8), Buffer.from(id.padEnd(40, '\0'))])
+    const bind = { address: other.ipv4, port: 0 }
+    const fd = inNetns(other.netns, () => openSocket({ protocol: 'udp', family: 4, bind }))
+    const socket = createSocket('udp4').bind({ fd })
+    socket.send(probe, 7946, host.ipv4)
+    await once(socket, 'message', { signal: AbortSignal.timeout(15_000) }).finally(() => socket.close())
+    daemon = await user.startDaemon(log)
+    await eventually('the node is back', async () => (await state()) === 'ready')
+
     await other.docker('service', 'rm', 'here', 'there')
     await eventually(
       'the tasks are gone',

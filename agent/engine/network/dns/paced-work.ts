@@ -3,6 +3,8 @@ import { messageOf } from '#base/errors.js'
 
 /** The pause after the work is this many times as long as the work took. */
 const pauseFactor = 20
+/** The steps of a container's start come within this time, and must not wait for the work. */
+const gatherMs = 25
 const pauseMaxMs = 5_000
 const retryMs = 1_000
 
@@ -25,7 +27,9 @@ export class PacedWork {
 
   request(): void {
     if (this.isEnded) return
-    this.timer ??= this.clock.setTimer(Math.max(0, this.notBeforeMs - this.clock.monotonicMs()), () => this.flush())
+    this.timer ??= this.clock.setTimer(Math.max(gatherMs, this.notBeforeMs - this.clock.monotonicMs()), () =>
+      this.flush(),
+    )
   }
 
   /** The result of the work was lost, and may be lost again at once. */

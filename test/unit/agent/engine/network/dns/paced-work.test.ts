@@ -3,7 +3,7 @@ import { PacedWork } from '#engine/network/dns/paced-work.js'
 import { ManualClock } from '#test/support/manual-clock.js'
 
 describe('paced work', () => {
-  it('runs at once after a quiet time, and then pauses in proportion to its duration', async () => {
+  it('runs soon after a quiet time, and then pauses in proportion to its duration', async () => {
     const clock = new ManualClock()
     let runs = 0
     const slowWork = (): void => {
@@ -13,7 +13,7 @@ describe('paced work', () => {
     const work = new PacedWork(clock, slowWork, (thrown) => assert.ifError(thrown))
     work.request()
     work.request()
-    await clock.advance(10)
+    await clock.advance(35)
     assert.equal(runs, 1)
     work.request()
     await clock.advance(199)
