@@ -36,6 +36,9 @@ export interface LabHostGiven {
   daemon: readonly string[]
 }
 
+/** The command of the daemon in `dist/`. */
+export const builtDaemon: readonly string[] = [process.execPath, join(programsFolder, 'skepd')]
+
 /** A host of the lab: a network namespace on the underlay, a folder, and a daemon if one is started. */
 export class LabHost {
   readonly ipv4: string
@@ -45,9 +48,12 @@ export class LabHost {
   readonly folder: string
   private process: LabDaemon | undefined
   private lastArgs: readonly string[] = []
+  /** The daemon's program and its first arguments. */
+  private installed: readonly string[]
 
   constructor(private readonly given: LabHostGiven) {
     const { n, labFolder, underlay } = given
+    this.installed = given.daemon
     this.ipv4 = ipv4Of(n)
     this.ipv6 = ipv6Of(n)
     this.folder = join(labFolder, `h${n}`)
@@ -182,7 +188,7 @@ export class LabHost {
   async startDaemon(args: readonly string[] = []): Promise<void> {
     if (this.running) throw new Error(`${this.name}: the daemon runs already`)
     this.lastArgs = args
-    this.process = new LabDaemon(this, this.given.daemon, args)
+    this.process = new LabDaemon(this, this.installed, args)
     await this.process.ready()
   }
 
@@ -198,6 +204,11 @@ export class LabHost {
   async restart(): Promise<void> {
     await this.stop()
     await this.startDaemon(this.lastArgs)
+  }
+  /** Restarts the daemon as the one in `dist/`, whichever the lab began with. */
+  async upgrade(): Promise<void> {
+    this.installed = builtDaemon
+    await this.restart()
   }
   /** Freezes the daemon's process. Its sockets stay open, and nothing answers. */
   freeze(): void {

@@ -13,12 +13,11 @@ import {
   killAll,
   mountsOf,
   processesOf,
-  programsFolder,
   removeAll,
   startTicksOf,
 } from './lab-paths.js'
 import { eventually } from '../support/eventually.js'
-import { LabHost } from './lab-host.js'
+import { builtDaemon, LabHost } from './lab-host.js'
 import { Underlay } from './underlay.js'
 
 const namePattern = /^sklab-(\d+)-[0-9a-f]{6}$/
@@ -49,7 +48,7 @@ export class Lab implements AsyncDisposable {
   ) {
     this.before = machineState()
     const underlay = Underlay.create(folder)
-    const daemon = options.daemon ?? [process.execPath, join(programsFolder, 'skepd')]
+    const daemon = options.daemon ?? builtDaemon
     const plug = (n: number): LabHost => new LabHost({ n, labFolder: folder, cgroupName: name, underlay, daemon })
     for (let n = 1; n <= options.hosts; n++) this.hosts.push(plug(n))
     this.outside = plug(outsideNumber)
