@@ -20,9 +20,9 @@ const settings = {
   order: fc.constantFrom('stop-first', 'start-first'),
   parallelism: fc.integer({ min: 0, max: 2 }),
   constraint: fc.constantFrom('node.role==worker', 'node.id!=n1', 'node.id!=n2'),
-  memory: fc.constantFrom('0', '0', '0', '0', '100M', '100M', '100M', '100M', '9G'),
+  memory: fc.oneof({ weight: 20, arbitrary: fc.constantFrom('0', '100M') }, fc.constant('9G')),
   hasConfig: fc.boolean(),
-  dependency: fc.constantFrom('none', 'waits', 'restarts'),
+  dependency: fc.constantFrom('none', 'waits', 'restarts', 'restarts'),
 }
 type Settings = { [K in keyof typeof settings]: (typeof settings)[K] extends fc.Arbitrary<infer T> ? T : never }
 const edit = fc
@@ -156,6 +156,6 @@ describe('a random plan', () => {
         assert.deepEqual(effectsBetween(before, slotsOf(manager)), effects(expected), `${line}\n${stdout}`)
       }
     })
-    await fc.assert(holds, { numRuns: 25 })
+    await fc.assert(holds, { numRuns: 60 })
   })
 })
