@@ -48,6 +48,11 @@ export function withChangedAddresses(
   }
 }
 
+/** Whether the advertised address is one of the host's own, and not one that a router translates. */
+export function advertisesOwnAddress({ advertiseAddress, followed = [] }: SwarmState): boolean {
+  return followed.some(({ current }) => current === hostOf(advertiseAddress))
+}
+
 /** Whether the node has taken its advertised address by itself, in place of another. */
 export function hasMoved({ advertiseAddress, followed = [] }: SwarmState): boolean {
   const host = hostOf(advertiseAddress)

@@ -111,11 +111,11 @@ export class Doctor {
         ...(membership.managerFailure === '' ? [] : [problem(membership.managerFailure)]),
       )
       const { state } = membership.session
-      if (!state.connected && !membership.manager?.raft.leader())
+      if (!state.connected)
         findings.push(
           problem(
             `this node reaches no leading manager: ${state.error}`,
-            'start the managers. If they have new addresses, run "skep swarm join --token TOKEN ADDRESS" here: the node keeps its id and its tasks',
+            'start the managers. If addresses have changed, run "skep swarm join --token TOKEN [--advertise-addr OWN] MANAGER" here: the node keeps its id and its tasks',
           ),
         )
     }

@@ -12,4 +12,16 @@ describe('the managers that a node knows', () => {
     demoted.abort()
     assert.deepEqual(chosen(), ['gone:2377'])
   })
+
+  it('are still tried while strangers keep suggesting another, which is tried once for each suggestion', () => {
+    const managers = new ManagerList(seededRng(1), [{ nodeId: 'm', address: 'known:2377', weight: 1 }])
+    const afterSuggestion = (): unknown => {
+      managers.suggest('new:2377')
+      return managers.choose()
+    }
+    assert.deepEqual(
+      [afterSuggestion(), afterSuggestion(), managers.choose(), managers.choose(), managers.choose()],
+      ['new:2377', 'known:2377', 'new:2377', 'known:2377', 'known:2377'],
+    )
+  })
 })
