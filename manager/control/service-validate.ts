@@ -33,12 +33,8 @@ export function validateService(spec: ServiceSpec, presentName?: string): void {
   if (spec.name !== presentName) validateAnnotations(spec)
   validateTask(spec.task)
   validateMode(spec.mode)
-  if (spec.mode.kind === 'replicatedJob' || spec.mode.kind === 'globalJob') {
-    if (spec.update || spec.rollback)
-      throw invalid('update and rollback configuration is not supported for jobs: leave it out')
-    if (spec.task.restart?.condition === 'any')
-      throw invalid('a job ends when its tasks do: its restart condition must be "none" or "on-failure"')
-  }
+  if ((spec.mode.kind === 'replicatedJob' || spec.mode.kind === 'globalJob') && (spec.update || spec.rollback))
+    throw invalid('update and rollback configuration is not supported for jobs: leave it out')
   if (
     (spec.mode.kind === 'global' || spec.mode.kind === 'globalJob') &&
     spec.task.placement &&

@@ -397,6 +397,13 @@ describe('the control API for services', () => {
     assert.deepEqual(await control.serviceStatuses([job.id]), { [job.id]: { running: 0, desired: 2, completed: 0 } })
   })
 
+  it('takes a job with the restart condition "any", which clients send beside a limit of attempts', async () => {
+    const { control } = controlFixture()
+    const restart = { condition: 'any', maxAttempts: 3, windowNs: 0 } as const
+    const spec = serviceSpec('job', { mode: { kind: 'globalJob' }, task: taskSpec({ restart }) })
+    assert.deepEqual((await control.createService(spec)).spec.task.restart, restart)
+  })
+
   it('counts running, desired and completed tasks', async () => {
     const { control, store } = controlFixture()
     const web = await control.createService(serviceSpec('web', { mode: { kind: 'replicated', replicas: 3 } }))
