@@ -50,21 +50,16 @@ export class LocalRestarts extends ForwardingController {
       step === 'start' ? this.inner.start(signal, changed) : this.watch(signal, changed)
     let failure = await failureOf(run())
     while ((failure || step === 'wait') && (await this.isDue(failure, signal))) {
-      let hasStarted = true
-      const next = await failureOf(
-        this.inner.restart(signal).then(async (started) => {
-          hasStarted = started
-          if (!started) return
-          changed()
-          if (step === 'wait') await this.inner.start(signal, changed)
-          await run()
-        }),
-      )
-      if (!hasStarted) {
-        this.restartsAtMs.pop()
-        break
+      try {
+        if (!(await this.inner.restart(signal))) break
+      } catch (thrown) {
+        failure = { thrown }
+        this.noteAttempt(failure)
+        continue
       }
-      failure = next
+      this.noteAttempt(failure)
+      changed()
+      failure = await failureOf(step === 'wait' ? this.inner.start(signal, changed).then(run) : run())
     }
     if (failure) throw failure.thrown
   }
@@ -78,23 +73,24 @@ export class LocalRestarts extends ForwardingController {
     }
   }
 
-  /** Waits for a manager or the policy's delay. True, and counted as an attempt, if the node has to restart it. */
+  /** Waits for a manager or the policy's delay. True if the node has to restart it. */
   private async isDue(failure: Failure | undefined, signal: AbortSignal): Promise<boolean> {
-    const { contact, log } = this.deps
+    const { contact } = this.deps
     const { task } = this
     if (signal.aborted || failure?.thrown instanceof TemporaryError) return false
     const status = { state: failure ? TaskState.failed : TaskState.complete }
     if (!conditionAllows({ ...task, status }, task.jobIteration !== undefined) || !this.hasAttemptLeft()) return false
     if (await contact.reachesManager(Math.max(delayMsMin, restartDelayMs(task)), signal)) return false
     // The managers may have replaced the task by now.
-    if (contact.isCutOffFor(stopOnDisconnectMs(task.spec) ?? Infinity)) return false
+    return !contact.isCutOffFor(stopOnDisconnectMs(task.spec) ?? Infinity)
+  }
+
+  private noteAttempt(failure: Failure | undefined): void {
     const reason = failure ? messageOf(failure.thrown) : 'it has ended'
-    log.warn('restarting the container of a task, because no manager answers', { task: task.id, reason })
-    if (task.spec.restart?.maxAttempts) {
-      this.restartsAtMs.push(this.ranMs)
-      this.hasRestarted = true
-    }
-    return true
+    this.deps.log.warn('restarting the container of a task, because no manager answers', { task: this.task.id, reason })
+    if (!this.task.spec.restart?.maxAttempts) return
+    this.restartsAtMs.push(this.ranMs)
+    this.hasRestarted = true
   }
 
   private hasAttemptLeft(): boolean {
