@@ -39,7 +39,9 @@ describe('a node whose daemon has said goodbye', () => {
     tasksRun = true
     probes = 0
     await electLeader()
-    await (await register()).sayGoodbye()
+    const agent = await register()
+    await agent.sayGoodbye()
+    agent.controller.abort()
   })
   afterEach(() => leader.stop())
 
