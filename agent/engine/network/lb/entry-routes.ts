@@ -198,7 +198,12 @@ export class EntryRoutes {
     using elements = netns.run(() => new NftElements())
     const present = elements.tables()
     const table = entryTables.find((name) => !present.includes(name)) ?? entryTables[0]
-    this.load(nft, table, rules)
+    try {
+      this.load(nft, table, rules)
+    } catch {
+      // Newer kernels let no rule rewrite packets in a network namespace that belongs to a user namespace.
+      this.load(nft, table, { ...rules, withoutStandIns: true })
+    }
     netns.run(keepHalfClosedConnections)
     const outdated = entryTables.filter((name) => name !== table && present.includes(name))
     if (outdated.length > 0) nft.run(outdated.map((name) => `delete table inet ${name}`).join('\n'))

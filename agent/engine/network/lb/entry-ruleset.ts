@@ -18,6 +18,8 @@ export interface TaskIngress {
   outside: readonly string[]
   /** Its IPv4 addresses on all its networks. */
   own: readonly { address: string; prefixLength: number }[]
+  /** Leaves out the rules that rewrite clients' addresses. */
+  withoutStandIns?: boolean
   entries: readonly Entry[]
   /** The device by which its own host sends flows to the first of the addresses. */
   near?: string
@@ -38,7 +40,7 @@ export const entryTables = ['skep-entry', 'skep-entry2'] as const
 /** Replaces the table of this name. Marks of existing flows stay. */
 export function fullEntryTable(
   table: string,
-  { device, addresses, outside, own, entries, near, apart }: TaskIngress,
+  { device, addresses, outside, own, entries, near, apart, withoutStandIns }: TaskIngress,
 ): string {
   const elements =
     entries.length === 0
@@ -91,7 +93,7 @@ table inet ${table} {
     ct mark != 0 meta mark set ct mark
   }
   ${datagrams}
-  ${here === undefined ? '' : standIns(near === undefined ? [device] : [device, near], here, own)}
+  ${here === undefined || withoutStandIns ? '' : standIns(near === undefined ? [device] : [device, near], here, own)}
   ${apart ? zones(device, entries, near === undefined || here === undefined ? undefined : fromHost) : ''}
 }`
 }
