@@ -230,12 +230,11 @@ export async function startDaemon(
 /** Asks the managers to leave this node's tasks alone while the daemon is away. */
 async function sayGoodbye({ membership }: SwarmNode, agent: LocalAgent, log: AdjustableLogger): Promise<void> {
   if (!membership) return
-  try {
-    await agent.leaveStandIn()
-    await membership.session.sayGoodbye()
-  } catch (err) {
-    log.warn('cannot say goodbye to the managers: they replace the tasks of this node unless it is back soon', { err })
-  }
+  const warn = (what: string) => (err: unknown) =>
+    log.warn(`${what}: the managers may replace the tasks of this node unless it is back soon`, { err })
+  // A stand-in that is only slow to start still needs the goodbye.
+  await agent.leaveStandIn().catch(warn('nothing answers for the tasks yet'))
+  await membership.session.sayGoodbye().catch(warn('cannot say goodbye'))
 }
 
 /** Moves processes out of the daemon's systemd unit: now those of an earlier daemon, and at the end its own. */

@@ -6,7 +6,7 @@ import type { LabHost } from '../lab/lab-host.js'
 import { processesOf, signal } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
 import { allWell, containerProcesses, runningContainers } from './faults.js'
-import { NameLookups, slowNameServer } from './name-lookups.js'
+import { lookUpOverTcp, NameLookups, slowNameServer } from './name-lookups.js'
 import { converged, nodes, printLogs, spread, startSwarm } from './support.js'
 
 describe('a restart of skepd', function () {
@@ -70,6 +70,7 @@ describe('a restart of skepd', function () {
     using lookups = await beginLookups()
     const before = [...lookups.answers]
     await worker.stop()
+    assert(before.includes(`web ${await lookUpOverTcp(join(worker.execRoot, 'netns', client), 'web')}`))
     await lookups.allAnswered()
     await manager.stop()
     await worker.startDaemon()

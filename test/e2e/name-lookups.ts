@@ -1,4 +1,6 @@
 import { createSocket, type Socket } from 'node:dgram'
+import { Socket as TcpSocket } from 'node:net'
+import { buffer } from 'node:stream/consumers'
 import { setTimeout as delay } from 'node:timers/promises'
 import packet from 'dns-packet'
 import { inNetns } from '#engine/kernel/netns.js'
@@ -23,6 +25,15 @@ export function slowNameServer(netns: string, address: string): Socket {
       .catch(() => undefined)
   })
   return socket
+}
+
+/** Asks a container's name server for the addresses of a name over TCP. */
+export async function lookUpOverTcp(netns: string, name: string): Promise<string[]> {
+  const socket = new TcpSocket({ fd: inNetns(netns, () => openSocket({ protocol: 'tcp', family: 4 })) })
+  const query = packet.streamEncode({ type: 'query', questions: [{ type: 'A', name }] })
+  socket.connect(53, '127.0.0.11', () => socket.end(query))
+  const { answers = [] } = packet.streamDecode(await buffer(socket))
+  return answers.flatMap((one) => (one.type === 'A' ? [one.data] : []))
 }
 
 /** Looks names up from a container's namespace all the time, from one port, and never asks twice. */
