@@ -80,8 +80,8 @@ export class SwarmNode implements AsyncDisposable {
     this.disk = new ManagerDisk(this.files.folder, this.identityFiles, deps.clock, deps.log)
     this.clockWatch = watchWallClock(deps.clock, (byMs) => this.onClockSet(byMs))
     this.addresses = new AddressWatch({
-      // A daemon without root learns its host's addresses only when it starts.
-      interfaces: () => deps.outside?.interfaces ?? networkInterfaces(),
+      // A daemon without root learns its host's addresses only when it starts. A swarm of one host uses an inner one.
+      interfaces: () => ({ ...networkInterfaces(), ...deps.outside?.interfaces }),
       member: () => this.current,
       onChange: () => this.work.run(() => this.takePartAgain()),
       clock: deps.clock,
@@ -150,10 +150,9 @@ export class SwarmNode implements AsyncDisposable {
       const { defaultAdvertiseAddress } = this.deps
       // Without root and without an address, it is a swarm of one host, which opens no ports there.
       const isAlone = options.advertiseAddr === '' && defaultAdvertiseAddress === ''
-      const state =
-        isAlone && this.deps.outside
-          ? { ...chooseAddresses(options, ''), followed: [] }
-          : this.hostAddresses(options, defaultAdvertiseAddress)
+      const state = isAlone
+        ? this.addresses.follow(chooseAddresses(options, ''))
+        : this.hostAddresses(options, defaultAdvertiseAddress)
       const unlockKey = options.spec.encryption.autoLockManagers ? createUnlockKey() : undefined
       const founded = await foundCluster({
         spec: options.spec,
