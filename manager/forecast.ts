@@ -11,8 +11,9 @@ import { rolloutProgress, unmetDependencies, type DependencyView } from './orche
 import { groupBySlot, isGlobal, type Slot } from './orchestrator/slots.js'
 import { newTask, type Place } from './orchestrator/task-factory.js'
 import { rolloutConfigOf } from './orchestrator/update/order.js'
+import { volumeHomeFilter } from './scheduler/filters/volume-home.js'
 import { NodeSet } from './scheduler/node-set.js'
-import { defaultFilters } from './scheduler/pipeline.js'
+import { defaultFilters, Pipeline } from './scheduler/pipeline.js'
 import { confirm, place } from './scheduler/place.js'
 import { specDifferences } from './spec-differences.js'
 import type { ReadTx } from './store/store.js'
@@ -66,11 +67,17 @@ export class Forecast {
     let problem = this.addresses.addService(service)
     for (const task of stopped) this.end(task)
     for (const where of started) problem ||= await this.place(service, where)
-    for (const slot of replaced) problem ||= await this.replace(service, slot)
+    const wantsStartFirst = rolloutConfigOf(service).order === UpdateOrder.startFirst
+    let lacksRoom = false
+    for (const slot of replaced) {
+      if (problem !== '') break
+      lacksRoom ||= wantsStartFirst && !this.fitsBeside(service, slot)
+      problem = await this.replace(service, slot)
+    }
     const { mode } = service.spec
     // Where tasks of this version run already, others follow at once.
     const isNew = started.length + replaced.length > 0 && rolloutProgress(service, this.dependencyView()) !== 'whole'
-    return this.change(service, old ? 'update' : 'create', {
+    const change = this.change(service, old ? 'update' : 'create', {
       differences: old ? [...specDifferences(old.spec, service.spec), ...otherCauses(old, tasks)] : [],
       replaced: replaced.length,
       // The other tasks of a job follow when the first ones have completed.
@@ -79,6 +86,18 @@ export class Forecast {
       problem,
       waitsFor: isNew ? this.waitsFor(service) : '',
     })
+    if (!lacksRoom || problem !== '') return change
+    const warning = `${service.spec.name} has the order start-first, but no node has room for a new task beside the old one (host port, reservation or limit of replicas), so the old one stops first`
+    return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
+  }
+
+  /** Whether some node accepts the slot's new task while the old one runs. */
+  private fitsBeside(service: Service, [old]: Slot): boolean {
+    if (!old) return true
+    const task = this.newTask(service, placeOf(service, old))
+    const pipeline = new Pipeline(task, [...defaultFilters, volumeHomeFilter(this.homes)])
+    const nodes = isGlobal(service) ? [this.nodes.get(old.nodeId)] : this.nodes.all()
+    return nodes.some((node) => node !== undefined && pipeline.accepts(node))
   }
 
   /** Places the task that replaces a slot, in the room of the old one if need be. Returns why there is no node for it. */
@@ -86,7 +105,7 @@ export class Forecast {
     const [task] = slot
     if (!task) return ''
     for (const old of slot) this.end(old)
-    const problem = await this.place(service, isGlobal(service) ? { nodeId: task.nodeId } : { slot: task.slot })
+    const problem = await this.place(service, placeOf(service, task))
     // Then the old task runs on.
     if (problem !== '') for (const old of slot) this.nodes.setTask(old)
     return problem
@@ -94,18 +113,7 @@ export class Forecast {
 
   private async place(service: Service, where: Place): Promise<string> {
     if (++this.placed % placedMax === 0) await new Promise<void>((resolve) => setImmediate(resolve))
-    const factory = { ids: this.deps.ids, nowMs: () => this.deps.clock.nowMs() }
-    const made = newTask(factory, undefined, service, where)
-    const endpoint = service.spec.endpoint ?? { mode: 'vip', ports: [] }
-    const task: Task = {
-      ...made,
-      meta: service.meta,
-      networks: service.spec.task.networks.flatMap(({ target }) => {
-        const network = this.after.get('network', target)
-        return network ? [{ network, addresses: [], aliases: [], driverOptions: {} }] : []
-      }),
-      endpoint: { spec: endpoint, ports: endpoint.ports, virtualIps: [] },
-    }
+    const task = this.newTask(service, where)
     const withoutAddress = this.addresses.addTask(task, service)
     if (withoutAddress !== '') return withoutAddress
     const decision =
@@ -115,6 +123,21 @@ export class Forecast {
     if (!decision || decision.nodeId !== undefined) return ''
     this.addresses.removeTask(task)
     return decision.why
+  }
+
+  private newTask(service: Service, where: Place): Task {
+    const factory = { ids: this.deps.ids, nowMs: () => this.deps.clock.nowMs() }
+    const made = newTask(factory, undefined, service, where)
+    const endpoint = service.spec.endpoint ?? { mode: 'vip', ports: [] }
+    return {
+      ...made,
+      meta: service.meta,
+      networks: service.spec.task.networks.flatMap(({ target }) => {
+        const network = this.after.get('network', target)
+        return network ? [{ network, addresses: [], aliases: [], driverOptions: {} }] : []
+      }),
+      endpoint: { spec: endpoint, ports: endpoint.ports, virtualIps: [] },
+    }
   }
 
   private end(task: Task): void {
@@ -153,6 +176,10 @@ export class Forecast {
       hasVolumes: replaced + stopped > 0 && (task.container?.mounts ?? []).some(({ type }) => type === 'volume'),
     }
   }
+}
+
+function placeOf(service: Service, { nodeId, slot }: Task): Place {
+  return isGlobal(service) ? { nodeId } : { slot }
 }
 
 /** Why tasks start or are replaced, other than for a difference of the specs. */

@@ -71,6 +71,17 @@ describe('a plan', () => {
     assert.deepEqual(pruned.lines, ['web: removed: stops 6 tasks, with volumes'])
   })
 
+  it('says that the old task stops first if the new one has no room beside it', async () => {
+    const limited = (version: number, replicas: number): string =>
+      `services: {web: {image: "x:${version}", deploy: {replicas: ${replicas}, placement: {max_replicas_per_node: 1}, update_config: {order: start-first}}}}`
+    await deployed(limited(1, 2))
+    assert.match((await plan(stack('--plan'), limited(2, 2))).lines.join('\n'), /the new one first$/)
+    await deployed(limited(1, 3))
+    const { lines } = await plan(stack('--plan'), limited(2, 3))
+    assert.equal(lines[0], 'web: image x:1 → x:2: replaces 3 tasks, one at a time')
+    assert.match(lines[1] ?? '', /no node has room for a new task beside the old one .*, so the old one stops first$/)
+  })
+
   it('is the same for one service', async () => {
     await deployed(file('1'))
     assert.deepEqual(await plan('service update --plan --replicas 8 shop_web').then(({ lines }) => lines), [
