@@ -64,6 +64,9 @@ export const pendingScheduling = 'pending task scheduling'
 /** Its message if it can get a node only once the task that it is to replace has stopped. */
 export const waitsForPredecessor = 'waiting for the room of the task that it replaces'
 
+/** The first release in which an update prepares the new task while the old one still runs. */
+export const preparesAheadSince = '0.2.0'
+
 /** Its message if something else has to happen before it starts. The error says what. */
 export const waitsForStartOrder = 'waiting for its turn to start'
 

@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
 import { defaults } from '#model/defaults.js'
 import type { TaskId } from '#model/ids.js'
-import { FailureAction, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
+import { FailureAction, UpdateOrder, UpdateState, type Service, type UpdateConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { isWanted, type Slot, type SlotKey } from '../slots.js'
@@ -20,6 +20,8 @@ export interface RolloutView {
   withoutNode(): number
   /** Whether the new tasks have to wait until something else has happened. */
   mustWait(): boolean
+  /** Whether a manager of 0.1.0 may become the leader. It would start a prepared task while the old one runs. */
+  hasOldManager(): boolean
   /** Creates a task of the new spec for the slot, with desired state `ready`. */
   make(key: SlotKey, like: Task): NewTask
 }
@@ -81,10 +83,14 @@ export class Rollout {
   private ended = false
   private unfinished = false
 
-  /** `slots` are those with tasks to replace, in the order to replace them. */
+  /**
+   * `slots` are those to work on, in this order. Those that are also in `retried` have nothing to replace: their task has
+   * to run before the rollout goes on.
+   */
   constructor(
     readonly service: Service,
     slots: SlotKey[],
+    private readonly retried: ReadonlySet<SlotKey> = new Set(),
   ) {
     const state = service.updateStatus?.state
     this.rollingBack = state === UpdateState.rollbackStarted
@@ -186,6 +192,9 @@ export class Rollout {
     const wanted = key === undefined ? [] : view.slot(key).filter(isWanted)
     const [like] = wanted
     if (key === undefined || !like || wanted.some((task) => !view.isDirty(task))) return actions
+    for (const task of wanted)
+      if (task.status.message === waitsForStartOrder)
+        actions.push({ kind: 'shutdown', task, cause: 'waits for its turn, and is out of date' })
     return [...actions, { kind: 'create', task: view.make(key, like), cause: `task ${like.id} is out of date` }]
   }
 
@@ -340,7 +349,7 @@ export class Rollout {
     const wanted = slot.filter(isWanted)
     const like = wanted[0] ?? slot.at(-1)
     // The slot was removed, or somebody else has replaced its task.
-    if (!like || (wanted.length === 1 && !view.isDirty(like))) return
+    if (!like || (wanted.length === 1 && !view.isDirty(like) && !this.retried.has(key))) return
     const clean = wanted.filter((task) => !view.isDirty(task))
     const live = clean.filter((task) => task.status.state <= TaskState.running)
     const existing = live.find((task) => task.desiredState === TaskState.running) ?? live[0] ?? clean[0]
@@ -355,14 +364,15 @@ export class Rollout {
 
     // A task that does not run has nothing to lose, and those of earlier attempts must not pile up.
     const others = wanted.filter(({ id }) => id !== taskId)
-    const olds = others.filter((task) => task.status.state === TaskState.running)
-    const idle = others.filter((task) => !olds.includes(task))
-    for (const task of idle) actions.push({ kind: 'shutdown', task, cause: 'out of date, and does not run' })
+    const mayRunOn = this.config.order === UpdateOrder.startFirst || !view.hasOldManager()
+    const olds = others.filter((task) => mayRunOn && task.status.state === TaskState.running)
+    const stoppedAtOnce = others.filter((task) => !olds.includes(task))
+    for (const task of stoppedAtOnce) actions.push({ kind: 'shutdown', task, cause: 'out of date' })
     // The scheduler or the node may have reported long ago, and will not do it again.
     const stopped = existing && this.stopOlds(existing, olds, actions) ? olds : []
     // A task that has ended is restarted after its delay.
     if (existing && (existing.desiredState >= TaskState.running || existing.status.state > TaskState.running)) return
-    const old = [...idle, ...stopped].at(-1)
+    const old = [...stoppedAtOnce, ...stopped].at(-1)
     actions.push({ kind: 'start', taskId, ...(old && { old }), cause })
   }
 

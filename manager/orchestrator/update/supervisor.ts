@@ -3,21 +3,26 @@ import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Cluster } from '#model/cluster.js'
 import type { ServiceId } from '#model/ids.js'
+import { runsAtLeast } from '#model/release.js'
 import { mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
+import { preparesAheadSince, type Task } from '#model/task.js'
 import { missingReference } from '../../store/resolve.js'
+import { othersInSlot } from '../../store/slot-tasks.js'
 import type { WriteTx } from '../../store/store.js'
 import { deepEqual } from '#model/equality.js'
 import { raiseDesired, type Plan } from '../plan.js'
 import { isAwaitable } from '../restart/predecessors.js'
 import type { RestartSupervisor } from '../restart/supervisor.js'
-import { groupBySlot, isGlobal, isWanted, slotKey } from '../slots.js'
+import { groupBySlot, isGlobal, isWanted, slotKey, type SlotKey } from '../slots.js'
 import { isTaskDirty, newTask, type TaskFactory } from '../task-factory.js'
 import { isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 
 /** Reading this many tasks takes about as long as one action. A new leader begins all rollouts again at once. */
 const tasksPerAction = 10
+
+const serves = ({ tasks }: Plan['update'][number]): boolean =>
+  tasks.some(({ status }) => status.state === TaskState.running)
 
 /** Runs the rollouts of services, at most one for each. A newer spec replaces the rollout of an older one. */
 export class UpdateSupervisor {
@@ -61,13 +66,26 @@ export class UpdateSupervisor {
     if (paused) return
     const idle = dirty.length === 0 && state !== UpdateState.updating && state !== UpdateState.rollbackStarted
     if (idle) return
-    this.rollouts.set(service.id, {
-      rollout: new Rollout(
-        service,
-        dirty.map(({ key }) => key),
-      ),
-    })
+    // If the new version cannot start, it shows that in a slot that serves nobody.
+    const retried = state === undefined ? this.slotsToRetry(tx, service, slots) : []
+    const ordered = [...retried, ...dirty.filter((slot) => !serves(slot)), ...dirty.filter(serves)]
+    const keysOf = (some: Plan['update']): SlotKey[] => some.map(({ key }) => key)
+    this.rollouts.set(service.id, { rollout: new Rollout(service, keysOf(ordered), new Set(keysOf(retried))) })
     this.ready.add(service.id)
+  }
+
+  /**
+   * The slots in which an earlier attempt has left the new version, if that runs nowhere. Without them, each attempt
+   * would stop one more task that works.
+   */
+  private slotsToRetry(tx: WriteTx, service: Service, slots: Plan['update']): Plan['update'] {
+    const updated = slots.filter(({ tasks }) => !tasks.some((task) => this.isDirty(tx, service, task)))
+    if (updated.some(serves)) return []
+    const hasFailed = (task: Task): boolean =>
+      task.status.state === TaskState.failed && !this.isDirty(tx, service, task)
+    return updated.filter(({ tasks }) =>
+      tasks.some((task) => isWanted(task) && [task, ...othersInSlot(tx, task)].some(hasFailed)),
+    )
   }
 
   cancel(serviceId: ServiceId): void {
@@ -168,6 +186,7 @@ export class UpdateSupervisor {
       isStopping: (task) => !isWanted(task) && isAwaitable(tx, task),
       withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
+      hasOldManager: () => tx.managers().some((node) => !runsAtLeast(node, preparesAheadSince)),
       make: (_, like) =>
         newTask(
           this.factory,
