@@ -76,6 +76,7 @@ if [ $with_test = 1 ]; then
   need uidmap newuidmap
   need slirp4netns slirp4netns
   need ethtool ethtool
+  need catatonit catatonit /usr/libexec/podman/catatonit
   need passt pasta
   need fuse-overlayfs fuse-overlayfs
 fi
@@ -111,7 +112,7 @@ What skepd needs, with busybox and util-linux for the demo:
   Alpine:        apk add crun conmon iproute2 nftables procps busybox util-linux bash coreutils gcompat
 What the tests need too: curl, git, the OpenSSH client, openssl, nginx, PostgreSQL's and redis' servers, the registry of
 the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
-ethtool, pasta (passt) and fuse-overlayfs.
+ethtool, catatonit, pasta (passt) and fuse-overlayfs.
 Encrypted networks use the kernel's WireGuard; only kernels without it need the program wireguard-go."
   fi
 fi
