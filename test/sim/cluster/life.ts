@@ -23,8 +23,8 @@ export const shortSeeds: readonly number[] = [3, 5, 6, 7, 10, 11, 12, 15, 18, 19
 /** For planted faults that none of those finds, after a change of the program. */
 export const spareSeeds: readonly number[] = Array.from({ length: 60 }, (_, i) => 100 + i)
 
-/** For the ordinary tests. */
-export const shortLife: LifeOptions = { turns: 10, managers: 1, settleMs: 45_000 }
+/** For the ordinary tests. A task with `--stop-on-disconnect` on a lost host alone takes 50 s to be replaced. */
+export const shortLife: LifeOptions = { turns: 10, managers: 1, settleMs: 120_000 }
 
 /** The result of a run without a violation. */
 export interface LifeResult {
