@@ -1,11 +1,12 @@
 import { delay } from '#base/clock.js'
 import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import { DependencyWatch } from './dependency-watch.js'
 import { FailedAttempts } from './failed-attempts.js'
-import { failureReport, reportOfMessage, reportOfRollback, reportOfStopped } from './failure-report.js'
+import { failureReport, reportOfMessage, reportOfRollback } from './failure-report.js'
 import { ProgressLines } from './lines.js'
-import { isJob } from './task-states.js'
+import { isDone, isJob, isWanted } from './task-states.js'
 import { updaterFor, type Updater } from './updater.js'
 import { WaitingReasons } from './waiting-reasons.js'
 
@@ -56,6 +57,8 @@ export async function followConvergence(
       reportOfMessage(context, message),
       `Use \`skep service update ${name}\` to continue${what === 'update' ? `, or \`skep service rollback ${name}\` to return to the version before` : ''}.`,
     )
+  const currentTasks = (id: string): Promise<SwarmTask[]> =>
+    context.api.tasks.list({ service: [id], '_up-to-date': ['true'] })
   const attempts = new FailedAttempts(beganMs)
   const dependencies = new DependencyWatch(context.api, beganMs)
   const reasons = new WaitingReasons(lines)
@@ -75,9 +78,10 @@ export async function followConvergence(
     const { State: state, Message: message = '' } = service.UpdateStatus ?? {}
     if (state === 'updating') rollback = false
     else if (state === 'completed' && convergedAtMs === undefined) {
-      const stopped = await unlessInterrupted(reportOfStopped(context, service.ID ?? serviceId))
-      if (stopped) context.stderr.write(`The update is complete, but not all tasks run.\n${stopped}\n`)
-      return
+      // The managers also complete an update whose tasks wait for a node, if the old ones did.
+      const tasks = await unlessInterrupted(currentTasks(service.ID ?? serviceId))
+      if (!tasks) return leave()
+      if (tasks.every((task) => !isWanted(task) || isDone(service, task))) return
     } else if (state === 'paused') throw await paused('update', message)
     else if (state === 'rollback_started') {
       if (!wantsRollback) rolledBack = message
@@ -102,10 +106,7 @@ export async function followConvergence(
       )
     }
     const found = await unlessInterrupted(
-      Promise.all([
-        context.api.tasks.list({ service: [service.ID ?? serviceId], '_up-to-date': ['true'] }),
-        context.api.nodes.list(),
-      ]),
+      Promise.all([currentTasks(service.ID ?? serviceId), context.api.nodes.list()]),
     )
     if (!found) return leave()
     const [tasks, nodes] = found

@@ -3,7 +3,6 @@ import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import { Names } from '../task-table.js'
 import { failureText, latestFailure } from './failed-attempts.js'
-import { isTerminal } from './task-states.js'
 
 /** How many lines of a failed task's log are shown, and how much of them is kept. */
 const logLinesMax = 10
@@ -30,17 +29,6 @@ export async function failureReport(context: Context, task: SwarmTask): Promise<
 export async function reportOfMessage(context: Context, message: string): Promise<string | undefined> {
   const id = /\btask ([a-z0-9]{25})\b/.exec(message)?.[1]
   return id === undefined ? undefined : failureReport(context, await context.api.tasks.inspect(id))
-}
-
-/** The report for a task of the current spec that should run and does not. Undefined if there is none. */
-export async function reportOfStopped(context: Context, serviceId: string): Promise<string | undefined> {
-  const tasks = await context.api.tasks.list({ service: [serviceId], '_up-to-date': ['true'] })
-  const idle = tasks.find((task) => !isTerminal(task.DesiredState) && task.Status?.State !== 'running')
-  if (!idle) return undefined
-  const failed = latestFailure(
-    tasks.filter((task) => task.Slot === idle.Slot && (idle.Slot || task.NodeID === idle.NodeID)),
-  )
-  return idle.Status?.Err || !failed ? failureReport(context, idle) : failureReport(context, failed)
 }
 
 /** The report for the task that made the managers roll back an update, also if the rollback is complete already. */

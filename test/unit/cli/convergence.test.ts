@@ -325,6 +325,17 @@ describe('convergence of a service', () => {
     }
   })
 
+  it('waits for the task of a completed update that has no node, and fails if it gets none', async () => {
+    const line = 'service update --no-resolve-image --force svc1'
+    const update = { State: 'completed' }
+    const waiting = { tasks: [{ state: 'pending', node: '', err: 'h2 holds its volume' }], update }
+    const { code, stderr } = await follow(replicated(1), [waiting], { line })
+    assert.equal(code, 1)
+    assert.match(stderr, /^service web does not start: a task waits for a node.*\nweb.1: h2 holds its volume\n/)
+    const steps = [...Array.from({ length: 30 }, () => waiting), { tasks: ['running'], update }]
+    assert.equal((await follow(replicated(1), steps, { line })).code, 0)
+  })
+
   it('ends when an update waits for a service that keeps failing, or that does not exist', async () => {
     const waitingFor = async (dependency: string) => {
       const Status = { State: 'pending', Message: waitsForStartOrder, Err: `waits until ${dependency} has completed` }
