@@ -71,11 +71,11 @@ export function createControl(deps: ControlDeps): Control {
     updateVolume: async (id, version, spec) => volumes.update(id, version, spec),
     removeVolume: async (ref, force) => volumes.remove(ref, force),
 
-    volumeWarnings: async ({ serviceId = '', nodeId }) => {
+    volumeWarnings: async ({ serviceId = '', nodeId, onlyWaits }) => {
       const view = deps.store.view()
       if (nodeId !== undefined) return volumeWaitsFor(view, nodeId)
       const service = resolve(view, 'service', serviceId)
-      return [...volumeRisksOf(view, service), ...volumeWaitsOf(view, service)]
+      return [...(onlyWaits ? [] : volumeRisksOf(view, service)), ...volumeWaitsOf(view, service)]
     },
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),

@@ -5,7 +5,7 @@ import { volumeLocationsSince } from '#model/volume-location.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
 import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
-import { boundVolumes, homeProblem, ownLocation, VolumeHomes } from '../store/volume-homes.js'
+import { boundVolumes, homeProblem, ownLocation, VolumeHomes, waitText } from '../store/volume-homes.js'
 
 /** Warnings look at the first slots of a service only. */
 const slotsMax = 20
@@ -73,9 +73,13 @@ function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: st
   const volumeHomes = new VolumeHomes(tx)
   return tasks.flatMap((task) => {
     const homes = volumeHomes.of(task)
-    const nodeId = homes[0]?.nodeId
-    if (nodeId === undefined || nodeId !== (onlyNodeId ?? nodeId)) return []
-    const problem = homeProblem(homes, tx.get('node', nodeId), task)
+    const [home] = homes
+    if (!home || home.nodeId !== (onlyNodeId ?? home.nodeId)) return []
+    const problem =
+      homeProblem(homes, tx.get('node', home.nodeId), task) ??
+      (volumeHomes.allows(task, home.nodeId)
+        ? undefined
+        : waitText(task, home, 'does not meet its constraints', 'Change the service or that node'))
     return problem === undefined ? [] : `new tasks of ${task.serviceAnnotations.name}.${task.slot} wait: ${problem}`
   })
 }

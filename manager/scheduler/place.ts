@@ -45,10 +45,12 @@ export function place(
   const placers = new Map<string, GroupPlacer>()
   const decisions: Decision[] = []
   let ranked = 0
+  let byId: Map<string, NodeInfo> | undefined
   for (const task of tasks) {
     const own = homes?.of(task) ?? []
     if (own.length > 0) {
-      decisions.push(placeAtHome(task, own, nodes, filters, volumes))
+      byId ??= new Map(nodes.map((info) => [info.node.id, info]))
+      decisions.push(placeAtHome(task, own, byId, filters, volumes))
       continue
     }
     const key = task.serviceId === '' ? task.id : `${task.serviceId}@${task.specVersion}`
@@ -68,12 +70,12 @@ export function place(
 function placeAtHome(
   task: Task,
   homes: readonly VolumeHome[],
-  nodes: readonly NodeInfo[],
+  nodes: ReadonlyMap<string, NodeInfo>,
   filters: readonly Filter[],
   volumes: VolumeSet | undefined,
 ): Decision {
   const home = must(homes[0], 'the task has a home')
-  const node = nodes.find((one) => one.node.id === home.nodeId)
+  const node = nodes.get(home.nodeId)
   const why = homeProblem(homes, node?.node, task)
   if (why !== undefined || !node) return { task, nodeId: undefined, why: why ?? '' }
   const refusal = new Pipeline(task, filters).refusal(node)

@@ -20,6 +20,8 @@ export interface VolumeHome {
   volume: string
   nodeId: NodeId
   nodeName: string
+  /** Set if the node is down or removed, and a newer node has its hostname. */
+  rejoinedHostname?: string
 }
 
 /** A node on which some service has or had a volume. */
@@ -29,7 +31,7 @@ interface Holder extends VolumeHome {
 }
 
 /** Limits the work for each task if very many services have a volume of one name. */
-const holdersMax = 200
+export const holdersMax = 200
 
 /**
  * Says which nodes hold the local volumes of tasks. A service stays where it has used a volume, whatever its constraints
@@ -41,6 +43,8 @@ const holdersMax = 200
 export class VolumeHomes {
   /** Decisions that are not in the view yet, by the name of the volume. */
   private readonly placed = new Map<string, Holder[]>()
+  /** What `holdersAmong` found, by the name of the volume. Many services may ask for the same one. */
+  private readonly byTasks = new Map<string, Holder[]>()
 
   constructor(private readonly view: ReadTx) {}
 
@@ -49,7 +53,7 @@ export class VolumeHomes {
     return this.lookUp(task).flatMap(({ home }) => (home ? this.withCurrentName(home) : []))
   }
 
-  /** Volumes with which the task starts empty, because its constraints exclude the nodes that have them. */
+  /** Volumes that a removed service or a job has filled on nodes which the task's constraints exclude. */
   leftBehindBy(task: VolumeUser): VolumeHome[] {
     return this.lookUp(task).flatMap(({ home, excluded }) => (home ? [] : (excluded ?? [])))
   }
@@ -81,18 +85,26 @@ export class VolumeHomes {
       // A job, such as a migration or a backup, works on the data of a service, which may have moved since its last run.
       const isJob = service.spec.mode.kind === 'replicatedJob'
       if (own && !isJob) return { home: own }
-      const records = this.view.byIdPrefix('volumeLocation', volumeLocationId(volume.name), holdersMax)
-      if (!own && records.some(({ kind }) => kind === 'mounted')) return []
-      const holders = [...records, ...this.tasksWith(task, volume), ...(this.placed.get(volume.name) ?? [])]
-      const allowed = holders.filter((holder) => this.allows(task, holder.nodeId))
-      const ofService = allowed.find(
-        ({ serviceId }) => this.view.get('service', serviceId)?.spec.mode.kind === 'replicated',
-      )
       // A service that is created again has its old name.
+      const earlier = this.view.get('volumeLocation', volumeLocationId(volume.name, service.spec.name))
+      const records = this.view
+        .byIdPrefix('volumeLocation', volumeLocationId(volume.name), holdersMax)
+        .toSorted((a, b) => b.meta.version - a.meta.version)
+      if (!own && (earlier ? [earlier] : records).some(({ kind }) => kind === 'mounted')) return []
+      // Whether its constraints were meant to exclude a node that is gone, nobody can tell.
+      if (earlier && !own && !this.view.get('node', earlier.nodeId)) return { home: earlier }
+      const holders = [
+        ...(earlier ? [earlier] : []),
+        ...records,
+        ...this.tasksWith(task, volume),
+        ...(this.placed.get(volume.name) ?? []),
+      ]
+      const allowed = holders.filter((holder) => this.allows(task, holder.nodeId))
+      const ofService = allowed.find((holder) => isOfReplicatedService(this.view, holder))
       const ofSameName = allowed.find(({ serviceName }) => serviceName === service.spec.name)
       const home = (isJob ? (ofService ?? own) : undefined) ?? ofSameName ?? ofService ?? allowed[0]
       // Several services with a volume of one name on a node each are usual.
-      const excluded = records.find(({ serviceId }) => !this.view.get('service', serviceId))
+      const excluded = holders.find((holder) => !isOfReplicatedService(this.view, holder))
       return { home, excluded }
     })
   }
@@ -105,8 +117,14 @@ export class VolumeHomes {
     return last && this.holder(name, last, last.nodeId as NodeId)
   }
 
-  /** Tasks that have started with the volume or are about to. The node of a task may be cut off while it prepares. */
   private tasksWith(task: VolumeUser, { name, isPerSlot }: LocalVolume): Holder[] {
+    const named = this.byTasks.get(name) ?? this.holdersAmong(this.view.tasksWithLocalVolume(name), name)
+    this.byTasks.set(name, named)
+    return isPerSlot ? [...this.holdersAmong(this.view.tasksBySlot(task.serviceId, task.slot), name), ...named] : named
+  }
+
+  /** Tasks that have started with the volume or are about to. The node of a task may be cut off while it prepares. */
+  private holdersAmong(tasks: readonly Task[], name: string): Holder[] {
     const { view } = this
     const mayHaveData = (one: Task): boolean => {
       const node = view.get('node', one.nodeId)
@@ -115,18 +133,18 @@ export class VolumeHomes {
     }
     const staysWithVolume = (one: Task): boolean => {
       const service = this.serviceOf(one)
-      if (!service || (one.serviceId !== task.serviceId && ownLocation(view, service, name))) return false
+      if (!service || ownLocation(view, service, name)) return false
       return boundVolumes(view, service, one).some((volume) => volume.name === name)
     }
-    const tasks = isPerSlot ? view.tasksBySlot(task.serviceId, task.slot) : []
-    return [...view.tasksWithLocalVolume(name), ...tasks]
+    return tasks
       .filter((one) => mayHaveData(one) && staysWithVolume(one))
       .sort(byNewest)
       .slice(0, holdersMax)
       .map((one) => this.holder(name, one, one.nodeId as NodeId))
   }
 
-  private allows({ spec }: VolumeUser, nodeId: string): boolean {
+  /** Whether the task's constraints allow the node. */
+  allows({ spec }: VolumeUser, nodeId: string): boolean {
     const constraints = spec.placement?.constraints ?? []
     if (constraints.length === 0) return true
     const node = this.view.get('node', nodeId)
@@ -136,14 +154,23 @@ export class VolumeHomes {
   /** Commands take a name only if no other node has it. */
   private withCurrentName({ volume, nodeId, nodeName: recorded }: VolumeHome): VolumeHome {
     const node = this.view.get('node', nodeId)
-    if (!node) return { volume, nodeId, nodeName: recorded }
-    const isUnique = this.view.allByName('node', nodeName(node)).length <= 1
-    return { volume, nodeId, nodeName: isUnique ? nodeName(node) : nodeId }
+    const name = node ? nodeName(node) : recorded
+    const namesakes = this.view.allByName('node', name).filter(({ id }) => id !== nodeId)
+    const home = { volume, nodeId, nodeName: node && namesakes.length > 0 ? nodeId : name }
+    if (node && node.status.state !== NodeState.down) return home
+    const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
+    const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
+    return isNewer && only.description ? { ...home, rejoinedHostname: only.description.hostname } : home
   }
 
   private holder(volume: string, { serviceId, serviceAnnotations }: VolumeUser, nodeId: NodeId): Holder {
     return { volume, nodeId, nodeName: nodeId, serviceId, serviceName: serviceAnnotations.name }
   }
+}
+
+/** False for a job, and for a service that was removed. */
+export function isOfReplicatedService(tx: ReadTx, { serviceId }: { serviceId: string }): boolean {
+  return tx.get('service', serviceId)?.spec.mode.kind === 'replicated'
 }
 
 /** The record of this service's volume. One of an earlier service with the same name is not its own. */
@@ -195,8 +222,12 @@ export function homeProblem(
   const other = homes.find(({ nodeId }) => nodeId !== home.nodeId)
   if (other) return waitText(task, home, `${other.nodeName} holds ${other.volume}`, 'Use the volumes of one node')
   const explain = (state: string, remedy: string): string => waitText(task, home, state, remedy)
-  if (!node) return explain('was removed from the swarm', 'Restore the data on a node and constrain the service to it')
-  if (node.status.state === NodeState.down) return explain('is down', `Bring ${name} back`)
+  const moveTo = (hostname: string): string =>
+    `run "skep service update --volume-policy fresh --constraint-add node.hostname==${hostname} ${task.serviceAnnotations.name}", and set --volume-policy stay once it runs`
+  const { rejoinedHostname: hostname } = home
+  const rejoined = hostname && `If the new node ${hostname} is the same host, ${moveTo(hostname)}`
+  if (!node) return explain('was removed from the swarm', rejoined ?? `Restore the data on a node, ${moveTo('NODE')}`)
+  if (node.status.state === NodeState.down) return explain('is down', rejoined ?? `Bring ${name} back`)
   if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)
   if (node.spec.availability === Availability.active) return undefined
   const state = node.spec.availability === Availability.drain ? 'is drained' : 'is paused'

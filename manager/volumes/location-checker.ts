@@ -15,18 +15,22 @@ export interface LocationCheckerDeps extends LoopDeps {
 const checkPeriodMs = 60_000
 /** Keeps a question far below the limit of its size. */
 const namesMax = 1_000
+/** How long the record of a removed service outlives its node. The host may have joined again, with the data. */
+const withoutNodeMaxMs = 7 * 24 * 3_600_000
 
 /**
  * Asks nodes about the volumes of the records. A new record may turn out to be for a share that was created on the node.
- * The record of a removed service is deleted once the volume or its node is gone.
+ * The record of a removed service is deleted once the volume is gone, or a week after its node.
  */
 class LocationChecker implements LoopHandler {
   readonly name = 'volume location checker'
-  /** Ids of records that are unchecked or whose service may have been removed. */
+  /** Ids of records that are unchecked or whose service was removed. */
   private readonly due = new Set<string>()
   /** Nodes that have not answered yet. */
   private readonly asked = new Set<string>()
   private readonly answers: { record: VolumeLocation; kind: VolumeKind | undefined }[] = []
+  /** When this leader first saw each record without its service and its node. */
+  private withoutNodeSinceMs = new Map<string, number>()
   private readonly stopped = new AbortController()
   private areAllDue = false
   private timer: Timer | undefined
@@ -43,7 +47,6 @@ class LocationChecker implements LoopHandler {
 
   observe(change: StoreChange): void {
     if (change.table === 'volumeLocation' && change.object.kind === 'unchecked') this.due.add(change.object.id)
-    else if (change.table === 'node' || change.table === 'service') this.areAllDue ||= change.action === 'remove'
   }
 
   stop(): void {
@@ -73,8 +76,17 @@ class LocationChecker implements LoopHandler {
 
   private noteAll(tx: ReadTx): void {
     this.areAllDue = false
-    for (const record of tx.list('volumeLocation'))
-      if (record.kind === 'unchecked' || isOfRemovedService(tx, record)) this.due.add(record.id)
+    const nowMs = this.deps.clock.monotonicMs()
+    const known = this.withoutNodeSinceMs
+    this.withoutNodeSinceMs = new Map()
+    for (const record of tx.list('volumeLocation')) {
+      const isLeftOver = isOfRemovedService(tx, record)
+      if (isLeftOver && !tx.get('node', record.nodeId)) {
+        const sinceMs = known.get(record.id) ?? nowMs
+        this.withoutNodeSinceMs.set(record.id, sinceMs)
+        if (nowMs - sinceMs >= withoutNodeMaxMs) this.answers.push({ record, kind: 'missing' })
+      } else if (isLeftOver || record.kind === 'unchecked') this.due.add(record.id)
+    }
   }
 
   private askNodes(view: ReadTx): void {
@@ -86,8 +98,7 @@ class LocationChecker implements LoopHandler {
       this.due.delete(id)
       if (!record) continue
       const node = view.get('node', record.nodeId)
-      if (!node) this.answers.push({ record, kind: 'missing' })
-      else if (node.status.state === NodeState.ready && runsAtLeast(node, volumeLocationsSince)) {
+      if (node?.status.state === NodeState.ready && runsAtLeast(node, volumeLocationsSince)) {
         others.push(record)
         byNode.set(node.id, others)
       }

@@ -4,14 +4,21 @@ import { NodeRole, nodeName } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { volumeLocationId, volumeLocationsSince } from '#model/volume-location.js'
+import { volumeLocationId, volumeLocationsSince, type VolumeLocation } from '#model/volume-location.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
 import { batch } from '../store/batch.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import type { Steps } from '../store/steps.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { boundVolumes, hasStarted, lastStarted, ownLocation } from '../store/volume-homes.js'
+import {
+  boundVolumes,
+  hasStarted,
+  holdersMax,
+  isOfReplicatedService,
+  lastStarted,
+  ownLocation,
+} from '../store/volume-homes.js'
 
 /**
  * Records on which node services use their local volumes. It reads that from the tasks, so services that 0.1.0 stored
@@ -60,11 +67,17 @@ class LocationRecorder implements LoopHandler {
     if (this.due.size === 0 || this.isBlocked) return
     this.isBlocked = managersBefore(store.view(), volumeLocationsSince).length > 0
     if (this.isBlocked) return
-    const slots = [...this.due].flatMap(([serviceId, some]) => [...some].map((slot) => ({ serviceId, slot })))
+    const slots = [...this.due].flatMap(([serviceId, some]) => {
+      const service = store.view().get('service', serviceId)
+      // Right after scaling down, an only replica may have thousands of slots. One look covers them all.
+      return (service && isSingle(service) ? [undefined] : [...some]).map((slot) => ({ serviceId, slot }))
+    })
     this.due.clear()
     await batch(store, slots, (tx, { serviceId, slot }) => {
       const service = tx.get('service', serviceId)
-      if (service) recordSlot(tx, service, slot)
+      // If it was scaled meanwhile, that change makes it due again.
+      if (service && isSingle(service) === (slot === undefined))
+        recordUses(tx, service, slot === undefined ? tx.tasksByService(serviceId) : tx.tasksBySlot(serviceId, slot))
     })
   }
 
@@ -80,10 +93,13 @@ class LocationRecorder implements LoopHandler {
   }
 }
 
-function recordSlot(tx: WriteTx, service: Service, slot: number): void {
-  const isSingle = (slotCountOf(service.spec) ?? 0) <= 1
+function isSingle({ spec }: Service): boolean {
+  return (slotCountOf(spec) ?? 0) <= 1
+}
+
+function recordUses(tx: WriteTx, service: Service, candidates: readonly Task[]): void {
   const users = new Map<string, { volume: LocalVolume; tasks: Task[] }>()
-  for (const task of isSingle ? tx.tasksByService(service.id) : tx.tasksBySlot(service.id, slot)) {
+  for (const task of candidates) {
     // Slots that are being removed by scaling down must not be taken for the one that stays.
     if (task.nodeId === '' || task.desiredState === TaskState.remove) continue
     for (const volume of boundVolumes(tx, service, task)) {
@@ -95,12 +111,12 @@ function recordSlot(tx: WriteTx, service: Service, slot: number): void {
   for (const { volume, tasks } of users.values()) {
     const wantedSlots = new Set(tasks.filter(isRunningOrAboutTo).map((task) => task.slot))
     const last = wantedSlots.size <= 1 ? lastStarted(tasks) : undefined
-    if (last) recordUse(tx, service, volume.name, last)
+    if (last) recordUse(tx, service, volume, last)
   }
 }
 
 /** A record follows the data: to a task that was allowed to start on another node. */
-function recordUse(tx: WriteTx, service: Service, volume: string, task: Task): void {
+function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: LocalVolume, task: Task): void {
   const id = volumeLocationId(volume, service.spec.name)
   const old = tx.get('volumeLocation', id)
   const own = ownLocation(tx, service, volume)
@@ -117,6 +133,19 @@ function recordUse(tx: WriteTx, service: Service, volume: string, task: Task): v
   useRelease(tx, volumeLocationsSince, 'recording where volumes are')
   if (old) tx.update('volumeLocation', { ...location, meta: old.meta })
   else tx.create('volumeLocation', location)
+  if (old && old.nodeId !== task.nodeId && !readOnly && service.spec.mode.kind === 'replicated')
+    moveFollowers(tx, old, location)
+}
+
+/** Jobs and removed services that used the volume on the node which a service has left must not lead back to the old copy. */
+function moveFollowers(
+  tx: WriteTx,
+  from: VolumeLocation,
+  { nodeId, nodeName: name }: Pick<VolumeLocation, 'nodeId' | 'nodeName'>,
+): void {
+  for (const record of tx.byIdPrefix('volumeLocation', volumeLocationId(from.volume), holdersMax))
+    if (record.nodeId === from.nodeId && !isOfReplicatedService(tx, record))
+      tx.update('volumeLocation', { ...record, nodeId, nodeName: name, kind: 'unchecked' })
 }
 
 function isRunningOrAboutTo({ desiredState, status }: Task): boolean {

@@ -85,7 +85,7 @@ export interface Control {
    * Sentences about the local volumes of a service, or about those that a node holds: data that is at risk, and tasks
    * that wait. A leader of 0.1.0 throws `unsupported`.
    */
-  volumeWarnings(about: { serviceId?: string; nodeId?: string }): Promise<string[]>
+  volumeWarnings(about: { serviceId?: string; nodeId?: string; onlyWaits?: boolean }): Promise<string[]>
 
   /** Changes of the whole cluster from now on, until the signal is aborted. For events and progress. */
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>

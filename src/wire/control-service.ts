@@ -103,7 +103,7 @@ export const controlService = service('Control', {
   plan: unary(codec<ChangeRequest>(skep.v1.ChangeRequest), codec<ChangePlan>(skep.v1.ChangePlan), managers, readOnly),
 
   volumeWarnings: unary(
-    codec<{ serviceId?: string; nodeId?: string }>(skep.v1.VolumeWarningsRequest),
+    codec<{ serviceId?: string; nodeId?: string; onlyWaits?: boolean }>(skep.v1.VolumeWarningsRequest),
     codec<{ warnings: string[] }>(skep.v1.VolumeWarningsResponse),
     managers,
     readOnly,

@@ -90,7 +90,7 @@ function serviceHandlers(deps: Deps) {
     const auth = givenAuth(exchange.headers) ?? known?.task.container?.registryAuth
     const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service.spec)
     const updated = await control.updateService(service.id, version, wanted, rollback === 'previous')
-    if (!deepEqual(service.spec, updated.spec)) warnings.push(...(await volumeWarningsOf(control, updated)))
+    warnings.push(...(await volumeWarningsOf(control, updated, deepEqual(service.spec, updated.spec))))
     exchange.json(200, { Warnings: warnings })
   }
 

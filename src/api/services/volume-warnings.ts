@@ -4,12 +4,20 @@ import { localVolumeMounts } from '#model/local-volumes.js'
 import type { Service } from '#model/service.js'
 import { volumeLocationsSince } from '#model/volume-location.js'
 
-/** The warnings for a service that was just written. The write has succeeded, so a failure is a warning too. */
-export async function volumeWarningsOf(control: Control, { id, spec }: Service): Promise<string[]> {
+/**
+ * The warnings for a service that was just written. The write has succeeded, so a failure is a warning too. Of a service
+ * that is unchanged, they only say that it waits for its volume.
+ */
+export async function volumeWarningsOf(
+  control: Control,
+  { id, spec }: Service,
+  isUnchanged = false,
+): Promise<string[]> {
   if (localVolumeMounts(spec.task).length === 0) return []
   try {
-    return await control.volumeWarnings({ serviceId: id })
+    return await control.volumeWarnings({ serviceId: id, onlyWaits: isUnchanged })
   } catch (thrown) {
+    if (isUnchanged) return []
     if (kindOf(thrown) !== ErrorKind.unsupported)
       return [`cannot check the volumes of ${spec.name}: see "skep service ps ${spec.name}"`]
     return [

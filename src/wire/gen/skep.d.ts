@@ -7526,6 +7526,9 @@ export namespace skep {
             /** VolumeWarningsRequest nodeId. */
             nodeId?: (string|null);
 
+            /** VolumeWarningsRequest onlyWaits. */
+            onlyWaits?: (boolean|null);
+
             /**
              * Creates a new VolumeWarningsRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -7563,6 +7566,9 @@ export namespace skep {
 
                 /** VolumeWarningsRequest nodeId */
                 nodeId?: (string|null);
+
+                /** VolumeWarningsRequest onlyWaits */
+                onlyWaits?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

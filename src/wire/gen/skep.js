@@ -11641,6 +11641,7 @@ export const skep = $root.skep = (() => {
 
             VolumeWarningsRequest.prototype.serviceId = null;
             VolumeWarningsRequest.prototype.nodeId = null;
+            VolumeWarningsRequest.prototype.onlyWaits = null;
 
             let $oneOfFields;
 
@@ -11653,6 +11654,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(VolumeWarningsRequest.prototype, "_nodeId", {
                 get: $util.oneOfGetter($oneOfFields = ["nodeId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeWarningsRequest.prototype, "_onlyWaits", {
+                get: $util.oneOfGetter($oneOfFields = ["onlyWaits"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -11671,6 +11678,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(10).string(message.serviceId);
                 if (message.nodeId != null)
                     writer.uint32(18).string(message.nodeId);
+                if (message.onlyWaits != null)
+                    writer.uint32(24).bool(message.onlyWaits);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -11716,6 +11725,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.nodeId = reader.stringVerify();
                             message._nodeId = "nodeId";
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            message.onlyWaits = reader.bool();
+                            message._onlyWaits = "onlyWaits";
                             continue;
                         }
                     }

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import { holdersMax } from '#manager/store/volume-homes.js'
 import { locationCheckerLoop } from '#manager/volumes/location-checker.js'
 import type { MountSpec } from '#model/container-spec.js'
 import type { Control } from '#model/control.js'
@@ -7,7 +8,7 @@ import type { Node } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { VolumeKind } from '#model/volume-location.js'
-import { TestManager } from '#test/support/manager-loops.js'
+import { TestManager, testNode } from '#test/support/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import { controlFixture, refused } from '../control/fixture.js'
 
@@ -40,6 +41,7 @@ function withVolume(
 
 const replicas = (count: number): Settings => ({ mode: { kind: 'replicated', replicas: count } })
 const fresh: Settings = { labels: { 'skep.volume-policy': 'fresh' } }
+const job: Settings = { mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 } }
 const perSlot: Settings = { source: 'data-{{.Task.Slot}}' }
 
 describe('a service with a local volume', () => {
@@ -176,6 +178,69 @@ describe('a service with a local volume', () => {
       errorOf('db') ?? '',
       /n1 holds its volume data, but cannot take it: scheduling constraints not satisfied/,
     )
+    assert.match(await warningsOf('db'), /n1 holds its volume data, but does not meet its constraints/)
+  })
+
+  it('does not return to the old copy after a move, under an earlier name, a new one, or as a job', async () => {
+    await deploy('first', { on: 'n1' })
+    await control.removeService('first')
+    await deploy('second')
+    await deploy('backup', job)
+    await deploy('second', { ...fresh, on: 'n2' })
+    await deploy('second', { on: 'n2' })
+    for (const name of ['second', 'backup']) await control.removeService(name)
+    await crowd('n2')
+    for (const [name, settings] of [['backup', job], ['first'], ['third']] as const) {
+      await deploy(name, settings)
+      assert.deepEqual(nodesOf(name), ['n2'], name)
+      await control.removeService(name)
+    }
+  })
+
+  it('takes the newest copy that removed services have left, unless one of them had its name', async () => {
+    for (const [name, on] of Object.entries({ a: 'n1', b: 'n2', c: 'n3' })) await deploy(name, { on })
+    for (const name of ['a', 'b', 'c']) await control.removeService(name)
+    await deploy('d')
+    await deploy('b')
+    assert.deepEqual([nodeOf('d'), nodeOf('b')], ['n3', 'n2'])
+  })
+
+  it('finds its record among those of very many services with a volume of that name', async () => {
+    await deploy('z', { on: 'n2' })
+    await control.removeService('z')
+    await Promise.all(
+      Array.from({ length: holdersMax }, (_, at) => control.createService(withVolume(`a${at}`, { on: 'n1' }))),
+    )
+    await settle()
+    await deploy('z')
+    assert.deepEqual(nodesOf('z'), ['n2'])
+  })
+
+  it('warns if its constraints exclude the node on which a job has filled the volume', async () => {
+    await deploy('init', { ...job, on: 'n1' })
+    const services = [withVolume('db', { on: 'n2' })]
+    const { changes } = await control.plan({ secrets: [], configs: [], networks: [], services, removedServices: [] })
+    assert.match(changes[0]?.warnings.join() ?? '', /^db starts without the data of the volume data, which is on n1/)
+  })
+
+  it('names the commands that take it to a host that has joined again', async () => {
+    await deploy('db', { on: 'n1' })
+    await setState('n1', 'down')
+    await manager.store.update((tx) => tx.create('node', { ...testNode('n1'), id: testNode('again').id }))
+    await settle()
+    const remedy = /If the new node n1 is the same host, run ".* fresh --constraint-add node.hostname==n1 db"/
+    assert.match(errorOf('db') ?? '', remedy)
+    await control.removeNode(testNode('n1').id, true)
+    await settle()
+    assert.match(errorOf('db') ?? '', remedy)
+  })
+
+  it('can be asked for its waits alone', async () => {
+    await deploy('db', { ...replicas(2), source: 'shared' })
+    assert.deepEqual(await control.volumeWarnings({ serviceId: idOf('db'), onlyWaits: true }), [])
+    await deploy('one')
+    await setAvailability(nodeOf('one'), 'drain')
+    assert.equal((await control.volumeWarnings({ serviceId: idOf('one'), onlyWaits: true })).length, 1)
   })
 
   it('keeps each slot with a volume of its own on its node, and scales down from the highest slot', async () => {
@@ -224,7 +289,6 @@ describe('a service with a local volume', () => {
   })
 
   it('shares a node with the services and jobs that use the same volume, also if they are created together', async () => {
-    const job: Settings = { mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 } }
     await Promise.all(
       [withVolume('app'), withVolume('web'), withVolume('backup', job)].map((spec) => control.createService(spec)),
     )
@@ -352,13 +416,19 @@ describe('a service with a local volume', () => {
       assert.deepEqual(records(), [])
     })
 
-    it('loses its record once both it and its node are removed', async () => {
+    it('waits for its removed node also when it is created again, until a week after its own removal', async () => {
       await deploy('db', { on: 'n1' })
       await control.removeNode('n1', true)
       await settle()
       assert.deepEqual(records(), ['data/db n1'])
+      for (const settings of [{}, { on: 'n2' }]) {
+        await control.removeService('db')
+        await manager.pass(130_000, 10_000)
+        await deploy('db', settings)
+        assert.match(errorOf('db') ?? '', /n1 holds its volume data, but was removed from the swarm/)
+      }
       await control.removeService('db')
-      await settle()
+      await manager.pass(8 * 24 * 3_600_000, 12 * 3_600_000)
       assert.deepEqual(records(), [])
     })
   })
