@@ -1,8 +1,9 @@
 import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
-import { restartsWithoutManager, stopsOnDisconnect } from './cut-off-node.js'
+import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
 import { live, shortLife, shortSeeds } from './life.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
+import { allocatesAtNewLeader } from './reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from './slow-stops.js'
 
 describe('a simulated swarm', () => {
@@ -20,6 +21,10 @@ describe('a simulated swarm', () => {
   it('starts a task that follows a label only after the old one has stopped', followsLabel)
 
   it('fills a slot again only after its last task has stopped on another node', scalesDownAndUp)
+
+  it('lets released addresses rest under the next leader', allocatesAtNewLeader)
+
+  it('opens a volume only after its old task has stopped, on a node that returns', returnsWithVolume)
 
   it('stops a task with --stop-on-disconnect before it runs elsewhere', stopsOnDisconnect)
 

@@ -1,4 +1,5 @@
 import { must } from '#base/assert.js'
+import type { ContainerSpec } from '#model/container-spec.js'
 import type { RestartPolicy } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
@@ -7,7 +8,7 @@ import type { SimHost } from './host.js'
 
 /** Runs a service of one task on a worker, cuts that worker off, and goes on with `story`. */
 async function cutOff(
-  { labels = {}, restart }: { labels?: Record<string, string>; restart?: RestartPolicy },
+  { restart, ...over }: Partial<ContainerSpec> & { restart?: RestartPolicy },
   story: (cluster: SimCluster, host: SimHost, runsOn: () => string) => Promise<void>,
 ): Promise<void> {
   const cluster = new SimCluster(1)
@@ -15,7 +16,7 @@ async function cutOff(
   try {
     await cluster.found(1, 2)
     const placement = { constraints: ['node.role==worker'], preferences: [], maxReplicas: 0, platforms: [] }
-    const container = containerSpec({ image: 'stubborn:1', labels })
+    const container = containerSpec({ image: 'stubborn:1', ...over })
     const task = taskSpec({ container, placement, ...(restart && { restart }) })
     void cluster.leader?.control.createService(serviceSpec('db', { task }))
     await cluster.until('the task runs', 10_000, () => runsOn() !== '')
@@ -30,6 +31,21 @@ async function cutOff(
   } finally {
     cluster.end()
   }
+}
+
+/** The node is found down, and returns. Throws if the next task opens the volume before the old one has stopped. */
+export function returnsWithVolume(): Promise<void> {
+  const mounts: ContainerSpec['mounts'] = [
+    { type: 'volume', source: 'db', target: '/data', readOnly: false, consistency: '' },
+  ]
+  return cutOff({ mounts }, async (cluster, host) => {
+    const [old] = cluster.containers.all
+    await cluster.run(20_000)
+    cluster.wire.heal()
+    await cluster.until('the next task runs', 60_000, () =>
+      cluster.containers.all.some((one) => one !== old && one.host === host.name),
+    )
+  })
 }
 
 /** The cut lasts, and the daemon is killed during it. Throws unless the task stops before it runs elsewhere. */

@@ -18,7 +18,7 @@ export interface LifeOptions {
 export const turnsDefault = 20
 
 /** The seeds of the ordinary tests. Each finds one of the planted faults sooner than the others do. */
-export const shortSeeds: readonly number[] = [3, 5, 6, 7, 10, 11, 12, 15, 18, 19, 20, 21, 30, 32, 66]
+export const shortSeeds: readonly number[] = [3, 5, 6, 7, 10, 11, 12, 15, 18, 19, 20, 21, 30, 115, 123]
 
 /** For planted faults that none of those finds, after a change of the program. */
 export const spareSeeds: readonly number[] = Array.from({ length: 60 }, (_, i) => 100 + i)

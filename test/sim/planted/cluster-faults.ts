@@ -37,9 +37,10 @@ import type { Task } from '#model/task.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/dispatcher-service.js'
-import { restartsWithoutManager, stopsOnDisconnect } from '../cluster/cut-off-node.js'
+import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
+import { allocatesAtNewLeader } from '../cluster/reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from '../cluster/slow-stops.js'
 import { replaced, type PlantedFault } from './fault.js'
 
@@ -95,12 +96,12 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a new leader forgets which addresses tasks have',
     plant: () => replaced(Allocations.prototype, 'restoreAttachment', nothing),
-    check: life(18),
+    check: life(5),
   },
   {
     name: 'a port is published by two services',
     plant: () => replaced(PortSpace.prototype, 'choose', () => () => 30_000),
-    check: life(3),
+    check: life(123),
   },
   {
     name: 'two networks have one VXLAN identifier',
@@ -137,12 +138,12 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'what tasks reserve is not counted',
     plant: () => replaced(NodeInfo.prototype, 'reserve', nothing),
-    check: life(21),
+    check: life(5),
   },
   {
     name: 'a device is given to two tasks',
     plant: () => replaced(GenericPool.prototype, 'take', nothing),
-    check: life(5),
+    check: life(6),
   },
   {
     name: 'a drained node gets new tasks',
@@ -157,7 +158,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'two tasks publish one port of a host',
     plant: () => replaced(hostPortFilter, 'prepare', nothing),
-    check: life(12),
+    check: life(3),
   },
   {
     name: 'a replacement that waits is never started',
@@ -195,7 +196,7 @@ export const clusterFaults: readonly PlantedFault[] = [
       ]
       return () => removals.forEach((remove) => remove())
     },
-    check: life(32),
+    check: life(115),
   },
   {
     name: 'an agent does not come back after its session broke',
@@ -250,7 +251,7 @@ export const clusterFaults: readonly PlantedFault[] = [
             if (change.change.action !== 'remove') original.call(this, change)
           },
       ),
-    check: life(18),
+    check: life(6),
   },
   {
     name: 'a leader answers reads without asking whether it still leads',
@@ -274,7 +275,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a new leader forgets which addresses rest',
     plant: () => replaced(ReleasedAddresses.prototype, 'resting', () => () => []),
-    check: life(66),
+    check: allocatesAtNewLeader,
   },
   {
     name: 'a task arrives without its secrets',
@@ -297,12 +298,12 @@ export const clusterFaults: readonly PlantedFault[] = [
             if (!isEarlierVersion(this.get(table, id)?.spec.name ?? '')) original.call(this, table, id)
           },
       ),
-    check: life(7),
+    check: life(5),
   },
   {
     name: 'a task is placed without regard to its volume',
     plant: () => replaced(VolumeHomes.prototype, 'of', () => () => []),
-    check: life(3),
+    check: life(6),
   },
   {
     name: 'a task starts on a volume that a stopping task still has',
@@ -316,7 +317,7 @@ export const clusterFaults: readonly PlantedFault[] = [
             return obstacle?.includes('volume') ? undefined : obstacle
           },
       ),
-    check: life(10),
+    check: returnsWithVolume,
   },
   {
     name: 'a slot is filled again while its last task still stops on another node',
