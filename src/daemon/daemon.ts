@@ -44,7 +44,9 @@ import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { reload } from './reload.js'
 import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
+import { volumeDriverQuestion } from '#model/volume-driver.js'
 import { volumeKindsQuestion } from '#model/volume-location.js'
+import { answerVolumeDriver } from '#node/volume-drivers.js'
 import { answerVolumeKinds } from '#node/volume-kinds.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { SwarmNode } from '#node/swarm-node.js'
@@ -149,6 +151,7 @@ export async function startDaemon(
       rng,
     })
     agent.questions.set('trace', (body) => view.answerTrace(body))
+    agent.questions.set(volumeDriverQuestion, (body) => answerVolumeDriver(parts.volumes, body))
     agent.questions.set(volumeKindsQuestion, (body) => answerVolumeKinds(parts.volumes, body))
     const doctor = new Doctor({ config, parts, tools, swarm, clock })
     for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)

@@ -4,7 +4,7 @@ import { withIsolationOf } from './isolation.js'
 import { withKeptDigest } from './kept-digest.js'
 import { volumeOptionWarnings } from './volume-options.js'
 
-export type CompletionDeps = Pick<ApiDeps, 'images' | 'volumes' | 'clock'>
+export type CompletionDeps = Pick<ApiDeps, 'images' | 'swarm' | 'clock'>
 
 /**
  * The spec that the managers get for the one that a client has sent, with warnings for the client. Plans and changes both

@@ -1,46 +1,65 @@
 import { withTimeout } from '#base/clock.js'
-import type { MountSpec } from '#model/container-spec.js'
 import { deepEqual } from '#model/equality.js'
+import { NodeState, nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
+import { volumeDriverQuestion, type VolumeDriver } from '#model/volume-driver.js'
 import type { ApiDeps } from '../backends.js'
 
-/** A warning is not worth waiting for a volume plugin that is silent. */
-const lookUpTimeoutMs = 1_000
+type Deps = Pick<ApiDeps, 'swarm' | 'clock'>
+
+/** A warning is not worth waiting for a node that is silent. */
+const lookUpTimeoutMs = 2_000
+/** Nor is it worth a question to each of thousands of nodes. */
+const askedMax = 100
 
 /**
- * A node takes the volume that it has by a name, whatever options a mount gives. Warns of the volumes that exist with
- * other options than the spec's: those that the `stored` spec has had created, and those of this node.
+ * A node takes the volume that it has by a name, whatever options a mount gives. Warns if a spec brings options for a
+ * volume that exists with others: by what the nodes say, or else by the `stored` spec.
  */
-export async function volumeOptionWarnings(
-  { volumes, clock }: Pick<ApiDeps, 'volumes' | 'clock'>,
-  spec: ServiceSpec,
-  stored?: ServiceSpec,
-): Promise<string[]> {
+export async function volumeOptionWarnings(deps: Deps, spec: ServiceSpec, stored?: ServiceSpec): Promise<string[]> {
   const before = driversOf(stored)
-  const warnings: string[] = []
-  for (const [name, wanted] of driversOf(spec)) {
-    let present = before.get(name)
-    if (!present && !deepEqual(wanted, driverOf(undefined))) {
-      const lookUp = withTimeout(clock, lookUpTimeoutMs, volumes.inspect(name), () => new Error('no answer'))
-      const found = await lookUp.catch(() => undefined)
-      present = found && driverOf({ name: found.Driver ?? '', options: found.Options ?? {} })
-    }
-    if (present && !deepEqual(present, wanted))
-      warnings.push(
-        `the volume ${name} keeps its driver and options on each node that has it already, so tasks of ${spec.name} do not get the new ones there: give the volume a new name, or remove it on those nodes`,
-      )
+  const check = async ([name, wanted]: [string, VolumeDriver]): Promise<string[]> => {
+    // A new mount without options takes any volume.
+    if (deepEqual(before.get(name) ?? driverOf(undefined), wanted)) return []
+    const { others, areAllKnown } = await findOtherDrivers(deps, name, wanted)
+    // Nodes know the volumes of a template by other names.
+    const isCertain = areAllKnown && !name.includes('{{')
+    if (others.length === 0 && (isCertain || !before.has(name))) return []
+    const where = others.length > 0 ? ` (${others.join(', ')})` : ''
+    return [
+      `the volume ${name} keeps its driver and options on each node that has it already${where}, so tasks of ${spec.name} do not get the new ones there: give the volume a new name, or remove it on those nodes`,
+    ]
   }
-  return warnings
+  return (await Promise.all([...driversOf(spec)].map(check))).flat()
 }
 
-type Driver = NonNullable<NonNullable<MountSpec['volume']>['driver']>
+/** The names of the nodes that have the volume with another driver or other options, and whether every node has answered. */
+async function findOtherDrivers(
+  { swarm, clock }: Deps,
+  volume: string,
+  wanted: VolumeDriver,
+): Promise<{ others: string[]; areAllKnown: boolean }> {
+  const control = swarm.control()
+  const nodes = await control.listNodes()
+  const asked = nodes.filter(({ status }) => status.state === NodeState.ready).slice(0, askedMax)
+  const answers = await Promise.allSettled(
+    asked.map(async (node) => {
+      const question = control.askNode(node.id, volumeDriverQuestion, Buffer.from(volume))
+      const answer = await withTimeout(clock, lookUpTimeoutMs, question, () => new Error('no answer'))
+      const found = JSON.parse(Buffer.from(answer).toString('utf8')) as VolumeDriver | null
+      return found && !deepEqual(driverOf(found), wanted) ? [nodeName(node)] : []
+    }),
+  )
+  const known = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
+  return { others: known.flat().sort(), areAllKnown: known.length === nodes.length }
+}
 
 /** The drivers of the spec's named volumes. */
-function driversOf(spec: ServiceSpec | undefined): Map<string, Driver> {
+function driversOf(spec: ServiceSpec | undefined): Map<string, VolumeDriver> {
   const named = (spec?.task.container?.mounts ?? []).filter(({ type, source }) => type === 'volume' && source !== '')
   return new Map(named.map(({ source, volume }) => [source, driverOf(volume?.driver)]))
 }
 
-function driverOf(driver: Driver | undefined): Driver {
+function driverOf(driver: VolumeDriver | undefined): VolumeDriver {
   return { name: driver?.name.replace(/:latest$/, '') || 'local', options: driver?.options ?? {} }
 }

@@ -3,6 +3,8 @@ import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { volumeDriverQuestion } from '#model/volume-driver.js'
+import { answerVolumeDriver } from '#node/volume-drivers.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -157,17 +159,28 @@ describe('a deployment', () => {
     assert.match((await plan(file(2)))[0] ?? '', /^app: goes on with its update: replaces \d task/)
   })
 
-  it('warns that a volume keeps its options, also after the stack was removed', async () => {
+  describe('with other options for a volume', () => {
     const file = (place: string): string => `services: {app: {image: "x:1", volumes: ["data:/data"]}}
 volumes: {data: {driver_opts: {type: none, o: bind, device: ${place}}}}`
     const warning = /the volume shop_data keeps its driver and options on each node that has it already/
-    assert.equal((await deploy(file('/old'))).stderr, '')
-    assert.match((await plan(file('/new'))).join('\n'), warning)
-    assert.match((await deploy(file('/new'))).stderr, warning)
-    await run('stack rm shop')
-    await daemon.backends.volumes.create({ Name: 'shop_data', DriverOpts: { type: 'none', o: 'bind', device: '/old' } })
-    assert.doesNotMatch((await plan(file('/old'))).join('\n'), warning)
-    assert.match((await deploy(file('/new'))).stderr, warning)
+
+    it('warns by the spec before if the nodes do not answer', async () => {
+      assert.equal((await deploy(file('/old'))).stderr, '')
+      assert.match((await plan(file('/new'))).join('\n'), warning)
+      assert.match((await deploy(file('/new'))).stderr, warning)
+    })
+
+    it('names the nodes that have the volume with others, also after the stack was removed', async () => {
+      const Options = { type: 'none', o: 'bind', device: '/old' }
+      daemon.control.askNode = async (nodeId, kind, body) => {
+        assert.equal(kind, volumeDriverQuestion)
+        const has = (name: string): boolean => nodeId === 'n2' && name === 'shop_data'
+        return answerVolumeDriver({ has, inspect: async () => ({ Driver: 'local', Options }) }, body)
+      }
+      assert.match((await plan(file('/new'))).join('\n'), /has it already \(n2\), so/)
+      assert.match((await deploy(file('/new'))).stderr, warning)
+      assert.equal((await deploy(file('/old'))).stderr, '')
+    })
   })
 
   it('of one service goes on only with the plan that was shown', async () => {
