@@ -20,7 +20,7 @@ import {
   texts,
   type Kind,
 } from './schema/kinds.js'
-import { field, message, optional, part, type ModelOf } from './schema/message.js'
+import { field, message, optional, part, stored, type ModelOf } from './schema/message.js'
 
 /** When a task that ended is restarted in its slot. */
 export const RestartCondition = { none: 'none', onFailure: 'on-failure', any: 'any' } as const
@@ -298,6 +298,10 @@ export const serviceSpec = message('ServiceSpec', {
   endpoint: optional(8, 'EndpointSpec', endpointSpec),
   /** What has to happen before the tasks of this spec start. A change of it replaces no task. */
   before: part(9, 'Skep', startSettings),
+  /** The client sent `Privileges` with nothing in it. Only answers depend on this, so older managers may lose it. */
+  hasEmptyPrivileges: stored(10, flag),
+  /** The client set one of `Limits` and `Reservations`, and left the other out. Only answers depend on this too. */
+  omitsEmptyResources: stored(11, flag),
 })
 export interface ServiceSpec extends ModelOf<typeof serviceSpec.fields> {}
 

@@ -3,13 +3,13 @@ import { ErrorKind, kindOf, StatusError } from '#base/errors.js'
 import { encodeChangePlan, type ChangeRequest } from '#model/change-plan.js'
 import { fieldReader, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
-import { serviceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
 import { decodeNetworkSpec } from '../networks/encode.js'
 import { createBody } from '../networks/shape.js'
 import { givenAuth, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
+import { decodeServiceSpec } from '../services/empty-objects.js'
 
 const changeRequest: Check<ChangeRequest> = (value, path) => {
   const given = fieldReader([
@@ -27,7 +27,7 @@ const changeRequest: Check<ChangeRequest> = (value, path) => {
     secrets: list('Secrets', secretSpec.fromJson),
     configs: list('Configs', configSpec.fromJson),
     networks: list('Networks', createBody).map(decodeNetworkSpec),
-    services: list('Services', serviceSpec.fromJson).map((spec) =>
+    services: list('Services', decodeServiceSpec).map((spec) =>
       withAuth(spec, givenAuth({ 'x-registry-auth': own(auth, spec.name) })),
     ),
     removedServices: list('RemovedServices', text),

@@ -2,24 +2,17 @@ import { rfc3339 } from '#base/clock.js'
 import type { ServiceTaskCounts } from '#model/control.js'
 import { defaultRestartPolicy, defaultUpdateConfig, defaults } from '#model/defaults.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import {
-  endpointSpec,
-  portConfig,
-  serviceSpec,
-  type Service,
-  type ServiceSpec,
-  type UpdateStatus,
-} from '#model/service.js'
+import { endpointSpec, portConfig, type Service, type ServiceSpec, type UpdateStatus } from '#model/service.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
-import { encodeTaskSpec } from '../tasks/encode-spec.js'
+import { encodeServiceSpec } from './empty-objects.js'
 
 /** A service as the Engine API has it. `counts` adds `ServiceStatus`. */
 export function encodeService(service: Service, counts?: ServiceTaskCounts): SwarmService {
   const { endpoint, updateStatus, jobStatus } = service
   return {
     ...encodeMeta(service.id, service.meta),
-    Spec: encodeSpec(service.spec),
-    ...(service.previousSpec && { PreviousSpec: encodeSpec(service.previousSpec) }),
+    Spec: encodeServiceSpec(service.spec),
+    ...(service.previousSpec && { PreviousSpec: encodeServiceSpec(service.previousSpec) }),
     Endpoint: endpoint
       ? {
           Spec: endpointSpec.toJson(endpoint.spec),
@@ -37,10 +30,6 @@ export function encodeService(service: Service, counts?: ServiceTaskCounts): Swa
       ServiceStatus: { RunningTasks: counts.running, DesiredTasks: counts.desired, CompletedTasks: counts.completed },
     }),
   }
-}
-
-function encodeSpec(spec: ServiceSpec): NonNullable<SwarmService['Spec']> {
-  return { ...serviceSpec.toJson(spec), TaskTemplate: encodeTaskSpec(spec.task, spec.labels) }
 }
 
 /** The spec with defaults for missing values: `insertDefaults=true`. */

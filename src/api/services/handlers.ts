@@ -1,11 +1,12 @@
 import { invalid } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
-import { serviceSpec, type Service } from '#model/service.js'
+import type { Service } from '#model/service.js'
 import type { Filters } from '../filters.js'
 import { givenAuth, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
 import { completeSpec, type CompletionDeps } from './completed-spec.js'
+import { decodeServiceSpec } from './empty-objects.js'
 import { encodeService, withDefaults } from './encode.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
@@ -62,7 +63,7 @@ function serviceHandlers(deps: Deps) {
 
   const create: Handler = async (exchange) => {
     const control = swarm.control()
-    const sent = withAuth(await exchange.readJson(serviceSpec.fromJson), givenAuth(exchange.headers))
+    const sent = withAuth(await exchange.readJson(decodeServiceSpec), givenAuth(exchange.headers))
     const { spec, warnings } = await completeSpec(deps, sent, undefined)
     const created = await control.createService(spec.name === '' ? { ...spec, name: randomName() } : spec)
     warnings.push(...(await volumeWarningsOf(control, created)))
@@ -82,7 +83,7 @@ function serviceHandlers(deps: Deps) {
       throw invalid(`unsupported registryAuthFrom ${authFrom}: use "spec" or "previous-spec"`)
     }
     const control = swarm.control()
-    const spec = await exchange.readJson(serviceSpec.fromJson)
+    const spec = await exchange.readJson(decodeServiceSpec)
     const service = await control.getService(exchange.param('id'))
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
     // Without new credentials, the service keeps its own.

@@ -6498,6 +6498,12 @@ export namespace skep {
             /** ServiceSpec before. */
             before?: (skep.v1.StartSettings.$Properties|null);
 
+            /** ServiceSpec hasEmptyPrivileges. */
+            hasEmptyPrivileges?: (boolean|null);
+
+            /** ServiceSpec omitsEmptyResources. */
+            omitsEmptyResources?: (boolean|null);
+
             /**
              * Creates a new ServiceSpec instance using the specified properties.
              * @param [properties] Properties to set
@@ -6556,6 +6562,12 @@ export namespace skep {
 
                 /** ServiceSpec before */
                 before?: (skep.v1.StartSettings.$Properties|null);
+
+                /** ServiceSpec hasEmptyPrivileges */
+                hasEmptyPrivileges?: (boolean|null);
+
+                /** ServiceSpec omitsEmptyResources */
+                omitsEmptyResources?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

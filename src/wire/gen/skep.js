@@ -10025,6 +10025,22 @@ export const skep = $root.skep = (() => {
             ServiceSpec.prototype.networks = $util.emptyArray;
             ServiceSpec.prototype.endpoint = null;
             ServiceSpec.prototype.before = null;
+            ServiceSpec.prototype.hasEmptyPrivileges = null;
+            ServiceSpec.prototype.omitsEmptyResources = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ServiceSpec.prototype, "_hasEmptyPrivileges", {
+                get: $util.oneOfGetter($oneOfFields = ["hasEmptyPrivileges"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(ServiceSpec.prototype, "_omitsEmptyResources", {
+                get: $util.oneOfGetter($oneOfFields = ["omitsEmptyResources"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             ServiceSpec.create = function(properties) {
                 return new ServiceSpec(properties);
@@ -10057,6 +10073,10 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.EndpointSpec.encode(message.endpoint, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.before != null)
                     $root.skep.v1.StartSettings.encode(message.before, writer.uint32(74).fork(), _depth + 1).ldelim();
+                if (message.hasEmptyPrivileges != null)
+                    writer.uint32(80).bool(message.hasEmptyPrivileges);
+                if (message.omitsEmptyResources != null)
+                    writer.uint32(88).bool(message.omitsEmptyResources);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10177,6 +10197,20 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.before = $root.skep.v1.StartSettings.decode(reader, reader.size(), $undefined, _depth + 1, message.before);
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 0)
+                                break;
+                            message.hasEmptyPrivileges = reader.bool();
+                            message._hasEmptyPrivileges = "hasEmptyPrivileges";
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 0)
+                                break;
+                            message.omitsEmptyResources = reader.bool();
+                            message._omitsEmptyResources = "omitsEmptyResources";
                             continue;
                         }
                     }

@@ -77,6 +77,8 @@ function createSpec(
           DNSConfig: { Nameservers: flags.dns, Search: flags['dns-search'], Options: flags['dns-option'] },
         }),
       },
+      // Docker's client sends both, so templates read them.
+      Resources: { Limits: {}, Reservations: {} },
       Placement: {
         ...(flags.constraint.length > 0 && { Constraints: flags.constraint }),
         ...(flags['placement-pref'].length > 0 && { Preferences: flags['placement-pref'].map(placementPreference) }),
@@ -89,7 +91,7 @@ function createSpec(
   if (flags['generic-resource'].length > 0) {
     spec.TaskTemplate = {
       ...spec.TaskTemplate,
-      Resources: { Reservations: { GenericResources: flags['generic-resource'].map(genericResource) } },
+      Resources: { Limits: {}, Reservations: { GenericResources: flags['generic-resource'].map(genericResource) } },
     }
   }
   applyCommonFlags(spec, flags, given)
