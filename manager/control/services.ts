@@ -9,6 +9,7 @@ import { stepForAWhile, type Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
 import { useServiceFeatures } from './features.js'
+import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
 import { checkFilesExist, checkIngress, checkPorts, checkStartOrder, withNetworks } from './service-conflicts.js'
 import { isJob, withNewSpec } from './service-change.js'
 import { validateService } from './service-validate.js'
@@ -28,11 +29,12 @@ export class ServiceControl {
     return resolve(this.deps.store.view(), 'service', ref)
   }
 
-  create(spec: ServiceSpec): Promise<Service> {
+  async create(spec: ServiceSpec): Promise<Service> {
     const { store, clock, ids } = this.deps
     const id = ids.objectId() as ServiceId
+    validateService(spec)
+    const presentVolumes = await findPresentVolumes(this.deps, { id, spec })
     return store.update((tx) => {
-      validateService(spec)
       const resolved = withNetworks(tx, spec)
       checkIngress(tx, resolved)
       checkPorts(tx, resolved, id)
@@ -46,6 +48,7 @@ export class ServiceControl {
         pendingDelete: false,
         ...(isJob(spec.mode) && { jobStatus: { jobIteration: 0, lastExecutionMs: clock.nowMs() } }),
       })
+      recordPresentVolumes(tx, presentVolumes)
       return must(tx.get('service', id), 'a created service is there')
     })
   }

@@ -1,6 +1,7 @@
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/local-volumes.js'
-import { UpdateOrder, type Service } from '#model/service.js'
+import { UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import type { Task } from '#model/task.js'
 import { volumeLocationsSince } from '#model/volume-location.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
 import { listWithReleases, managersBefore } from '../store/releases.js'
@@ -42,12 +43,28 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
     warnings.push(
       `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}: its constraints exclude that node`,
     )
+  for (const { name } of boundVolumes(tx, service, first)) {
+    const job = ownLocation(tx, service, name)
+      ? undefined
+      : tx.tasksWithLocalVolume(name).find((one) => mayStray(one, spec))
+    if (job)
+      warnings.push(
+        `the job ${job.serviceAnnotations.name} may fill the volume ${name} on another node than that of ${spec.name}: give it the same constraints`,
+      )
+  }
   const older = boundVolumes(tx, service, first).length > 0 ? managersBefore(tx, volumeLocationsSince) : []
   if (older.length > 0)
     warnings.push(
       `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade ${listWithReleases(older)}`,
     )
   return warnings
+}
+
+/** Whether the task is a job's, has no node yet, and lacks a constraint of the service. It may be placed first. */
+function mayStray({ jobIteration, nodeId, desiredState, spec }: Task, { mode, task }: ServiceSpec): boolean {
+  if (mode.kind !== 'replicated' || jobIteration === undefined) return false
+  const isLacking = (constraint: string): boolean => !spec.placement?.constraints.includes(constraint)
+  return nodeId === '' && desiredState <= TaskState.complete && (task.placement?.constraints ?? []).some(isLacking)
 }
 
 /** Says which tasks of the service wait for the node with their volume, and what can be done. */

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { request } from 'node:http'
 import { json } from 'node:stream/consumers'
+import type { Control } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { FakeDaemon } from '../../support/fake-backends.js'
@@ -35,6 +36,17 @@ describe('services and tasks in the API', () => {
     assert.deepEqual(rollbacks, [])
     assert.deepEqual(await update('previous'), { Warnings: [] })
     assert.deepEqual(rollbacks, [id])
+  })
+
+  it('say that they wait for their volume, but repeat no other warning, if an update changes nothing', async () => {
+    const { theControl: control } = daemon.deps.swarm
+    const volumeWarnings: Control['volumeWarnings'] = async ({ onlyWaits }) => (onlyWaits ? ['wait'] : ['risk', 'wait'])
+    Object.assign(control, { volumeWarnings })
+    const ContainerSpec = { Image: 'app:v1', Mounts: [{ Type: 'volume', Source: 'data', Target: '/data' }] }
+    for (const Warnings of [['risk', 'wait'], ['wait']]) {
+      const path = `/services/${id}/update?version=${control.services.get(id)?.meta.version}`
+      assert.deepEqual(await call('POST', path, { ...spec, TaskTemplate: { ContainerSpec } }), { Warnings })
+    }
   })
 
   it('list the tasks of a removed service only until they have ended', async () => {

@@ -6,7 +6,7 @@ import { kindOf, type ErrorKind } from '#base/errors.js'
 import { createTestStore, type TestStore } from '#test/support/memory-cluster.js'
 
 /** A control API, with its own store unless one is given. `members` are the nodes in the Raft group. */
-export function controlFixture(test: TestStore = createTestStore()) {
+export function controlFixture(test: TestStore = createTestStore(), over: Partial<ControlDeps> = {}) {
   const members = new Set<string>()
   const removable = new Set<string>()
   let minted = 0
@@ -22,6 +22,7 @@ export function controlFixture(test: TestStore = createTestStore()) {
     askNode: async (nodeId, kind, body) => Buffer.from(`${nodeId} ${kind} ${Buffer.from(body).toString()}`),
     serviceLogs: async function* () {},
     plan: (changes) => planChanges(deps, changes),
+    ...over,
   }
   const control = createControl(deps)
   return { ...test, control, members, removable }

@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import { delay } from '#base/clock.js'
+import { jobLoops } from '#manager/orchestrator/jobs/loop.js'
 import { holdersMax } from '#manager/store/volume-homes.js'
 import { locationCheckerLoop } from '#manager/volumes/location-checker.js'
 import type { MountSpec } from '#model/container-spec.js'
@@ -386,6 +388,52 @@ describe('a service with a local volume', () => {
     manager.start()
     await settle()
     assert.deepEqual(records(), ['data/db n1'])
+  })
+
+  it('warns of a job that lacks its constraints and may be placed before it', async () => {
+    await manager.stop()
+    const loop = jobLoops(manager.deps)
+    for (const one of loop) one.start()
+    await deploy('init', job)
+    await deploy('db', { on: 'n2' })
+    for (const one of loop) await one[Symbol.asyncDispose]()
+    assert.match(await warningsOf('db'), /^the job init may fill the volume data on another node than that of db/)
+  })
+
+  describe('that is older than the service', () => {
+    /** A node without an entry never answers. */
+    async function haveVolumes(byNode: Record<string, string[]>): Promise<void> {
+      for (const id of ['n1', 'n2', 'n3'])
+        await change(id, ({ description }) => ({
+          description: { ...must(description, 'it is described'), engineVersion: '0.2.0' },
+        }))
+      const askNode: Control['askNode'] = async (id, _, body, signal) => {
+        const present = byNode[id]
+        if (!present) await delay(manager.clock, 60_000, signal)
+        const names = JSON.parse(Buffer.from(body).toString()) as string[]
+        return Buffer.from(JSON.stringify(names.map((name) => (present?.includes(name) ? 'local' : 'missing'))))
+      }
+      control = controlFixture({ ...manager, cluster: manager.raft }, { askNode }).control
+    }
+
+    it('goes to the only node that has the volume, also if another does not answer', async () => {
+      await haveVolumes({ n1: [], n2: ['data'] })
+      await crowd('n2')
+      await Promise.all([control.createService(withVolume('db')), settle()])
+      assert.deepEqual(nodesOf('db'), ['n2'])
+    })
+
+    it('finds the volume of each slot', async () => {
+      await haveVolumes({ n1: ['data-3'], n2: [], n3: ['data-1', 'data-2'] })
+      await deploy('db', { ...perSlot, ...replicas(3) })
+      assert.deepEqual(nodesOf('db'), ['n3', 'n3', 'n1'])
+    })
+
+    it('is not held by a node that its constraints exclude', async () => {
+      await haveVolumes({ n1: ['data'], n2: [], n3: [] })
+      await deploy('db', { on: 'n2' })
+      assert.deepEqual(nodesOf('db'), ['n2'])
+    })
   })
 
   describe('whose node is asked about the volume', () => {

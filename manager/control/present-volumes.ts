@@ -1,0 +1,92 @@
+import { TimeLimit } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
+import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/local-volumes.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service } from '#model/service.js'
+import {
+  volumeKindsQuestion,
+  volumeLocationId,
+  volumeLocationsSince,
+  type VolumeKind,
+  type VolumeLocation,
+} from '#model/volume-location.js'
+import { volumePolicyOf } from '#model/volume-policy.js'
+import { managersBefore, useRelease } from '../store/releases.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { VolumeHomes } from '../store/volume-homes.js'
+import type { ControlDeps } from './deps.js'
+
+/*
+ * A volume may be older than its service: restored from a backup, or left by a Compose project. The swarm has no record
+ * of it, so the nodes are asked before the service's first task is placed.
+ */
+
+/** If more nodes may get the task, none is asked. */
+const nodesMax = 100
+const slotsMax = 100
+/** A node that is cut off must not hold up a deployment. */
+const answerWaitMs = 2_000
+
+type NewService = Pick<Service, 'id' | 'spec'>
+type Location = Omit<VolumeLocation, 'meta'>
+
+/** The volumes of a new service that the swarm does not know, and that exactly one of the nodes open to it has. */
+export async function findPresentVolumes(deps: ControlDeps, service: NewService): Promise<Location[]> {
+  const view = deps.store.view()
+  const volumes = unknownVolumes(view, service)
+  if (volumes.length === 0 || managersBefore(view, volumeLocationsSince).length > 0) return []
+  const homes = new VolumeHomes(view)
+  const task = volumeUserOf(service, 1)
+  const nodes = view.list('node').filter((node) => canAnswer(node) && homes.allows(task, node.id))
+  if (nodes.length > nodesMax) return []
+  const names = volumes.map(({ volume }) => volume)
+  const answers = await Promise.all(nodes.map((node) => askVolumeKinds(deps, node, names)))
+  return volumes.flatMap(({ volume, slot }, at) => {
+    const [node, second] = nodes.filter((_, index) => ['local', 'mounted'].includes(answers[index]?.[at] ?? ''))
+    if (!node || second) return []
+    const { id: serviceId, spec } = service
+    return {
+      ...{ id: volumeLocationId(volume, spec.name), volume, serviceId, serviceName: spec.name, slot },
+      ...{ nodeId: node.id, nodeName: nodeName(node), kind: 'unchecked' as const },
+    }
+  })
+}
+
+/** Ties the new service to the nodes on which its volumes were found. */
+export function recordPresentVolumes(tx: WriteTx, locations: readonly Location[]): void {
+  for (const location of locations) {
+    if (tx.get('volumeLocation', location.id)) continue
+    useRelease(tx, volumeLocationsSince, 'recording where volumes are')
+    tx.create('volumeLocation', location)
+  }
+}
+
+function unknownVolumes(tx: ReadTx, service: NewService): { volume: string; slot: number }[] {
+  const count = slotCountOf(service.spec)
+  if (count === undefined || volumePolicyOf(service.spec) === 'fresh') return []
+  const isKnown = (name: string): boolean =>
+    tx.byIdPrefix('volumeLocation', volumeLocationId(name), 1).length > 0 || tx.tasksWithLocalVolume(name).length > 0
+  // A service that starts with no replica gets its first one later.
+  const slots = Array.from({ length: Math.min(slotsMax, Math.max(1, count)) }, (_, at) => at + 1)
+  return slots.flatMap((slot) =>
+    localVolumesOf(volumeUserOf(service, slot))
+      .filter(({ name, isPerSlot }) => (isPerSlot || count <= 1) && !isKnown(name))
+      .map(({ name }) => ({ volume: name, slot })),
+  )
+}
+
+function canAnswer(node: Node): boolean {
+  return node.status.state === NodeState.ready && runsAtLeast(node, volumeLocationsSince)
+}
+
+/** Empty if the node does not answer. */
+async function askVolumeKinds({ askNode, clock }: ControlDeps, node: Node, names: string[]): Promise<VolumeKind[]> {
+  using limit = new TimeLimit(clock, answerWaitMs, () => unavailable('the node did not answer'))
+  try {
+    const answer = await askNode(node.id, volumeKindsQuestion, Buffer.from(JSON.stringify(names)), limit.signal)
+    return JSON.parse(Buffer.from(answer).toString('utf8')) as VolumeKind[]
+  } catch {
+    return []
+  }
+}
