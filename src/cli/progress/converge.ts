@@ -68,6 +68,8 @@ export async function followConvergence(
   let updater: Updater | undefined
   let convergedAtMs: number | undefined
   let rollback = false
+  /** The update is complete, but a task did not run yet. */
+  let outlastsUpdate = false
   let atEnd: string | undefined
   for (;;) {
     const service = await unlessInterrupted(context.api.services.inspect(serviceId))
@@ -77,11 +79,12 @@ export async function followConvergence(
     const monitorMs = (service.Spec?.UpdateConfig?.Monitor ?? 0) / 1e6 || monitorDefaultMs
     const { State: state, Message: message = '' } = service.UpdateStatus ?? {}
     if (state === 'updating') rollback = false
-    else if (state === 'completed' && convergedAtMs === undefined) {
+    else if (state === 'completed' && convergedAtMs === undefined && !outlastsUpdate) {
       // The managers also complete an update whose tasks wait for a node, if the old ones did.
       const tasks = await unlessInterrupted(currentTasks(service.ID ?? serviceId))
       if (!tasks) return leave()
       if (tasks.every((task) => !isWanted(task) || isDone(service, task))) return
+      outlastsUpdate = true
     } else if (state === 'paused') throw await paused('update', message)
     else if (state === 'rollback_started') {
       if (!wantsRollback) rolledBack = message

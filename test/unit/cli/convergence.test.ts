@@ -333,7 +333,8 @@ describe('convergence of a service', () => {
     assert.equal(code, 1)
     assert.match(stderr, /^service web does not start: a task waits for a node.*\nweb.1: h2 holds its volume\n/)
     const steps = [...Array.from({ length: 30 }, () => waiting), { tasks: ['running'], update }]
-    assert.equal((await follow(replicated(1), steps, { line })).code, 0)
+    const started = await follow(replicated(1), steps, { line })
+    assert.deepEqual([started.code, started.lines.at(-1)], [0, 'verify: Service svc1 converged'])
   })
 
   it('ends when an update waits for a service that keeps failing, or that does not exist', async () => {
