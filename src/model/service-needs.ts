@@ -5,3 +5,9 @@ export interface ServiceNeeds {
   /** As services name them. */
   images: string[]
 }
+
+/** What a node leaves in a prune. */
+export interface PruneLimits extends ServiceNeeds {
+  /** Set if no manager has answered, so that all volumes count as needed. */
+  unanswered?: true
+}

@@ -106,6 +106,11 @@ export class SwarmNode implements AsyncDisposable {
     return this.sealed
   }
 
+  /** Whether this host belongs to a swarm, also while it takes no part: locked, failed, or between two addresses. */
+  async isInSwarm(): Promise<boolean> {
+    return this.current !== undefined || (await this.files.load()) !== undefined
+  }
+
   /**
    * Takes part again in the swarm on disk, unless the disk is locked. Removes the rest of an interrupted init or join.
    */

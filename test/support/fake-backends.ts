@@ -374,7 +374,7 @@ export class FakeSwarm implements SwarmBackend {
   readonly inits: SwarmInitOptions[] = []
   readonly joins: SwarmJoinOptions[] = []
   readonly theControl = new FakeControl()
-  async needs(_volumes: string[]) {
+  async needs(_volumes: string[]): ReturnType<SwarmBackend['needs']> {
     return { volumes: [], images: [] }
   }
   /** Why the node's manager does not run. */

@@ -1,7 +1,7 @@
 import type { Availability } from '#model/node.js'
 import type { Control } from '#model/control.js'
 import type { ClusterSpec } from '#model/cluster.js'
-import type { ServiceNeeds } from '#model/service-needs.js'
+import type { PruneLimits } from '#model/service-needs.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 
 export interface SwarmInitOptions {
@@ -36,7 +36,7 @@ export interface SwarmBackend {
   unlock(key: string): Promise<void>
   unlockKey(): Promise<string>
   /** What a prune has to leave for services. `volumes` are the names of those that it would remove. */
-  needs(volumes: string[]): Promise<ServiceNeeds>
+  needs(volumes: string[]): Promise<PruneLimits>
   /** For `GET /info`. */
   info(): Promise<SwarmInfo>
   /** As `info`, without the cluster and its numbers of nodes. Cheap, because clients ask before each command. */

@@ -134,7 +134,8 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
         mayPrune(volume, filters) && (all || volumes.isAnonymous(volume)) && !users.get(volume.Name ?? '')?.length,
     )
     const named = unused.filter((volume) => !volumes.isAnonymous(volume)).map(({ Name }) => Name ?? '')
-    const needed = new Set(named.length > 0 ? (await swarm.needs(named)).volumes : [])
+    const needs = named.length > 0 ? await swarm.needs(named) : undefined
+    const needed = new Set(needs?.volumes)
     const deleted: string[] = []
     let reclaimed = 0
     for (const volume of unused) {
@@ -150,6 +151,11 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
       reclaimed += Math.max(0, volume.UsageData?.Size ?? 0)
     }
     volumes.pruned(reclaimed)
+    // The answer has no place for a warning that Docker's client would show.
+    if (needs?.unanswered)
+      throw unavailable(
+        'unused named volumes were kept, because no manager of 0.2.0 or later has answered which of them services need: try again when one does, or remove them by name with "volume rm"',
+      )
     exchange.json(200, { VolumesDeleted: deleted, SpaceReclaimed: reclaimed })
   }
 

@@ -1,6 +1,6 @@
 import type { KeyValueStore } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
-import type { ServiceNeeds } from '#model/service-needs.js'
+import type { PruneLimits } from '#model/service-needs.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import { TaskDb } from '#agent/task-db.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
@@ -13,17 +13,18 @@ const askTimeoutMs = 10_000
  * fetched again. Of the images, those of this node's tasks stay: a full disk may be why no manager answers.
  */
 export async function askServiceNeeds(
-  { swarm, db, log }: { swarm: Pick<SwarmNode, 'membership' | 'locked' | 'error'>; db: KeyValueStore; log: Logger },
+  { swarm, db, log }: { swarm: Pick<SwarmNode, 'membership' | 'isInSwarm'>; db: KeyValueStore; log: Logger },
   volumes: string[],
-): Promise<ServiceNeeds> {
-  const { membership, locked, error } = swarm
-  if (!membership && !locked && error === '') return { volumes: [], images: [] }
+): Promise<PruneLimits> {
+  if (!(await swarm.isInSwarm())) return { volumes: [], images: [] }
+  const { membership } = swarm
   try {
     if (membership) return await membership.session.dispatcher().listNeeds({ volumes }, { timeoutMs: askTimeoutMs })
   } catch (err) {
     log.warn('cannot ask the managers what services need: a prune leaves all named volumes', { err })
   }
-  return { volumes, images: new TaskDb(db).list().flatMap(({ spec }) => spec.container?.image ?? []) }
+  const images = new TaskDb(db).list().flatMap(({ spec }) => spec.container?.image ?? [])
+  return { volumes, images, unanswered: true }
 }
 
 /** Whether it is the container of a task that has yet to start, or whose end the agent has not seen. */

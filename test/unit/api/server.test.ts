@@ -611,4 +611,16 @@ describe('the API server', () => {
     assert.deepEqual(await prune('/v1.41/volumes/prune'), ['f'.repeat(64)])
     assert.deepEqual(volumes.reclaimed, [10, 20, 10])
   })
+
+  it('says so when a prune keeps named volumes because no manager answers', async () => {
+    const { volumes, swarm } = daemon.deps
+    swarm.needs = (names) => Promise.resolve({ volumes: names, images: [], unanswered: true })
+    await volumes.create({ Name: 'named' })
+    await volumes.create({})
+    const answer = await call('POST', '/v1.51/volumes/prune?filters=%7B%22all%22%3A%5B%22true%22%5D%7D')
+    assert.equal(answer.status, 503)
+    assert.match(message(answer), /named volumes were kept, because no manager/)
+    assert.deepEqual(volumes.reclaimed, [10])
+    assert.equal((await call('POST', '/v1.51/volumes/prune')).status, 200)
+  })
 })

@@ -10,6 +10,7 @@ import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
+import { askServiceNeeds } from '#daemon/backends/service-needs.js'
 import type { AgentSide } from '#node/agent-side.js'
 import { SwarmNode } from '#node/swarm-node.js'
 import { defaultClusterSpec } from '#model/defaults.js'
@@ -20,6 +21,7 @@ import { systemRng } from '#sys/system-rng.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
 import { testNode } from '../../support/manager-loops.js'
+import { MemoryKeyValue } from '../../support/memory-key-value.js'
 
 /** A real manager over loopback, with an agent that does nothing. */
 describe('a swarm node', () => {
@@ -83,6 +85,19 @@ describe('a swarm node', () => {
     )
     assert.equal(await node.init(await forced()), id)
     assert.equal((await node.control().getCluster()).id, clusterId)
+  })
+
+  it('lets no prune take a volume while its parts start again, but after it has left', async () => {
+    const swarm = start()
+    await swarm.start()
+    const needs = () => askServiceNeeds({ swarm, db: new MemoryKeyValue(), log: nullLogger }, ['data'])
+    await swarm.init(await forced())
+    const again = swarm.init(await forced())
+    while (swarm.membership) await new Promise(setImmediate)
+    assert.deepEqual(await needs(), { volumes: ['data'], images: [], unanswered: true })
+    await again
+    await swarm.leave(true)
+    assert.deepEqual(await needs(), { volumes: [], images: [] })
   })
 
   it('refuses --force-new-cluster with incomplete or damaged files, and keeps them', async () => {
