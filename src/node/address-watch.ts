@@ -18,6 +18,9 @@ interface AddressWatchGiven {
   log: Logger
 }
 
+/** This host has a clone or a backup of a manager that still runs. */
+export class CopyOfManagerError extends Error {}
+
 /** A moved node should be back before the managers count it as down. */
 const checkPeriodMs = 2_000
 
@@ -34,7 +37,10 @@ export class AddressWatch implements Disposable {
     return { ...state, followed: addressesToFollow(state, this.given.interfaces()) }
   }
 
-  /** The state with the host's present addresses. It is the same object if there is nothing to save. */
+  /**
+   * The state with the host's present addresses. It is the same object if there is nothing to save. Throws
+   * `CopyOfManagerError`, because a copy must take neither the original's vote nor its workers, nor run its tasks again.
+   */
   async update(stored: SwarmState, identity: Pick<NodeIdentity, 'nodeId' | 'role' | 'current'>): Promise<SwarmState> {
     const { interfaces, clock, log } = this.given
     const state = stored.followed ? stored : this.follow(stored)
@@ -43,13 +49,8 @@ export class AddressWatch implements Disposable {
     const [old, next] = [state.advertiseAddress, changed.advertiseAddress]
     if (identity.role === NodeRole.manager && old !== next) {
       await builtInAuthorities()
-      // A restored backup must take neither the original's vote nor its workers, also not when that restarts later.
-      if ((await managerAt(old, identity.current(), clock)) === identity.nodeId) {
-        log.warn(
-          `this host has a copy of the manager that runs at ${old}: to make a swarm of it, run "skep swarm init --force-new-cluster --advertise-addr ${next}"`,
-        )
-        return { ...state, followed: [] }
-      }
+      if ((await managerAt(old, identity.current(), clock)) === identity.nodeId)
+        throw new CopyOfManagerError(`another host with the same certificate is the manager at ${old}`)
     }
     log.info('an address of this host has changed', { advertised: next, dataPath: changed.dataPathAddress })
     return changed

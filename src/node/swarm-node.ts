@@ -25,7 +25,7 @@ import { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
 import type { SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
-import { AddressWatch } from './address-watch.js'
+import { AddressWatch, CopyOfManagerError } from './address-watch.js'
 import { joinAddress, splitAddress, chooseAddresses, type OutsideHost } from './addresses.js'
 import type { AgentSide } from './agent-side.js'
 import { stateAfterJoiningAgain } from './join-again.js'
@@ -306,14 +306,15 @@ export class SwarmNode implements AsyncDisposable {
    */
   private async resume(state: SwarmState): Promise<void> {
     try {
-      const refusal = await this.files.loadRefusal()
-      if (refusal !== undefined) return await this.stayOut(refusal)
       if (!this.disk.lock.dataKeys) await this.disk.lock.load()
       if (this.disk.lock.locked) {
         this.sealed = state
         this.deps.log.warn('the swarm is locked: unlock this manager with "swarm unlock"')
         return
       }
+      // Only now, because a new cluster from this copy needs the disk's keys.
+      const refusal = await this.files.loadRefusal()
+      if (refusal !== undefined) return await this.stayOut(refusal)
       const identity = await NodeIdentity.load(this.identityDeps())
       if (!identity)
         throw new StatusError(
@@ -329,6 +330,7 @@ export class SwarmNode implements AsyncDisposable {
         await this.files.save(present).catch((err: unknown) => this.deps.log.warn('cannot save addresses', { err }))
       await this.takePart(present, identity, 'again')
     } catch (thrown) {
+      if (thrown instanceof CopyOfManagerError) return await this.refuse(thrown.message)
       await this.stopParts()
       this.failure = messageOf(thrown)
       this.waitingForClock = thrown instanceof CertificateTimeError ? state : undefined
@@ -336,22 +338,22 @@ export class SwarmNode implements AsyncDisposable {
     }
   }
 
-  /** Remembers the refusal, or else this host would take the other's place, with old data, whenever that one restarts. */
   private onCopy(membership: SwarmMembership, reason: string): void {
-    const { log } = this.deps
-    this.work
-      .run(async () => {
-        if (this.current !== membership) return
-        await this.files.saveRefusal(reason).catch((err: unknown) => log.warn('cannot save a refusal', { err }))
-        await this.stayOut(reason)
-      })
-      .catch((err: unknown) => log.error('cannot remove the tasks of a copied node', { err }))
+    void this.work.run(async () => (this.current === membership ? this.refuse(reason) : undefined))
   }
 
-  /** Ends the tasks of a host that the managers have refused as a copy of another. */
+  /** Remembers the refusal, or else this host would take the other's place, with old data, whenever that one restarts. */
+  private async refuse(reason: string): Promise<void> {
+    const { log } = this.deps
+    await this.files.saveRefusal(reason).catch((err: unknown) => log.warn('cannot save a refusal', { err }))
+    await this.stayOut(reason).catch((err: unknown) => log.error('cannot remove the tasks of a copied node', { err }))
+  }
+
+  /** Ends the tasks of a host that is a copy of another. */
   private async stayOut(reason: string): Promise<void> {
     this.failure =
       `${reason}, so this one runs no tasks. If it is a clone, run "skep swarm leave --force" on it and join again. ` +
+      'To make a new swarm of the copy of a manager, run "skep swarm init --force-new-cluster --advertise-addr ADDRESS". ' +
       `If it is the original, shut the other down, remove ${this.files.refusalPath} and restart skepd`
     this.deps.log.error(`this node cannot take part in its swarm: ${this.failure}`)
     await this.stopParts()

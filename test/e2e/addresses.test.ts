@@ -134,7 +134,7 @@ describe('addresses of nodes', function () {
     assert.equal(await worker.docker('ps', '-q'), containers)
   })
 
-  it('may change on a running worker and on the only manager, but a copy of the manager takes none', async () => {
+  it('may change on a running worker and on the only manager, but a copy of the manager stays out', async () => {
     lab = await startLab(3)
     const [manager, worker, copy] = [lab.host(1), lab.host(2), lab.host(3)]
     await manager.docker('swarm', 'init', '--dispatcher-heartbeat', '3s')
@@ -168,7 +168,14 @@ describe('addresses of nodes', function () {
     cpSync(join(manager.dataRoot, 'swarm'), join(copy.dataRoot, 'swarm'), { recursive: true })
     manager.thaw()
     await copy.startDaemon()
-    assert.equal(await copy.docker('info', '-f', '{{.Swarm.NodeAddr}}'), '10.77.0.31')
+    const refusal = /^error another host with the same certificate is the manager at 10\.77\.0\.31/
+    const state = (): Promise<string> => copy.docker('info', '-f', '{{.Swarm.LocalNodeState}} {{.Swarm.Error}}')
+    assert.match(await state(), refusal)
+    await Promise.all([manager.stop(), copy.stop()])
+    await copy.startDaemon()
+    assert.match(await state(), refusal)
+    await copy.docker('swarm', 'init', '--force-new-cluster', '--advertise-addr', copy.ipv4)
+    assert.match(await state(), /^active/)
   })
 
   it('may change on one manager of three, and on two at once', async () => {
