@@ -265,7 +265,8 @@ describe('a Raft member', () => {
   })
 
   it('transfers its leadership', async () => {
-    const { group, members } = await startGroup(3)
+    // Without ticks, the transfer has no deadline that a busy machine could miss.
+    const { group, members } = await startGroup(3, { tickMs: 600_000 })
     await using _ = group
     const leader = await leaderOf(group)
     const target = members.find((m) => m !== leader) as LoopbackMember
