@@ -73,7 +73,7 @@ export class DataPaths {
       const address = description?.dataPathAddress || status.address
       const by = accusers.get(id) ?? []
       const remedy =
-        'containers on other nodes do not reach those on it: run "swarm join" there again with the right --data-path-addr, or let UDP packets through'
+        'containers on other nodes do not reach those on it: run "swarm join" there again, without a token and with the right --data-path-addr, or let UDP packets through'
       if (problem !== '') messages.set(id, problem)
       else if (lost.has(id))
         messages.set(id, `no other node answers this one on the data path (its address is ${address}): ${remedy}`)

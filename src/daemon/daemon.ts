@@ -119,8 +119,10 @@ export async function startDaemon(
     })
     const agent = new LocalAgent({ parts, config, clock, rng, log })
     const clusterEvents = new ClusterEventLog(log)
+    const id = await engineId(config['data-root'], () => ids.hexId())
     const swarm = new SwarmNode({
       dataRoot: config['data-root'],
+      engineId: id,
       agent,
       defaultAdvertiseAddress: config['swarm-default-advertise-addr'] ?? '',
       onManager: (manager, signal) => void clusterEvents.follow(manager, signal),
@@ -138,7 +140,6 @@ export async function startDaemon(
     await swarm.start()
     scope.defer(() => (withHost ? undefined : sayGoodbye(swarm, agent, log)))
 
-    const id = await engineId(config['data-root'], () => ids.hexId())
     const metrics = new DaemonMetrics({ parts, swarm, engineId: id, dataRoot })
     opened.metrics = metrics
     const dumper = scope.use(new StateDumper({ parts, swarm, folder: config['exec-root'], clock }))

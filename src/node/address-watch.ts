@@ -10,6 +10,7 @@ import type { SwarmState } from './state-file.js'
 
 interface AddressWatchGiven {
   interfaces: () => Interfaces
+  engineId: string
   /** Undefined while this node takes part in no swarm. */
   member: () => { state: SwarmState; identity: { nodeId: string } } | undefined
   /** An address of the member has changed. The next check follows when this has ended. */
@@ -34,7 +35,7 @@ export class AddressWatch implements Disposable {
 
   /** The state with newly chosen addresses, prepared for their changes. */
   follow(state: SwarmState): SwarmState {
-    return { ...state, followed: addressesToFollow(state, this.given.interfaces()) }
+    return { ...state, followed: addressesToFollow(state, this.given.interfaces()), engineId: this.given.engineId }
   }
 
   /**
@@ -47,13 +48,22 @@ export class AddressWatch implements Disposable {
     const changed = withChangedAddresses(state, identity.nodeId, interfaces())
     if (!changed) return state
     const [old, next] = [state.advertiseAddress, changed.advertiseAddress]
-    if (identity.role === NodeRole.manager && old !== next) {
+    const isMovingManager = identity.role === NodeRole.manager && old !== next
+    if (isMovingManager) {
       await builtInAuthorities()
       if ((await managerAt(old, identity.current(), clock)) === identity.nodeId)
         throw new CopyOfManagerError(`another host with the same certificate is the manager at ${old}`)
+      // The original may only be restarting, or out of this host's reach.
+      if (state.engineId !== this.given.engineId) {
+        log.warn(
+          `this host has a backup of the manager at ${old}, and does not take its place: to make a swarm of it, run "skep swarm init --force-new-cluster --advertise-addr ${next}"`,
+        )
+        return { ...state, followed: [] }
+      }
     }
     log.info('an address of this host has changed', { advertised: next, dataPath: changed.dataPathAddress })
-    return changed
+    // A state of release 0.1.0 does not tell a move from a backup, so it calls no workers.
+    return isMovingManager && !stored.followed ? this.follow(changed) : changed
   }
 
   [Symbol.dispose](): void {

@@ -122,6 +122,6 @@ export class DataPathWatch {
   private problem(address: string): string {
     const { kernel } = this.given.controller
     if (hasAddress(kernel.links, kernel.localAddress(address))) return ''
-    return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; run "swarm join" there again with --advertise-addr or --data-path-addr`
+    return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; run "swarm join" there again, without a token and with --advertise-addr or --data-path-addr`
   }
 }

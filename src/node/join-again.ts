@@ -1,5 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import { defaults } from '#model/defaults.js'
+import { parseJoinToken } from '#pki/join-token.js'
+import { rootDigest, splitPem } from '#pki/root-ca.js'
 import type { WeightedPeer } from '#wire/dispatcher-service.js'
 import { ConnectionPool } from '#wire/grpc-client.js'
 import { healthService } from '#wire/health-service.js'
@@ -16,6 +18,9 @@ const answerMs = 5_000
  * The state of a member that `swarm join` tells what it cannot find out: where the managers are, or its own public
  * address. It keeps its certificate, and so its id, role and tasks. Undefined if the command has nothing new for it, or
  * names no manager of its swarm. `choose` returns the addresses for the command's options.
+ *
+ * Programs repeat the command with a token and count on its failure, as in Docker. So with a token it changes only a
+ * member that has lost its managers, and only if the token is of its swarm.
  */
 export async function stateAfterJoiningAgain(
   { state, session, identity }: Pick<SwarmMembership, 'state' | 'session' | 'identity'>,
@@ -23,6 +28,9 @@ export async function stateAfterJoiningAgain(
   choose: (advertiseAddr: string) => SwarmState,
   clock: Clock,
 ): Promise<SwarmState | undefined> {
+  const hasToken = options.joinToken !== ''
+  if (hasToken && (session.state.connected || !isTokenOf(identity.current().rootsPem, options.joinToken)))
+    return undefined
   const namesAddress = options.advertiseAddr !== '' || options.dataPathAddr !== ''
   const chosen = namesAddress ? choose(options.advertiseAddr || state.advertiseAddress) : state
   const isReaddressed =
@@ -40,7 +48,19 @@ export async function stateAfterJoiningAgain(
     const check = () => clientOf(healthService, connections.to(address)).check({ service: '' }, { timeoutMs: answerMs })
     if (nodeId !== undefined && (await check().catch(() => undefined))) managers.push({ nodeId, address, weight: 1 })
   }
-  return managers.length === 0 ? undefined : { ...(isReaddressed ? chosen : state), managers }
+  // Until its first session, a node knows only the addresses of the managers.
+  const isKnown = ({ nodeId, address }: WeightedPeer): boolean =>
+    state.managers.some((known) => known.address === address && [nodeId, ''].includes(known.nodeId))
+  if (managers.length === 0 || (!isReaddressed && managers.every(isKnown))) return undefined
+  return { ...(isReaddressed ? chosen : state), managers }
+}
+
+function isTokenOf(rootsPem: string, token: string): boolean {
+  try {
+    return splitPem(rootsPem).map(rootDigest).includes(parseJoinToken(token).rootDigest)
+  } catch {
+    return false
+  }
 }
 
 const dataPathOf = (state: SwarmState): string => `${state.dataPathAddress} ${state.publicDataPathAddress ?? ''}`

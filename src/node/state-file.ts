@@ -15,6 +15,8 @@ export interface SwarmState {
   publicDataPathAddress?: string
   /** Those of the addresses above that change with the host's. Absent in release 0.1.0. */
   followed?: FollowedAddress[]
+  /** The daemon that chose the addresses. Another one has restored this file. Absent in release 0.1.0. */
+  engineId?: string
   /** The managers known last. */
   managers: WeightedPeer[]
 }

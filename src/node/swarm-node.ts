@@ -38,6 +38,8 @@ import { translatingControl } from './translating-control.js'
 
 export interface SwarmNodeDeps {
   dataRoot: string
+  /** The daemon's id. A backup of the swarm's folder does not have it. */
+  engineId: string
   agent: AgentSide
   /** `--swarm-default-advertise-addr` */
   defaultAdvertiseAddress: string
@@ -82,6 +84,7 @@ export class SwarmNode implements AsyncDisposable {
     this.addresses = new AddressWatch({
       // A daemon without root learns its host's addresses only when it starts. A swarm of one host uses an inner one.
       interfaces: () => ({ ...networkInterfaces(), ...deps.outside?.interfaces }),
+      engineId: deps.engineId,
       member: () => this.current,
       onChange: () => this.work.run(() => this.takePartAgain()),
       clock: deps.clock,
@@ -199,6 +202,8 @@ export class SwarmNode implements AsyncDisposable {
         return await this.connected()
       }
       this.assertInNone()
+      if (options.joinToken === '')
+        throw new StatusError(ErrorKind.invalid, 'a join token is required: see "docker swarm join-token" on a manager')
       if (options.remoteAddrs.length === 0)
         throw new StatusError(ErrorKind.invalid, 'at least one address of a manager (host:port) is needed to join')
       const state = this.hostAddresses(options, this.deps.defaultAdvertiseAddress)

@@ -4,6 +4,7 @@ import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
 import { writeSysctl } from '#engine/kernel/sysctl.js'
+import { createJoinToken } from '#pki/join-token.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
@@ -120,11 +121,13 @@ describe('addresses of nodes', function () {
     }
     await manager.docker('swarm', 'init', '--advertise-addr', '203.0.113.1', '--dispatcher-heartbeat', '20s')
     const token = await manager.docker('swarm', 'join-token', '-q', 'worker')
-    const joinAs = (address: string) => ['swarm', 'join', '--token', token, '--advertise-addr', address, '203.0.113.1']
-    await worker.docker(...joinAs('203.0.113.2'))
+    const joinAs = (address: string) => ['swarm', 'join', '--advertise-addr', address, '203.0.113.1']
+    await worker.docker(...joinAs('203.0.113.2'), '--token', token)
     await deploy(lab, manager)
     await allAnswer(lab, manager, ['203.0.113.1', '203.0.113.2'])
     assert.match((await worker.tryDocker(...joinAs('203.0.113.2'))).stderr, /already part of a swarm/)
+    for (const address of ['203.0.113.2', '203.0.113.99', 'no-such-device'])
+      assert.match((await worker.tryDocker(...joinAs(address), '--token', token)).stderr, /already part of a swarm/)
 
     const containers = await worker.docker('ps', '-q')
     translate(worker, '203.0.113.22')
@@ -159,8 +162,12 @@ describe('addresses of nodes', function () {
       changeAddress(worker, '10.77.0.22', '10.77.0.32'),
     ])
     await eventually('the old address is gone', async () => !(await ip(manager, 'address')).includes('10.77.0.11/'))
+    await eventually('the manager is back', async () => (await manager.docker('node', 'ls')).includes('Leader'))
     await worker.startDaemon()
     assert.match((await worker.trySkep('doctor')).stdout, /reaches no leading manager[^]*run "skep swarm join/)
+    const foreign = createJoinToken(`sha256:${'1'.repeat(64)}`)
+    const refused = await worker.tryDocker('swarm', 'join', '--token', foreign, '10.77.0.31')
+    assert.match(refused.stderr, /already part of a swarm/)
     await eventually('the worker is told', () => worker.docker('swarm', 'join', '--token', token, '10.77.0.31'))
     await nodesAt(manager, ['10.77.0.31', '10.77.0.32'])
 

@@ -59,14 +59,12 @@ function swarmHandlers(swarm: SwarmBackend) {
   const join: Handler = async (exchange) => {
     const body = await exchange.readJson(joinBody)
     if ((body.RemoteAddrs ?? []).length === 0) throw invalid('at least 1 RemoteAddr is required to join')
-    if (body.JoinToken === undefined || body.JoinToken === '')
-      throw invalid('a join token is required: see "docker swarm join-token" on a manager')
     await swarm.join({
       listenAddr: listenAddress(body.ListenAddr),
       advertiseAddr: body.AdvertiseAddr ?? '',
       dataPathAddr: body.DataPathAddr ?? '',
       remoteAddrs: body.RemoteAddrs ?? [],
-      joinToken: body.JoinToken,
+      joinToken: body.JoinToken ?? '',
       availability: body.Availability ?? 'active',
     })
     exchange.empty(200)

@@ -115,7 +115,7 @@ export class Doctor {
         findings.push(
           problem(
             `this node reaches no leading manager: ${state.error}`,
-            'start the managers. If addresses have changed, run "skep swarm join --token TOKEN [--advertise-addr OWN] MANAGER" here: the node keeps its id and its tasks',
+            'start the managers. If addresses have changed, run "skep swarm join [--advertise-addr OWN] MANAGER" here: the node keeps its id and its tasks',
           ),
         )
     }

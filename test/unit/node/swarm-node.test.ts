@@ -49,6 +49,7 @@ describe('a swarm node', () => {
     }
     const deps = {
       dataRoot: root,
+      engineId: 'engine',
       agent,
       defaultAdvertiseAddress: '',
       clock,
@@ -85,6 +86,11 @@ describe('a swarm node', () => {
     )
     assert.equal(await node.init(await forced()), id)
     assert.equal((await node.control().getCluster()).id, clusterId)
+  })
+
+  it('needs a token to join', async () => {
+    const options = { ...(await forced()), remoteAddrs: ['127.0.0.1:1'], joinToken: '' }
+    await assert.rejects(start().join(options), { kind: 'invalid', message: /a join token is required/ })
   })
 
   it('lets no prune take a volume while its parts start again, but after it has left', async () => {

@@ -264,7 +264,7 @@ export class OverlayDriver implements NetworkDriver {
     if (!hasAddress(this.kernel.links, this.kernel.localAddress(dataPath.address))) {
       throw new StatusError(
         'unavailable',
-        `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; run "swarm join" there again with --data-path-addr`,
+        `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; run "swarm join" there again, without a token and with --data-path-addr`,
       )
     }
     return dataPath
