@@ -41,6 +41,8 @@ const attachTimeoutMs = 20_000
 const detachTimeoutMs = 2_000
 const renameTimeoutMs = 2_000
 const findTimeoutMs = 5_000
+/** So many characters are not the start of an id by chance. */
+const shortIdLength = 12
 
 /** An assigned attachment whose container has not taken it yet. */
 interface Offer {
@@ -112,7 +114,7 @@ export class AttachedNetworks implements NetworkProvider {
   }
 
   async nameOf(ref: string): Promise<string> {
-    const local = this.local(ref)
+    const local = await this.meantLocally(ref)
     if (local) return local.name
     const network = await this.ask(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
     return network?.spec.name ?? this.given.controller.find(ref).name
@@ -120,7 +122,7 @@ export class AttachedNetworks implements NetworkProvider {
 
   async connect(containerId: string, ref: string, settings: EndpointSettings): Promise<EndpointInfo> {
     const { controller } = this.given
-    const local = this.local(ref)
+    const local = await this.meantLocally(ref)
     if ((local && local.scope !== 'swarm') || this.containers?.isOfTask(containerId))
       return controller.connect(containerId, ref, settings)
     const { containerName, aliases = [], ipv4Address, ipv6Address } = settings
@@ -314,6 +316,14 @@ export class AttachedNetworks implements NetworkProvider {
       await unlessAborted(decision, signal).finally(() => this.decided.delete(wake))
     }
     return this.managers
+  }
+
+  /** As in Docker, a name goes before the start of an id, also the name of a network that only the managers know. */
+  private async meantLocally(ref: string): Promise<ReturnType<NetworkController['find']> | undefined> {
+    const local = this.local(ref)
+    if (!local || local.name === ref || ref.length >= shortIdLength) return local
+    const asked = this.ask(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
+    return (await asked.catch(() => undefined))?.spec.name === ref ? undefined : local
   }
 
   private local(ref: string): ReturnType<NetworkController['find']> | undefined {

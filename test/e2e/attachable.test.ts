@@ -176,6 +176,17 @@ describe('attachable networks of a swarm', function () {
     await noneLeft()
   })
 
+  it('are found by a name with which the id of a local network starts', async () => {
+    const name = (await worker.docker('network', 'inspect', '-f', '{{.Id}}', 'none')).slice(0, 6)
+    await manager.docker('network', 'create', '-d', 'overlay', '--attachable', '--subnet', '10.51.0.0/24', name)
+    await worker.docker('create', '--name', 'created', '--network', name, 'busybox:latest', 'true')
+    await run(worker, 'connected')
+    await worker.docker('network', 'connect', name, 'connected')
+    assert.match(await worker.docker('exec', 'connected', 'ip', 'address'), /inet 10\.51\.0\./)
+    const networks = await worker.docker('inspect', '-f', '{{json .NetworkSettings.Networks}}', 'created')
+    assert.deepEqual(Object.keys(JSON.parse(networks) as object), [name])
+  })
+
   it('are left and joined by connect, disconnect, stop, restart, and by restart policies', async () => {
     await worker.docker('run', '-d', '--name', 'roamer', 'busybox:latest', 'sleep', '100000')
     await run(manager, 'asker')

@@ -146,7 +146,9 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
       const why = `rpc error: code = PermissionDenied desc = network ${network.Name ?? ref} not manually attachable`
       throw new StatusError(ErrorKind.forbidden, `Could not attach to network ${ref}: ${why}`)
     }
-    await networks.connect(nameFor(network, ref), body.Container, body.EndpointConfig ?? {})
+    // On a worker, what looks like the start of an id may be the name of a network that only the managers know.
+    const meant = network?.Scope === 'swarm' || network?.Name === ref ? nameFor(network, ref) : ref
+    await networks.connect(meant, body.Container, body.EndpointConfig ?? {})
     exchange.empty(200)
   }
 

@@ -12,8 +12,8 @@ import type { ContainerRecord, MountRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
 import { initProgramPath } from '../init-program.js'
 import { resolveLinks } from '../net/links.js'
-import { checkEndpoint, chooseNetworks } from '../net/network-plan.js'
-import { knownNetwork, subnetsOf } from '../net/networks.js'
+import { checkEndpoint, chooseNetworks, mainNetwork } from '../net/network-plan.js'
+import { networkFinder, subnetsOf } from '../net/networks.js'
 import { parseMode } from '../files/bind-text.js'
 import { planMounts } from '../files/mount-plan.js'
 import { reachNamedPaths } from '../files/named-paths.js'
@@ -60,6 +60,10 @@ export async function createContainer(
   context.appArmor.checkOption(hostConfig)
   validateNetworking(asked, hostConfig, networking)
   await checkDeviceRequests(context.cdi, hostConfig.DeviceRequests ?? [])
+  const findNetwork = await networkFinder(context, [
+    mainNetwork(hostConfig),
+    ...Object.keys(networking.EndpointsConfig ?? {}),
+  ])
   // Only results of builds are scanned, not their steps.
   if (!options.withoutImageVolumes)
     await context.images.requireWithinLimit(asked.Image, options.platform, context.ending, asked.Labels)
@@ -69,12 +73,12 @@ export async function createContainer(
   if (config.StopSignal) signalNumber(config.StopSignal)
   commandLine(config)
   const links = resolveLinks(context, { ...hostConfig, Links: Links ?? [] })
-  joinByIdentifier(context, hostConfig, name)
+  joinByIdentifier(context, hostConfig, name, findNetwork)
   const networks = chooseNetworks(
     asked,
     hostConfig,
     networking.EndpointsConfig ?? {},
-    (ref) => knownNetwork(context, ref)?.name ?? ref,
+    (ref) => findNetwork(ref)?.name ?? ref,
   )
   for (const [network, endpoint] of Object.entries(networks))
     checkEndpoint(network, endpoint, subnetsOf(context, network))

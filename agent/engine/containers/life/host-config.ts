@@ -6,7 +6,7 @@ import { securityFlag, writableCgroups } from '../../runtime/bundle/process.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { mainNetwork } from '../net/network-plan.js'
-import { knownNetwork } from '../net/networks.js'
+import type { NetworkFinder } from '../net/networks.js'
 import { withSwapLimit } from '../resource-changes.js'
 
 /** The client's settings with the daemon's defaults. Throws `invalid`. */
@@ -67,7 +67,12 @@ function logConfig({ settings }: EngineContext, asked: HostConfig): NonNullable<
  * Replaces names of containers to join by their ids, because they may be renamed, and a network's id prefix by its full
  * name. Throws `invalid` for a missing one, except that a container whose network is shared may be created later.
  */
-export function joinByIdentifier(context: EngineContext, hostConfig: HostConfig, ownName: string | undefined): void {
+export function joinByIdentifier(
+  context: EngineContext,
+  hostConfig: HostConfig,
+  ownName: string | undefined,
+  findNetwork: NetworkFinder,
+): void {
   const { NetworkMode: mode = '' } = hostConfig
   for (const kind of ['PidMode', 'IpcMode'] as const) {
     const ref = joinedContainer(hostConfig[kind])
@@ -75,7 +80,7 @@ export function joinByIdentifier(context: EngineContext, hostConfig: HostConfig,
   }
   const donor = joinedContainer(mode)
   if (donor === undefined) {
-    const known = mode === 'default' ? undefined : knownNetwork(context, mode)
+    const known = mode === 'default' ? undefined : findNetwork(mode)
     if (known && mode !== known.name) hostConfig.NetworkMode = known.id
     return
   }

@@ -65,7 +65,20 @@ export function knownNetwork({ network }: Pick<EngineContext, 'network'>, ref: s
 
 /** Undefined for a network that this host does not know. */
 export function subnetsOf(context: Pick<EngineContext, 'network'>, name: string): string[] | undefined {
-  return knownNetwork(context, name)?.ipam.config.map(({ subnet }) => subnet)
+  const network = knownNetwork(context, name)
+  return network?.name === name ? network.ipam.config.map(({ subnet }) => subnet) : undefined
+}
+
+export type NetworkFinder = (ref: string) => Network | undefined
+
+/** `knownNetwork`, but not for those of `refs` that look like the start of an id and are a cluster network's name. */
+export async function networkFinder(context: Pick<EngineContext, 'network'>, refs: string[]): Promise<NetworkFinder> {
+  const ofCluster = new Set<string>()
+  for (const ref of refs) {
+    const known = ref === 'default' ? undefined : knownNetwork(context, ref)
+    if (known && known.name !== ref && (await context.network.nameOf(ref)) === ref) ofCluster.add(ref)
+  }
+  return (ref) => (ofCluster.has(ref) ? undefined : knownNetwork(context, ref))
 }
 
 /** Removes the link `app/db`. Both containers stay. Throws `invalid` and `notFound`. */
