@@ -76,6 +76,7 @@ if [ $with_test = 1 ]; then
   need uidmap newuidmap
   need slirp4netns slirp4netns
   need ethtool ethtool
+  need runc runc /usr/sbin/runc
   need catatonit catatonit /usr/libexec/podman/catatonit
   need passt pasta
   need fuse-overlayfs fuse-overlayfs
@@ -112,7 +113,7 @@ What skepd needs, with busybox and util-linux for the demo:
   Alpine:        apk add crun conmon iproute2 nftables procps busybox util-linux bash coreutils gcompat
 What the tests need too: curl, git, the OpenSSH client, openssl, nginx, PostgreSQL's and redis' servers, the registry of
 the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
-ethtool, catatonit, pasta (passt) and fuse-overlayfs.
+ethtool, runc, catatonit, pasta (passt) and fuse-overlayfs.
 Encrypted networks use the kernel's WireGuard; only kernels without it need the program wireguard-go."
   fi
 fi
