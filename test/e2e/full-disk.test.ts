@@ -108,10 +108,10 @@ describe('a disk that becomes full', function () {
       'all services are whole',
       async () => (await replicas()).split('\n').sort().join() === wanted.join(),
     )
-    const now = await host.docker('ps', '-q', '--no-trunc', '--filter', 'label=com.docker.swarm.service.name=before')
-    assert.deepEqual(
-      now.split('\n').filter((id) => killed.includes(id)),
-      [],
-    )
+    // Either the node restarted the killed containers while it had no manager, or the manager replaced their tasks.
+    await eventually('two containers of the service run again', async () => {
+      const now = await host.docker('ps', '-q', '--filter', 'label=com.docker.swarm.service.name=before')
+      return now.split('\n').length === 2
+    })
   })
 })

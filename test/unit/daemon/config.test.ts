@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -315,9 +316,12 @@ describe('the daemon’s configuration', () => {
     // The file names this test's process, which is not a skepd: the kernel reuses PIDs.
     await (await claimPidfile(path))[Symbol.asyncDispose]()
     await claim[Symbol.asyncDispose]()
-    const named = (word: string) => spawn('/bin/sh', ['-c', 'read line', word], { stdio: ['pipe', 'ignore', 'ignore'] })
+    const named = (word: string) =>
+      spawn('/bin/sh', ['-c', 'echo; read line', word], { stdio: ['pipe', 'pipe', 'ignore'] })
     const [reader, daemon] = [named('/var/log/skepd.log'), named('/usr/bin/skepd')]
     try {
+      // The kernel shows the command line of a new process a moment after `spawn` has returned.
+      await Promise.all([reader, daemon].map(({ stdout }) => once(stdout, 'data')))
       writeFileSync(path, String(reader.pid))
       await (await claimPidfile(path))[Symbol.asyncDispose]()
       writeFileSync(path, String(daemon.pid))
