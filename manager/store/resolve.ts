@@ -31,7 +31,10 @@ export function resolveNetwork(tx: ReadTx, ref: string): Network {
 
 /** An object that a spec refers to and that was removed since, such as `network x9k2…`. Undefined if there is none. */
 export function missingReference(tx: ReadTx, { networks, container }: TaskSpec): string | undefined {
-  const network = networks.find(({ target }) => !tx.get('network', target) && !tx.byName('network', target))
+  const network = networks.find(({ target }) => {
+    const found = tx.get('network', target) ?? tx.byName('network', target)
+    return !found || found.pendingDelete
+  })
   const secret = container?.secrets.find(({ id }) => !tx.get('secret', id))
   const config = container?.configs.find(({ id }) => !tx.get('config', id))
   if (network) return `network ${network.target}`

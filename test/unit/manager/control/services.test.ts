@@ -136,6 +136,20 @@ describe('the control API for services', () => {
     await refused('invalid', "port '80' is already in use by service 'other'", rollBack('shop'))
   })
 
+  it('does not roll back to a spec whose network waits for its last task to be removed', async () => {
+    const { control, store } = controlFixture()
+    const { id } = await control.createNetwork(networkSpec('back'))
+    const created = await control.createService(serviceSpec('web', { task: taskSpec({ networks: [attach('back')] }) }))
+    const { meta, spec } = await control.updateService('web', created.meta.version, serviceSpec('web'), false)
+    const back = await control.getNetwork(id)
+    await store.update((tx) => tx.update('network', { ...back, pendingDelete: true }))
+    await refused(
+      'invalid',
+      `needs network ${id}, which was removed`,
+      control.updateService('web', meta.version, spec, true),
+    )
+  })
+
   it('rolls back to the last version that worked, whatever was tried since', async () => {
     const { control, store } = controlFixture()
     const version = (image: string) => serviceSpec('web', { task: taskSpec({ container: containerSpec({ image }) }) })
