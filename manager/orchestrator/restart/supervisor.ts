@@ -200,7 +200,8 @@ export class RestartSupervisor {
       if (started >= limit) break
       this.cancel(taskId)
       const task = tx.get('task', taskId)
-      if (!task || task.desiredState >= TaskState.running) continue
+      // The tasks of a removed service are told to stop a moment later.
+      if (!task || task.desiredState >= TaskState.running || !tx.get('service', task.serviceId)) continue
       if (task.status.state > TaskState.running) {
         ended.push(taskId)
         continue

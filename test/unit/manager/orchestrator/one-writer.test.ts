@@ -1,5 +1,7 @@
 import { strict as assert } from 'node:assert'
+import { RestartSupervisor } from '#manager/orchestrator/restart/supervisor.js'
 import { defaultUpdateConfig } from '#model/defaults.js'
+import type { TaskId } from '#model/ids.js'
 import type { ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -46,6 +48,25 @@ describe('a slot whose old task stops slowly', () => {
     await manager.stop()
     manager.start()
     await startsOnlyAfterIt()
+  })
+
+  it('does not start a prepared task when its service has just been removed', async () => {
+    await begin()
+    await manager.stop()
+    const next = {
+      ...old,
+      id: 'next' as TaskId,
+      desiredState: TaskState.ready,
+      status: { ...old.status, state: TaskState.ready },
+    }
+    const supervisor = new RestartSupervisor(manager.clock, { ids: manager.ids, nowMs: () => 0 }, () => undefined)
+    await manager.store.update((tx) => {
+      tx.create('task', next)
+      supervisor.delayStart(tx, next.id, 0)
+      tx.remove('service', 'db')
+      supervisor.startDue(tx, 10)
+    })
+    assert.equal(manager.store.view().get('task', next.id)?.desiredState, TaskState.ready)
   })
 
   it('starts no further run of a job', async () => {
