@@ -179,6 +179,9 @@ export function handleHeartbeatReply(r: RaftState, m: HeartbeatReply): void {
   if (progress.match < r.log.lastIndex || progress.state === 'probe') {
     if (progress.state === 'replicate' && progress.inflights.full) sendProbe(r, m.from, progress)
     else sendAppend(r, m.from, progress, true)
+  } else if (r.transferee === m.from) {
+    // A follower ignores the request to campaign while it has a membership change to apply.
+    r.send({ kind: 'timeoutNow', to: m.from })
   }
   if (m.readSequence > progress.readSequence) {
     progress.readSequence = m.readSequence

@@ -265,8 +265,8 @@ describe('a Raft member', () => {
   })
 
   it('transfers its leadership', async () => {
-    // Without ticks, the transfer has no deadline that a busy machine could miss.
-    const { group, members } = await startGroup(3, { tickMs: 600_000 })
+    // The transfer has ten ticks, and may need a heartbeat.
+    const { group, members } = await startGroup(3, { tickMs: 300 })
     await using _ = group
     const leader = await leaderOf(group)
     const target = members.find((m) => m !== leader) as LoopbackMember
