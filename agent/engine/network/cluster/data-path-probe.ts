@@ -20,7 +20,7 @@ const messageBytes = magic.length + 1 + 8 + nodeIdBytes
 const question = 1
 const answer = 2
 /** A manager tells the requested node that it listens at the sender's address. The number starts with its port. */
-const call = 3
+const managerCallKind = 3
 
 /** The port of Swarm's gossip, which users' firewalls already allow. Another port if it is taken. */
 const probePortUsual = 7946
@@ -64,7 +64,7 @@ export interface DataPathProbeGiven {
   onResult: (result: ProbeResult) => void
   /** Called with the nodes that stopped answering, when that set changes. */
   onLost: (nodeIds: ReadonlySet<string>) => void
-  /** Somebody says that a manager listens there. */
+  /** Called when a datagram announces a manager at this address. The sender is not authenticated. */
   onManagerCall?: (host: string, port: number) => void
   clock: Clock
   rng: Rng
@@ -127,7 +127,7 @@ export class DataPathProbe implements Disposable {
     return DataPathProbe.onSocket(fd, given)
   }
 
-  /** The same with a socket that is already bound. */
+  /** Sends and answers probes on a UDP socket that is already bound. */
   static async onSocket(fd: number, given: DataPathProbeGiven): Promise<DataPathProbe> {
     const socket = createSocket(socketType(given))
     socket.on('error', (err) => given.log.debug('the data path probe had an error', { err }))
@@ -225,7 +225,7 @@ export class DataPathProbe implements Disposable {
 
   private ask(peer: Peer): void {
     const { nodeId, address, probePort = 0 } = peer.place
-    const bytes = randomNumber(this.given.rng)
+    const bytes = createProbeNumber(this.given.rng)
     const number = bytes.toString('hex')
     peer.period = this.periods
     peer.asked = { number, atMs: this.given.clock.monotonicMs(), socket: undefined }
@@ -288,7 +288,7 @@ export class DataPathProbe implements Disposable {
         this.socket.send(message(answer, number, nodeId), from.port, from.address, () => undefined)
       return this.heardFrom(from.address)
     }
-    if (bytes[magic.length] === call && nodeId === this.given.nodeId)
+    if (bytes[magic.length] === managerCallKind && nodeId === this.given.nodeId)
       return this.given.onManagerCall?.(from.address, number.readUInt16BE())
     const peer = this.peers.get(nodeId)
     if (bytes[magic.length] === answer && peer) this.answered(peer, number.toString('hex'))
@@ -336,7 +336,7 @@ export class DataPathProbe implements Disposable {
 export async function probeOnce(peer: NetworkPeer, rng: Rng, signal: AbortSignal): Promise<boolean> {
   const { nodeId, address, probePort } = peer
   if (address === '' || probePort === undefined) return false
-  const number = randomNumber(rng)
+  const number = createProbeNumber(rng)
   const socket = createSocket(`udp${familyOf(address)}`)
   let settle = (_answered: boolean): void => undefined
   const answered = new Promise<boolean>((resolve) => (settle = resolve))
@@ -353,10 +353,10 @@ export async function probeOnce(peer: NetworkPeer, rng: Rng, signal: AbortSignal
 
 /** The datagram by which a manager that listens on `port` calls a node. Nodes before 0.2.0 ignore it. */
 export function managerCall(nodeId: string, port: number): Buffer {
-  return message(call, Uint8Array.of(port >> 8, port & 0xff), nodeId)
+  return message(managerCallKind, Uint8Array.of(port >> 8, port & 0xff), nodeId)
 }
 
-function randomNumber(rng: Rng): Buffer {
+function createProbeNumber(rng: Rng): Buffer {
   const bytes = Buffer.alloc(8)
   bytes.writeUInt32BE(rng.below(0x1_0000_0000), 0)
   bytes.writeUInt32BE(rng.below(0x1_0000_0000), 4)

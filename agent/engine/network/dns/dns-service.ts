@@ -35,7 +35,7 @@ export interface ResolverSettings {
   ndotsSet: boolean
 }
 
-/** What an earlier daemon left for the name server. */
+/** The sockets and network tables that the name server takes over from the previous daemon. */
 export interface Inherited {
   /** By container. */
   sockets: Map<string, ListenerSockets>
@@ -44,7 +44,7 @@ export interface Inherited {
 }
 
 export interface DnsServiceGiven {
-  /** The service takes what it uses out of this. */
+  /** Sockets are deleted from it as listeners take them over, and the tables once the managers have sent theirs. */
   inherited?: Inherited | undefined
   /** Called when `served` may have changed. */
   onChange?: () => void
@@ -302,7 +302,7 @@ function hasOneLabel({ question }: Query): boolean {
   return !question.name.replace(/\.$/, '').includes('.')
 }
 
-/** Then by interface, eth2 before eth10: a restarted daemon does not know in which order they were attached. */
+/** Ties go by interface, eth2 before eth10: a restarted daemon does not know the order of attachment. */
 function byPriority(endpoints: readonly Endpoint[]): Endpoint[] {
   return [...endpoints].sort(
     (a, b) =>
