@@ -85,7 +85,8 @@ export function readFrontend(
   const { namedFolders, namedContexts, layouts } = readContexts(given, inputs)
   const target = text('target')
   const question = text('requestid')?.replace(/^frontend\./, '')
-  const noCache = given.has('no-cache')
+  // The value names the stages of `--no-cache-filter`. Without one, it means all.
+  const noCacheStages = text('no-cache')?.split(',')
   return {
     context,
     ...(context.kind === 'local' && { dockerfileFolder: dockerfileFolder ?? 'dockerfile' }),
@@ -102,7 +103,8 @@ export function readFrontend(
       args: Object.fromEntries(byPrefix(given, 'build-arg:')),
       // Clients send them in any order. Without sorting, the step would be new each time.
       labels: Object.fromEntries([...byPrefix(given, 'label:')].sort(([a], [b]) => (a < b ? -1 : 1))),
-      noCache,
+      noCache: given.has('no-cache') && !noCacheStages,
+      ...(noCacheStages && { noCacheStages }),
       cacheFrom: [],
       pull: text('image-resolve-mode') === 'pull',
       quiet: false,

@@ -77,8 +77,8 @@ export class DockerfileBuild {
   async fromCache(): Promise<PlatformImage[] | undefined> {
     const { emit, signal } = this
     const { options, folder } = this.request
-    const { noCache, pull, squash } = options
-    const key = noCache || pull || squash ? undefined : knownKey(options)
+    const { noCache, noCacheStages = [], pull, squash } = options
+    const key = noCache || noCacheStages.length > 0 || pull || squash ? undefined : knownKey(options)
     const known = key === undefined ? undefined : this.builder.contexts.get(key)
     if (!known) return undefined
     const context = BuildContext.withoutFiles(known, join(folder, 'no-context'), signal)

@@ -230,6 +230,7 @@ function readOptions(exchange: Exchange): BuildRequest {
     args: readJson(query, 'buildargs', mapOf(orNull(text, null))) ?? {},
     labels: readJson(query, 'labels', mapOf(text)) ?? {},
     noCache: query.flag('nocache'),
+    ...(query.all('nocachefilter').length > 0 && { noCacheStages: query.all('nocachefilter') }),
     cacheFrom: cacheFrom.filter((one) => typeof one === 'string'),
     cacheImports: cacheFrom.filter((one) => typeof one !== 'string').map(partOf),
     cacheExports: (readJson(query, 'cacheto', listOf(entry)) ?? []).map(partOf),

@@ -63,6 +63,8 @@ export interface BuildOptions {
   args: Readonly<Record<string, string | null>>
   labels: Readonly<Record<string, string>>
   noCache: boolean
+  /** The names of stages that are built as with `noCache`. */
+  noCacheStages?: readonly string[]
   /** Images whose steps count as cached, instead of local ones. Images that are not here are ignored. */
   cacheFrom: readonly string[]
   /** Images whose steps count as cached, besides local ones. */

@@ -56,6 +56,7 @@ const flags = {
   'metadata-file': flag.string('Write build result metadata to a file'),
   network: flag.string('Set the networking mode for the RUN instructions during build', { default: 'default' }),
   'no-cache': flag.bool('Do not use cache when building the image'),
+  'no-cache-filter': flag.list('Do not use the cache for these stages'),
   output: flag.list('Output destination (format: "type=local,dest=path")', { short: 'o' }),
   platform: flag.list('Set target platforms for build (e.g., "linux/amd64,linux/arm64")'),
   progress: flag.string('Set type of progress output ("auto", "plain", "tty", "quiet", "rawjson")', {
@@ -264,6 +265,7 @@ function queryOf(values: FlagValues<typeof flags>, environment: NodeJS.ProcessEn
     memswap: swap,
     networkmode: values.network,
     nocache: values['no-cache'] || undefined,
+    nocachefilter: values['no-cache-filter'].flatMap((names) => names.split(',')),
     platform: values.platform.join(',') || undefined,
     pull: values.pull || undefined,
     rm: values.rm,
