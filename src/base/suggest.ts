@@ -12,6 +12,8 @@ export function closest(
   limit = Math.min(stepsMax, Math.floor((word.length - 1) / 2)),
 ): string | undefined {
   const ranked = known
+    // Each letter of difference in length is an edit, and comparing long words takes long.
+    .filter((one) => Math.abs(one.length - word.length) <= limit)
     .map((one) => ({ one, steps: stepsBetween(word, one) }))
     .filter(({ steps }) => steps > 0 && steps <= limit)
   return ranked.sort((a, b) => a.steps - b.steps)[0]?.one

@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { formatPlatform, hostPlatform, usualPlatform, type Platform } from '../image/descriptor.js'
-import { splitWords, type LookUp } from '../image/words.js'
+import { ExpansionBudget, splitWords, type LookUp } from '../image/words.js'
 
 /** ARGs that need no declaration: proxies, which do not change the result. */
 const proxies = new Set([
@@ -37,6 +37,8 @@ export function argWords(text: string, escape: string): ArgWord[] {
 
 /** The ARGs of a build: from the client, and declared before FROM. */
 export class BuildArgs {
+  /** Shared by all stages. */
+  readonly budget = new ExpansionBudget()
   private readonly globals: Map<string, string | undefined>
   private readonly used = new Set<string>()
 

@@ -292,10 +292,12 @@ export class BuildRun {
 
   private surroundings(stage: Stage, parentArgs: StageArgs | undefined, emit: Emit): StageSurroundings {
     const { deps, options, args, signal, dockerfile, platform, cache, shared } = this
-    const { session } = options
+    const { session, noCacheStages = [] } = options
     return {
       deps,
-      options,
+      options: noCacheStages.some((name) => name.toLowerCase() === stage.name)
+        ? { ...options, noCache: true }
+        : options,
       args,
       parentArgs,
       emit,
@@ -460,7 +462,10 @@ export class BuildRun {
   private declareGlobals({ text }: Instruction): Promise<void> {
     const { escape } = this.dockerfile
     for (const { name, value } of argWords(text, escape))
-      this.args.declareGlobal(name, value === undefined ? undefined : expand(value, this.args.global, escape))
+      this.args.declareGlobal(
+        name,
+        value === undefined ? undefined : expand(value, this.args.global, escape, this.args.budget),
+      )
     return Promise.resolve()
   }
 

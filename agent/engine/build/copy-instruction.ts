@@ -260,5 +260,6 @@ function expandQuoted(stage: StageBuilder, word: string): string {
     word.replace(/["']/g, (quote) => `${escape}${quote}`),
     stage.lookUp,
     escape,
+    stage.around.args.budget,
   )
 }

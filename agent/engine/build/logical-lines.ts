@@ -60,7 +60,8 @@ export function logicalLines(text: string, escape: string, directives = 0): Logi
     let piece = plainLine(at++).trimStart()
     if (piece.startsWith('#')) {
       const comment = piece.slice(1).trim()
-      comments = comment === '' ? [] : [...comments, comment]
+      if (comment === '') comments = []
+      else comments.push(comment)
     }
     if (piece === '' || piece.startsWith('#')) continue
     let whole = ''
@@ -121,6 +122,6 @@ function markOf(text: string, escape: string): HeredocMark | undefined {
 function marksOf(line: string, escape: string): HeredocMark[] {
   if (!/^(ONBUILD\s+)?(RUN|COPY|ADD)\s/i.test(line) || !line.includes('<<')) return []
   // As in shells, the delimiter may follow after spaces. In quotes this changes nothing, because marks have none.
-  const joined = line.replace(/(?<=\s\d*<<)[ \t]+(?=[^\s<])/g, '')
+  const joined = line.replace(/(\s\d*<<)[ \t]+(?=[^\s<])/g, '$1')
   return splitWords(joined, escape).flatMap((word) => markOf(word, escape) ?? [])
 }

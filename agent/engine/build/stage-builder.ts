@@ -275,7 +275,7 @@ export class StageBuilder {
   readonly lookUp: LookUp = (name) => this.args.get(name) ?? variableOf(this.config.Env ?? [], name)
 
   expand(word: string): string {
-    return expand(word, this.lookUp, this.around.escape)
+    return expand(word, this.lookUp, this.around.escape, this.around.args.budget)
   }
 
   /**
@@ -284,7 +284,7 @@ export class StageBuilder {
    */
   expandText(text: string): string {
     const quoted = text.replace(/\\.|["']/gs, (part) => (part.length > 1 ? part : `\\${part}`))
-    return expand(quoted, this.lookUp, '\\')
+    return expand(quoted, this.lookUp, '\\', this.around.args.budget)
   }
 
   /** The words of RUN, CMD and ENTRYPOINT: a list unchanged, text and here-documents for the shell. */
@@ -432,11 +432,12 @@ export class StageBuilder {
   }
 
   private pairs({ keyword, text }: Instruction): [string, string][] {
-    return parsePairs(keyword, text, this.lookUp, this.around.escape)
+    return parsePairs(keyword, text, this.lookUp, this.around.escape, this.around.args.budget)
   }
 
   private change(keyword: string, rest: string): void {
-    this.config = applyInstruction(this.config, keyword, rest, { lookUp: this.lookUp, escape: this.around.escape })
+    const { escape, args } = this.around
+    this.config = applyInstruction(this.config, keyword, rest, { lookUp: this.lookUp, escape, budget: args.budget })
   }
 
   /** Returns the word with variables replaced. */

@@ -4,12 +4,13 @@ import { parseDuration } from '#base/values.js'
 import type { HealthConfig } from '#model/engine-api/container.js'
 import type { ImageConfig } from '#model/engine-api/image.js'
 import { jsonList } from './json-list.js'
-import { expand, parsePairs, splitWords, type LookUp } from './words.js'
+import { expand, ExpansionBudget, parsePairs, splitWords, type LookUp } from './words.js'
 
 /** The parameters for parsing an instruction: the values of variables, and the escape character. */
 export interface Surroundings {
   lookUp: LookUp
   escape: string
+  budget: ExpansionBudget
 }
 
 type Change = (config: ImageConfig, rest: string, around: Surroundings) => void
@@ -22,6 +23,7 @@ type Change = (config: ImageConfig, rest: string, around: Surroundings) => void
 export function applyChanges(config: ImageConfig, changes: readonly string[]): ImageConfig {
   let changed = config
   let hasCommand = false
+  const budget = new ExpansionBudget()
   for (const line of changes.flatMap((change) => change.replace(/\\\r?\n/g, ' ').split('\n'))) {
     const text = line.trim()
     if (text === '' || text.startsWith('#')) continue
@@ -33,6 +35,7 @@ export function applyChanges(config: ImageConfig, changes: readonly string[]): I
     changed = applyInstruction(changed, keyword, rest, {
       lookUp: (name) => variableOf(environment, name),
       escape: '\\',
+      budget,
     })
     if (keyword === 'CMD') hasCommand = true
     // The command belonged to the old entrypoint.
@@ -55,25 +58,32 @@ export function applyInstruction(
   return changed
 }
 
+/** Each variable is looked for among all others. Real images have some dozens. */
+const variablesMax = 5000
+
 const instructions: Record<string, Change> = {
   CMD: (config, rest) => {
     config.Cmd = command(config, rest)
     if (jsonList(rest)) delete config.ArgsEscaped
   },
   ENTRYPOINT: (config, rest) => void (config.Entrypoint = command(config, rest)),
-  ENV: (config, rest, { lookUp, escape }) => {
-    for (const [name, value] of parsePairs('ENV', rest, lookUp, escape))
+  ENV: (config, rest, { lookUp, escape, budget }) => {
+    for (const [name, value] of parsePairs('ENV', rest, lookUp, escape, budget)) {
       config.Env = withVariable(config.Env ?? [], name, value)
+      if (config.Env.length > variablesMax)
+        throw invalid(`the image has more than ${variablesMax} environment variables: keep the others in a file`)
+    }
   },
-  LABEL: (config, rest, { lookUp, escape }) => {
-    config.Labels = { ...config.Labels, ...Object.fromEntries(parsePairs('LABEL', rest, lookUp, escape)) }
+  LABEL: (config, rest, { lookUp, escape, budget }) => {
+    config.Labels = { ...config.Labels, ...Object.fromEntries(parsePairs('LABEL', rest, lookUp, escape, budget)) }
   },
   EXPOSE: (config, rest, around) => {
     const exposed = exposedPorts(words(rest, around))
     config.ExposedPorts = { ...config.ExposedPorts, ...Object.fromEntries(exposed.map((port) => [port, {}])) }
   },
   VOLUME: (config, rest, around) => {
-    const paths = jsonList(rest)?.map((path) => expand(path, around.lookUp, around.escape)) ?? words(rest, around)
+    const paths =
+      jsonList(rest)?.map((path) => expand(path, around.lookUp, around.escape, around.budget)) ?? words(rest, around)
     if (paths.some((path) => path.trim() === '')) throw invalid('VOLUME specified can not be an empty string')
     config.Volumes = { ...config.Volumes, ...Object.fromEntries(paths.map((path) => [path, {}])) }
   },
@@ -98,20 +108,22 @@ function command(config: ImageConfig, rest: string): string[] {
 
 /** The value of a variable in an environment of `name=value`. */
 export function variableOf(environment: readonly string[], name: string): string | undefined {
-  return environment.findLast((one) => one.startsWith(`${name}=`))?.slice(name.length + 1)
+  const prefix = `${name}=`
+  return environment.findLast((one) => one.startsWith(prefix))?.slice(prefix.length)
 }
 
 /** Sets a variable. An existing one keeps its position. */
 export function withVariable(environment: readonly string[], name: string, value: string): string[] {
-  const entry = `${name}=${value}`
-  const isSame = (one: string): boolean => one === name || one.startsWith(`${name}=`)
+  const prefix = `${name}=`
+  const entry = prefix + value
+  const isSame = (one: string): boolean => one === name || one.startsWith(prefix)
   const at = environment.findIndex(isSame)
   if (at < 0) return [...environment, entry]
   return environment.with(at, entry).filter((one, n) => n <= at || !isSame(one))
 }
 
-function words(text: string, { lookUp, escape }: Surroundings): string[] {
-  return splitWords(text, escape).map((word) => expand(word, lookUp, escape))
+function words(text: string, { lookUp, escape, budget }: Surroundings): string[] {
+  return splitWords(text, escape).map((word) => expand(word, lookUp, escape, budget))
 }
 
 const portMax = 65_535

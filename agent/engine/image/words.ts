@@ -3,6 +3,25 @@ import { invalid } from '#base/errors.js'
 /** The value of a variable. Undefined if it is not set. */
 export type LookUp = (name: string) => string | undefined
 
+/** Far more than real builds need. A variable that doubles on each line gets there within 20 lines. */
+const insertedCharactersMax = 16 * 1024 * 1024
+/** Defaults and patterns within one another: `${a:-${b:-c}}`. */
+const depthMax = 100
+
+/** Limits the text that variables stand for in all words of a build together. */
+export class ExpansionBudget {
+  private left = insertedCharactersMax
+
+  /** Throws `invalid` once the limit is passed. */
+  spend(name: string, characters: number): void {
+    this.left -= characters
+    if (this.left < 0)
+      throw invalid(
+        `cannot expand $${name}: variables add up to more than ${insertedCharactersMax} characters: keep large values in files`,
+      )
+  }
+}
+
 /** Splits at spaces outside of quotes. Quotes and escapes stay for `expand`. */
 export function splitWords(text: string, escape: string): string[] {
   const found: string[] = []
@@ -29,18 +48,20 @@ export function splitWords(text: string, escape: string): string[] {
  * Resolves quotes, escapes and variables of a word as in POSIX shells: `$name`, `${name}`, `${name:-default}`,
  * `${name:+other}`, and the same without the colon. Single quotes keep everything unchanged. Throws `invalid`.
  */
-export function expand(word: string, lookUp: LookUp, escape: string): string {
-  const reader = new WordReader(word, lookUp, escape)
+export function expand(word: string, lookUp: LookUp, escape: string, budget = new ExpansionBudget()): string {
+  const reader = new WordReader(word, lookUp, escape, budget)
   return reader.read('')
 }
 
 class WordReader {
   private at = 0
+  private depth = 0
 
   constructor(
     private readonly text: string,
     private readonly lookUp: LookUp,
     private readonly escape: string,
+    private readonly budget: ExpansionBudget,
   ) {}
 
   /** Reads up to and including the `end` character outside of quotes. '' reads everything. */
@@ -81,13 +102,26 @@ class WordReader {
       const name = /^([A-Za-z_][A-Za-z0-9_]*|[0-9@*#?!$-])/.exec(this.text.slice(this.at))?.[0]
       if (name === undefined) return '$'
       this.at += name.length
-      return this.lookUp(name) ?? ''
+      return this.valueOf(name) ?? ''
     }
+    if (++this.depth > depthMax) throw invalid(`more than ${depthMax} variables within one another`)
+    const value = this.braced()
+    this.depth--
+    return value
+  }
+
+  private valueOf(name: string): string | undefined {
+    const value = this.lookUp(name)
+    this.budget.spend(name, value?.length ?? 0)
+    return value
+  }
+
+  private braced(): string {
     this.at++
     const name = /^[A-Za-z_][A-Za-z0-9_]*/.exec(this.text.slice(this.at))?.[0]
     if (name === undefined) throw invalid(`syntax error: bad substitution in ${this.text}`)
     this.at += name.length
-    const value = this.lookUp(name)
+    const value = this.valueOf(name)
     if (this.text.charAt(this.at) === '}') {
       this.at++
       return value ?? ''
@@ -96,7 +130,7 @@ class WordReader {
     if (colon) this.at++
     const operator = this.text.charAt(this.at++)
     if (!colon && (operator === '#' || operator === '%' || operator === '/'))
-      return this.cutOrReplaced(operator, value ?? '')
+      return this.cutOrReplaced(name, operator, value ?? '')
     const other = this.read('}')
     const given = value !== undefined && !(colon && value === '')
     if (operator === '-') return given ? value : other
@@ -112,7 +146,7 @@ class WordReader {
    * `${name#pattern}`, `${name%pattern}`, both doubled for the longest match, and `${name/pattern/text}`, doubled for
    * all matches.
    */
-  private cutOrReplaced(operator: string, value: string): string {
+  private cutOrReplaced(name: string, operator: string, value: string): string {
     const doubled = this.text.charAt(this.at) === operator
     if (doubled) this.at++
     if (value.length > patternValueCharactersMax)
@@ -120,7 +154,10 @@ class WordReader {
     if (operator === '/') {
       const pattern = shellPattern(this.pattern('/'), true)
       const replacement = this.read('}')
-      return value.replace(new RegExp(pattern, doubled ? 'gs' : 's'), () => replacement)
+      return value.replace(new RegExp(pattern, doubled ? 'gs' : 's'), () => {
+        this.budget.spend(name, replacement.length)
+        return replacement
+      })
     }
     const pattern = shellPattern(this.pattern('}'), doubled)
     if (operator === '#') return value.replace(new RegExp(`^(?:${pattern})`, 's'), '')
@@ -166,11 +203,17 @@ function shellPattern(pattern: string, greedy: boolean): string {
 }
 
 /** Parses `a=b c="d e"`, or the old form `name value with spaces`. Throws `invalid`. */
-export function parsePairs(keyword: string, text: string, lookUp: LookUp, escape: string): [string, string][] {
+export function parsePairs(
+  keyword: string,
+  text: string,
+  lookUp: LookUp,
+  escape: string,
+  budget = new ExpansionBudget(),
+): [string, string][] {
   return splitPairs(keyword, text, escape).pairs.map(([word, value]) => {
-    const name = expand(word, lookUp, escape)
+    const name = expand(word, lookUp, escape, budget)
     if (name === '') throw invalid(`${keyword} names can not be blank`)
-    return [name, expand(value, lookUp, escape)]
+    return [name, expand(value, lookUp, escape, budget)]
   })
 }
 

@@ -142,7 +142,10 @@ export class DockerfileCheck {
     for (const one of globals)
       atLine(one, () => {
         for (const { name, value } of argWords(one.text, escape))
-          args.declareGlobal(name, value === undefined ? undefined : expandWord(value, args.global, escape).value)
+          args.declareGlobal(
+            name,
+            value === undefined ? undefined : expandWord(value, args.global, escape, args.budget).value,
+          )
       })
     return args
   }

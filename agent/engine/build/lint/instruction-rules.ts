@@ -118,7 +118,7 @@ export class InstructionCheck {
   /** Replaces variables, and reports those that nothing defines. */
   private expand(word: string, instruction: Instruction): string {
     const { scope, around, linter } = this
-    const { value, missing } = expandWord(word, scope.lookUp, around.escape)
+    const { value, missing } = expandWord(word, scope.lookUp, around.escape, around.args.budget)
     for (const name of scope.isComplete ? missing : []) {
       if (scope.isDeclared(name)) continue
       linter.report(undefinedVar, rangeOf(instruction), name, similarWordHint(name, scope.names, '$'))
@@ -212,7 +212,7 @@ export class InstructionCheck {
 
   private checkPort(instruction: Instruction, word: string): void {
     // BuildKit does not report variables here.
-    const { value } = expandWord(word, this.scope.lookUp, this.around.escape)
+    const { value } = expandWord(word, this.scope.lookUp, this.around.escape, this.around.args.budget)
     for (const port of value.split(/\s+/).filter((one) => one !== '')) {
       const protocol = port.split('/')[1] ?? ''
       if (protocol !== protocol.toLowerCase()) this.linter.report(exposeProtoCasing, rangeOf(instruction), port)

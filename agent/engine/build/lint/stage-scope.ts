@@ -1,5 +1,5 @@
 import type { LineRange } from '#model/dockerfile-error.js'
-import { expand, type LookUp } from '../../image/words.js'
+import { expand, type ExpansionBudget, type LookUp } from '../../image/words.js'
 
 /** A word with its variables replaced. */
 export interface ExpandedWord {
@@ -10,7 +10,7 @@ export interface ExpandedWord {
 }
 
 /** Expands a word, and notes its variables. Throws `invalid`. */
-export function expandWord(word: string, lookUp: LookUp, escape: string): ExpandedWord {
+export function expandWord(word: string, lookUp: LookUp, escape: string, budget?: ExpansionBudget): ExpandedWord {
   const found = new Set<string>()
   const missing = new Set<string>()
   const noted: LookUp = (name) => {
@@ -18,7 +18,7 @@ export function expandWord(word: string, lookUp: LookUp, escape: string): Expand
     ;(value === undefined ? missing : found).add(name)
     return value
   }
-  return { value: expand(word, noted, escape), found, missing }
+  return { value: expand(word, noted, escape, budget), found, missing }
 }
 
 /** An ARG, or a secret or ssh agent that a RUN mounts. */

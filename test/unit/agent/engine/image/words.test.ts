@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { BuildArgs } from '#engine/build/build-args.js'
+import { applyChanges } from '#engine/image/config-changes.js'
 import { expand, parsePairs, splitWords } from '#engine/image/words.js'
 import { jsonList } from '#engine/image/json-list.js'
 
@@ -14,6 +15,24 @@ const values: Record<string, string> = {
 const lookUp = (name: string): string | undefined => values[name]
 
 describe('words of a Dockerfile', () => {
+  it('refuse variables that are nested too deeply', () => {
+    const nested = (operator: string, depth: number): string =>
+      `${`\${none${operator}`.repeat(depth)}x${'}'.repeat(depth)}`
+    assert.equal(expand(nested(':-', 100).repeat(2), lookUp, '\\'), 'xx')
+    for (const operator of [':-', '#', '/a/'])
+      assert.throws(() => expand(nested(operator, 20_000), lookUp, '\\'), /more than 100 variables within one another/)
+  })
+
+  it('refuse variables that multiply, in one word or over many instructions', () => {
+    const tooMuch = /cannot expand \$A: variables add up to more than 16777216 characters/
+    const doubled = (times: number) => applyChanges({ Env: ['A=0123456789'] }, Array<string>(times).fill('ENV A=$A$A'))
+    assert.equal(doubled(16).Env?.[0]?.length, 2 + 10 * 2 ** 16)
+    assert.throws(() => doubled(40), tooMuch)
+    const copies = Array.from({ length: 20 }, (_, n) => `LABEL copy${n}=$A`)
+    assert.throws(() => applyChanges({ Env: [`A=${'x'.repeat(1024 * 1024)}`] }, copies), tooMuch)
+    assert.throws(() => expand(`\${A//x/${'y'.repeat(5000)}}`, () => 'x'.repeat(4000), '\\'), tooMuch)
+  })
+
   const cases: [string, string][] = [
     ['plain', 'plain'],
     ['$a', 'one'],
