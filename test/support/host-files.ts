@@ -5,12 +5,17 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
+  mkdtempSync,
   openSync,
   readdirSync,
+  readFileSync,
   readSync,
   realpathSync,
+  rmSync,
 } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import type { ImageRecipe } from './busybox-image.js'
 
 /**
  * Copies files and folders of this machine's packages to the same paths below `folder`, with the libraries of the
@@ -26,6 +31,23 @@ export function copyWithLibraries(folder: string, paths: readonly string[]): voi
     programs.length === 0 ? '' : execFileSync('ldd', programs, { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 })
   for (const library of new Set([...linked.matchAll(/(\/\S+)\s+\(0x/g)].map((match) => match[1] as string))) {
     if (!existsSync(join(folder, library))) copy(library, folder)
+  }
+}
+
+/** Reads files of this machine's packages, with the libraries of the programs among them, for an image. */
+export function filesWithLibraries(paths: readonly string[]): NonNullable<ImageRecipe['files']> {
+  const folder = mkdtempSync(join(tmpdir(), 'skep-image-files-'))
+  try {
+    copyWithLibraries(folder, paths)
+    const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+    return Object.fromEntries(
+      files.map(({ parentPath, name }) => {
+        const path = join(parentPath, name)
+        return [path.slice(folder.length), { content: readFileSync(path), mode: 0o755 }]
+      }),
+    )
+  } finally {
+    rmSync(folder, { recursive: true })
   }
 }
 

@@ -1,8 +1,6 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { readdirSync } from 'node:fs'
 import type { ImageRecipe } from './busybox-image.js'
-import { copyWithLibraries } from './host-files.js'
+import { filesWithLibraries } from './host-files.js'
 
 /** Like the official image, it makes a new database in an empty volume without a word. */
 const entrypoint = (programs: string): string => `#!/bin/sh
@@ -47,21 +45,5 @@ export function postgresImage(name: string): ImageRecipe {
       Timeout: 10_000_000_000,
       Retries: 60,
     },
-  }
-}
-
-function filesWithLibraries(paths: readonly string[]): NonNullable<ImageRecipe['files']> {
-  const folder = mkdtempSync(join(tmpdir(), 'skep-image-files-'))
-  try {
-    copyWithLibraries(folder, paths)
-    const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
-    return Object.fromEntries(
-      files.map(({ parentPath, name }) => {
-        const path = join(parentPath, name)
-        return [path.slice(folder.length), { content: readFileSync(path), mode: 0o755 }]
-      }),
-    )
-  } finally {
-    rmSync(folder, { recursive: true })
   }
 }
