@@ -157,7 +157,7 @@ function ended(child, report, limitMs) {
 const endToEndBesideOthers = [
   [
     ...['churn', 'autolock', 'network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
-    ...['root-rotation', 'membership', 'addresses', 'docker-answers', 'ipam-plugin', 'host-troubles'],
+    ...['root-rotation', 'membership', 'addresses', 'docker-answers', 'ipam-plugin', 'host-troubles', 'tutorial'],
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
