@@ -1,5 +1,5 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { canonicalName, parseReference, repositoryOf, type Reference } from '../reference.js'
+import { parseReference, repositoryOf, type Reference } from '../reference.js'
 import { fieldsOf, readSmallFile, textOf } from './policy-fields.js'
 import { signerFields, signerRule } from './policy-signer.js'
 import type { SignerRule } from './signer.js'
@@ -43,7 +43,10 @@ export function readPolicy(path: string): ImagePolicy {
     return {
       fallback: requirements(top['default'], 'default'),
       scopes: new Map(
-        Object.entries(docker).map(([scope, value]) => [scope, requirements(value, `transports.docker[${scope}]`)]),
+        Object.entries(docker).map(([scope, value]) => [
+          withLowerCaseHost(scope),
+          requirements(value, `transports.docker[${scope}]`),
+        ]),
       ),
     }
   } catch (thrown) {
@@ -51,24 +54,45 @@ export function readPolicy(path: string): ImagePolicy {
   }
 }
 
-/** The requirements for a name: of the tag or digest, its repository, a folder above it, the registry, or the rest. */
+/**
+ * The requirements for a name: of the tag or digest, its repository, a directory above it, the registry, or the rest
+ * (containers-policy.json(5), "docker:"). That page has no scope for a name with both a tag and a digest, as those of
+ * services are: it has to meet the rules of each.
+ */
 export function requirementsFor(policy: ImagePolicy, reference: Reference): readonly Requirement[] {
-  const { domain, path } = reference
+  const { path, tag, digest } = reference
+  const domain = reference.domain.toLowerCase()
+  const rulesOf = (scope: string): readonly Requirement[] => policy.scopes.get(scope) ?? []
+  const own = [
+    ...(tag === undefined ? [] : rulesOf(`${domain}/${path}:${tag}`)),
+    ...(digest === undefined ? [] : rulesOf(`${domain}/${path}@${digest}`)),
+  ]
+  if (own.length > 0) return own
   const folders = path.split('/')
   const scopes = [
-    canonicalName(reference),
     ...folders.map((_, index) => `${domain}/${folders.slice(0, folders.length - index).join('/')}`),
     domain,
-    // `*.example.com` stands for the hosts below it.
-    ...domain.split('.').flatMap((_, index, parts) => (index === 0 ? [] : [`*.${parts.slice(index).join('.')}`])),
+    ...wildcardScopes(domain),
     '',
   ]
-  const scope = scopes.find((one) => policy.scopes.has(one))
-  return (scope === undefined ? undefined : policy.scopes.get(scope)) ?? policy.fallback
+  return scopes.map(rulesOf).find((rules) => rules.length > 0) ?? policy.fallback
 }
+
+/** `*.example.com` stands for the hosts below it on any port, and `*.example.com:5000` for those on that port. */
+function wildcardScopes(domain: string): string[] {
+  const labels = domain.split('.')
+  return labels.slice(1).flatMap((_, index) => {
+    const scope = `*.${labels.slice(index + 1).join('.')}`
+    return [scope, scope.replace(/:\d+$/, '')]
+  })
+}
+
+/** Host names ignore case, so another spelling must not lead to other rules. Tags do not ignore it. */
+const withLowerCaseHost = (scope: string): string => scope.replace(/^[^/]*/, (host) => host.toLowerCase())
 
 /**
  * Whether a signature for `signed` counts for an image that was asked for by `reference`. Some signatures have no name.
+ * A digest beside a tag does not excuse the tag (containers/image, signature/policy_reference_match.go).
  */
 export function matchesIdentity(
   identity: SignedIdentity,
@@ -78,8 +102,12 @@ export function matchesIdentity(
   if (identity.type === 'matchDigest' || (identity.type === 'matchSigned' && !signed)) return true
   if (!signed) return false
   const sameRepository = (a: Reference, b: Reference): boolean => repositoryOf(a) === repositoryOf(b)
+  // The signature covers the digest anyway, so beside a tag it need not be in the signed name.
   const same = (a: Reference, b: Reference): boolean =>
-    (b.tag ?? b.digest) !== undefined && canonicalName(a) === canonicalName(b)
+    (b.tag ?? b.digest) !== undefined &&
+    sameRepository(a, b) &&
+    a.tag === b.tag &&
+    (b.digest === undefined || a.digest === b.digest)
   switch (identity.type) {
     case 'matchRepository':
     case 'matchSigned':
@@ -87,14 +115,14 @@ export function matchesIdentity(
     case 'matchExact':
       return same(reference, signed)
     case 'matchRepoDigestOrExact':
-      return reference.digest === undefined ? same(reference, signed) : sameRepository(reference, signed)
+      return reference.tag === undefined ? sameRepository(reference, signed) : same(reference, signed)
     case 'exactRepository':
       return sameRepository(identity.name, signed)
     case 'exactReference':
       return same(identity.name, signed)
     case 'remapIdentity': {
       const asked = remapped(identity, reference)
-      return reference.digest === undefined ? same(asked, signed) : sameRepository(asked, signed)
+      return reference.tag === undefined ? sameRepository(asked, signed) : same(asked, signed)
     }
   }
 }
