@@ -1,7 +1,7 @@
 import { parseObject } from '../manifest.js'
 import type { RegistryClient } from './client.js'
 import { ContentMismatchError } from './errors.js'
-import { readBody } from './transport.js'
+import { readBody, type Answer } from './transport.js'
 
 const pageBytesMax = 4 * 1024 * 1024
 const pagesMax = 1_000
@@ -27,7 +27,7 @@ export async function* pages(
   let url: URL | undefined = first
   let names = 0
   for (let n = 0; url; n++) {
-    const answer = await client.ask(url, { signal })
+    const answer: Answer = await client.ask(url, { signal })
     const list = parseObject(await readBody(answer, pageBytesMax), `the answer of ${first.host} to ${first.pathname}`)[
       field
     ]
@@ -36,8 +36,13 @@ export async function* pages(
     if (n >= pagesMax || names > namesMax)
       throw new ContentMismatchError(`${first.host} lists without end at ${first.pathname}`)
     yield page
-    const header = answer.headers['link']
-    const match = /<([^>]+)>\s*;\s*rel="?next"?/.exec(Array.isArray(header) ? header.join(',') : (header ?? ''))
-    url = match ? client.follow(answer, match[1] as string) : undefined
+    url = nextPage(client, answer)
   }
+}
+
+/** The address in the `Link` header of a page of a list. Undefined for the last page. */
+export function nextPage(client: RegistryClient, answer: Answer): URL | undefined {
+  const header = answer.headers['link']
+  const [, next] = /<([^>]+)>\s*;\s*rel="?next"?/.exec(Array.isArray(header) ? header.join(',') : (header ?? '')) ?? []
+  return next === undefined ? undefined : client.follow(answer, next)
 }

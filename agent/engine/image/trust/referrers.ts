@@ -1,12 +1,15 @@
 import { isDigest, MediaType, type Descriptor, type Digest } from '../descriptor.js'
 import { documentBytesMax, isObject, parseIndex, parseObject } from '../manifest.js'
 import type { RegistryClient } from '../registry/client.js'
-import { RegistryError } from '../registry/errors.js'
+import { ContentMismatchError, RegistryError } from '../registry/errors.js'
 import { fetchManifest, type Fetched } from '../registry/manifests.js'
+import { nextPage } from '../registry/tags.js'
 import { readBody } from '../registry/transport.js'
 
 /** The statuses by which registries say that they do not list referrers. */
 const unsupported = [400, 404, 405, 406, 501]
+const pagesMax = 1_000
+const listBytesMax = 32 * 1024 * 1024
 
 export const emptyType = 'application/vnd.oci.empty.v1+json'
 
@@ -30,18 +33,26 @@ export async function fetchReferrers(
   digest: Digest,
   signal: AbortSignal,
 ): Promise<Referrer[]> {
-  const answer = await client.ask(client.url(`${repository}/referrers/${digest}`), {
-    headers: { Accept: MediaType.ociIndex },
-    accept: unsupported,
-    signal,
-  })
-  const data = await readBody(answer, documentBytesMax)
+  const headers = { Accept: MediaType.ociIndex }
+  const first = client.url(`${repository}/referrers/${digest}`)
+  let answer = await client.ask(first, { headers, accept: unsupported, signal })
+  let data = await readBody(answer, documentBytesMax)
   // Some registries answer unknown addresses with a web page.
   const isList = answer.headers['content-type']?.startsWith(MediaType.ociIndex) === true
-  if (isList && !unsupported.includes(answer.status))
-    return listed(parseObject(data, `the list of referrers of ${digest}`))
-  const fetched = await fetchIfPresent(client, repository, referrersTag(digest), signal)
-  return fetched ? listed(fetched.document) : []
+  if (!isList || unsupported.includes(answer.status)) {
+    const fetched = await fetchIfPresent(client, repository, referrersTag(digest), signal)
+    return fetched ? listed(fetched.document) : []
+  }
+  const referrers: Referrer[] = []
+  for (let pages = 1, bytes = data.length; ; pages++, bytes += data.length) {
+    for (const one of listed(parseObject(data, `the list of referrers of ${digest}`))) referrers.push(one)
+    const next = nextPage(client, answer)
+    if (!next) return referrers
+    if (pages >= pagesMax || bytes > listBytesMax)
+      throw new ContentMismatchError(`${first.host} lists without end at ${first.pathname}`)
+    answer = await client.ask(next, { headers, signal })
+    data = await readBody(answer, documentBytesMax)
+  }
 }
 
 /** The manifest with a tag. Undefined if there is none. */
