@@ -6,8 +6,11 @@ import type { Certificate } from '../certificate.js'
 import { Der, Tag } from '../der.js'
 
 const listBytesMax = 16 * 1024 * 1024
+const distributionPoints = '2.5.29.31'
 /** The extensions that name a source of revocations: `cRLDistributionPoints` and `authorityInfoAccess`. */
-const sources = ['2.5.29.31', '1.3.6.1.5.5.7.1.1']
+const sources = [distributionPoints, '1.3.6.1.5.5.7.1.1']
+/** The extension of a list that is only for some certificates of its issuer. */
+const issuingDistributionPoint = '2.5.29.28'
 
 /** The hashes of signatures by RSA and ECDSA. */
 const algorithms: Readonly<Record<string, string>> = {
@@ -28,6 +31,8 @@ interface RevocationList {
   /** Serial numbers in hexadecimal. */
   revoked: ReadonlySet<string>
   isSignedBy(authority: Certificate): boolean
+  /** Whether the list would have the certificate if it was revoked, for whatever reason. */
+  covers(certificate: Certificate): boolean
 }
 
 /** The revocation lists in a folder. A file that changed is read again, because lists are replaced every few days. */
@@ -66,13 +71,15 @@ export class RevocationLists {
 /** Throws if a certificate of the chain was revoked, or names a source of revocations without a current list here. */
 export function requireUnrevoked(chain: readonly Certificate[], known: RevocationLists, nowMs: number): void {
   const lists = known.read()
-  for (const [index, { serial, title, extensions }] of chain.entries()) {
+  for (const [index, certificate] of chain.entries()) {
+    const { serial, title, extensions } = certificate
     const authority = chain[index + 1]
     // Nobody can revoke a root.
     if (!authority) return
     const fitting = lists.filter((list) => list.issuer.equals(authority.subjectName) && list.isSignedBy(authority))
     if (fitting.some(({ revoked }) => revoked.has(serial))) throw new Error(`the certificate of ${title} was revoked`)
-    if (fitting.some(({ toMs }) => nowMs <= toMs) || !sources.some((source) => extensions.has(source))) continue
+    if (!sources.some((source) => extensions.has(source))) continue
+    if (fitting.some((list) => nowMs <= list.toMs && list.covers(certificate))) continue
     throw new Error(
       `whether the certificate of ${title} was revoked is unknown: put the current revocation list of ${authority.title} into ${known.folder}, or accept that by "override": {"revocation": "skip"}`,
     )
@@ -92,9 +99,11 @@ function readList(data: Buffer): RevocationList {
   const [, issuer, , next, entries] = parts
   if (!issuer || !next?.isTime()) throw new Error('it does not say when the next one comes')
   const extensions = content.find(Tag.inner(0))?.at(0, Tag.sequence).items() ?? []
-  // Lists of changes, and those for some certificates only, are marked by such extensions.
-  const unknown = extensions.find((one) => one.at(1).tag === Tag.boolean)
-  if (unknown) throw new Error(`it has the unknown extension ${unknown.at(0, Tag.oid).oid()}`)
+  const oidOf = (extension: Der): string => extension.at(0, Tag.oid).oid()
+  const partition = extensions.find((one) => oidOf(one) === issuingDistributionPoint)
+  const scope = partition ? Der.read(partition.items().at(-1)?.content ?? Buffer.alloc(0)).items() : []
+  // Another critical extension marks a list of changes, or something unknown: absence from such a list proves nothing.
+  const isComplete = !extensions.some((one) => one !== partition && one.at(1).tag === Tag.boolean)
   const revoked = entries?.tag === Tag.sequence ? entries.items() : []
   return {
     issuer: issuer.whole,
@@ -102,5 +111,31 @@ function readList(data: Buffer): RevocationList {
     revoked: new Set(revoked.map((one) => one.at(0, Tag.integer).content.toString('hex'))),
     // The first byte counts unused bits.
     isSignedBy: ({ x509 }) => verify(hash, content.whole, x509.publicKey, signature.subarray(1)),
+    covers: (certificate) => isComplete && scope.every((limit) => isWithin(limit, certificate)),
+  }
+}
+
+/** Whether a certificate meets one field of a list's `IssuingDistributionPoint` (RFC 5280, sections 5.2.5 and 6.3.3). */
+function isWithin(limit: Der, { extensions, x509 }: Certificate): boolean {
+  const namesOf = (point: Der | undefined): Buffer[] =>
+    (point?.find(Tag.inner(0))?.items() ?? []).map((one) => one.whole)
+  switch (limit.tag) {
+    case Tag.inner(0): {
+      const points = extensions.get(distributionPoints)
+      const named = points
+        ? Der.read(points.value)
+            .items()
+            .flatMap((point) => namesOf(point.find(Tag.inner(0))))
+        : []
+      return namesOf(limit).some((name) => named.some((other) => other.equals(name)))
+    }
+    // `onlyContainsUserCerts` and `onlyContainsCACerts`
+    case Tag.plain(1):
+      return !x509.ca
+    case Tag.plain(2):
+      return x509.ca
+    // The list is only for some reasons, or for other kinds or issuers of certificates.
+    default:
+      return false
   }
 }
