@@ -1,5 +1,5 @@
 import { unlessAborted } from '#base/abort.js'
-import { kindOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Semaphore } from '#base/semaphore.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
@@ -17,7 +17,14 @@ import { attach, type ClusterNetworks } from './network-attachment.js'
 import { taskFiles, type FileKeeper, type FileSource } from './task-files.js'
 import { taskTemplateValues, type TemplateNode } from '#model/task-template-values.js'
 import type { ContainerSpec } from '#model/container-spec.js'
-import { hasRun, type ImagePuller, type TaskEngine, type TaskEvents, type TaskImages } from './task-engine.js'
+import {
+  hasRun,
+  type ImagePuller,
+  type TaskEngine,
+  type TaskEvents,
+  type TaskGate,
+  type TaskImages,
+} from './task-engine.js'
 import { unhealthyText } from './unhealthy.js'
 
 /** Shared by all containers of tasks. */
@@ -27,6 +34,8 @@ export interface ContainerDeps {
   log: Logger
   events: TaskEvents
   images: TaskImages
+  /** Without it, no policy asks for signatures. */
+  gate?: TaskGate
   /** Without it, only local images can be used. */
   puller?: ImagePuller
   /** Without it, only this node's own networks can be used. */
@@ -88,6 +97,7 @@ export class ContainerController implements Controller {
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
     const network = await attach(this.task, this.deps.networks)
     await this.ensureImage(spec, signal)
+    await this.ensureProofs(signal)
     signal.throwIfAborted()
     const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
     try {
@@ -113,7 +123,10 @@ export class ContainerController implements Controller {
     using events = checked ? this.deps.events.subscribe((event) => concerns(event, id)) : undefined
     try {
       // A container that has run is not started again: its end is the task's.
-      if (isNew) await this.deps.limit.run(() => this.startOnce(id), signal)
+      if (isNew) {
+        await this.ensureProofs(signal)
+        await this.deps.limit.run(() => this.startOnce(id), signal)
+      }
       await this.postStart(id, signal)
       if (!events) return
       changed()
@@ -162,6 +175,7 @@ export class ContainerController implements Controller {
     }
     this.sickness = undefined
     try {
+      await this.ensureProofs(signal)
       await limit.run(() => engine.revive(id), signal)
     } catch (thrown) {
       await this.retireEnded(id)
@@ -278,6 +292,26 @@ export class ContainerController implements Controller {
     if ((this.deps.images.has(image) && isCurrent) || !this.deps.puller) return
     if (pullPolicy === 'never') throw new TaskError(`No such image: ${image}: the service's pull policy is "never"`)
     await this.deps.puller.pull(image, registryAuth, signal)
+  }
+
+  /**
+   * Pulls images that are here but not verified, as after a new signature policy or key. Only the task has the
+   * credentials for that. The engine refuses what is still not verified afterwards.
+   */
+  private async ensureProofs(signal: AbortSignal): Promise<void> {
+    const { gate, puller } = this.deps
+    const { image, mounts, registryAuth, pullPolicy } = containerSpec(this.task)
+    if (!gate || !puller || pullPolicy === 'never') return
+    const mounted = mounts.filter(({ type }) => type === 'image').map(({ source }) => source)
+    for (const ref of [image, ...mounted]) {
+      if (!gate.lacksProof(ref)) continue
+      try {
+        await puller.pull(ref, registryAuth, signal)
+      } catch (thrown) {
+        signal.throwIfAborted()
+        throw new TaskError(`the signature of ${ref} cannot be verified: ${messageOf(thrown)}`)
+      }
+    }
   }
 
   private async startOnce(id: string): Promise<void> {

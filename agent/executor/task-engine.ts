@@ -53,6 +53,12 @@ export interface TaskImages {
   has(ref: string): boolean
 }
 
+/** What tasks need to know of the node's signature policies. */
+export interface TaskGate {
+  /** Whether the image is on this node, and is refused only until a pull has verified its signature. */
+  lacksProof(ref: string): boolean
+}
+
 /** Gets images from elsewhere. */
 export interface ImagePuller {
   /**

@@ -18,6 +18,7 @@ import { StateDb } from '#engine/containers/state-db.js'
 import { ContentStore } from '#engine/image/content-store.js'
 import { ImageStore } from '#engine/image/image-store.js'
 import { Images } from '#engine/image/images.js'
+import { ImageGate } from '#engine/image/image-gate.js'
 import { ImageSignatures } from '#engine/image/trust/image-signatures.js'
 import { ImageTrust } from '#engine/image/trust/image-trust.js'
 import { ImageScans, parseLimit } from '#engine/scan/image-scans.js'
@@ -70,6 +71,7 @@ export interface HostParts {
   content: ContentStore
   snapshots: OverlaySnapshotter
   images: Images
+  gate: ImageGate
   scans: ImageScans
   registries: Registries
   signatures: ImageSignatures
@@ -156,9 +158,8 @@ export async function openHostParts(
     imageStore,
     { usersOf: (imageId) => opened.engine?.usersOf(imageId) ?? [] },
     new Proxies(proxies),
-    trust,
-    scans,
   )
+  const gate = new ImageGate({ store: imageStore, trust, scans, hasLimit: scanSettings(config).limit !== undefined })
   const registries = new Registries(
     { store: imageStore, memory: new LayerMemory(db.bucket('registry-layers')), clock, rng, trust },
     {
@@ -224,6 +225,8 @@ export async function openHostParts(
     dataRoot,
     store: pluginStore,
     images: imageStore,
+    gate,
+    trust,
     registries,
     ids,
     clock,
@@ -292,6 +295,7 @@ export async function openHostParts(
     events,
     paths: new EnginePaths(execRoot, dataRoot),
     images,
+    gate,
     rootfs: snapshots,
     volumes,
     network: attached,
@@ -331,6 +335,7 @@ export async function openHostParts(
   const builder = await Builder.open({
     engine,
     store: imageStore,
+    gate,
     files: fileThreads,
     proxies,
     ids,
@@ -349,6 +354,7 @@ export async function openHostParts(
     content,
     snapshots,
     images,
+    gate,
     scans,
     registries,
     signatures: new ImageSignatures(registries, trust),

@@ -291,6 +291,7 @@ export class LocalAgent implements AgentSide {
         log: log.child({ part: 'executor' }),
         events: parts.events,
         images: parts.images,
+        gate: parts.gate,
         puller: new TaskPuller(parts.registries, log.child({ part: 'images' })),
         networks: {
           ensure: (network) => this.ensureNetwork(network),

@@ -286,7 +286,7 @@ describe('the results of builds', function () {
     const lower = { name: 'dockerfile', content: 'FROM scratch\nUSER lower\n' }
     const userOf = async (archive: Buffer): Promise<string | undefined> => {
       assert.match((await post(daemon.socketPath, '/build?t=cased', archive)).text, /Successfully tagged/)
-      return host.images.forRun('cased').config.User
+      return host.store.forRun('cased').config.User
     }
     assert.equal(await userOf(tarOf(lower)), 'lower')
     assert.equal(await userOf(tarOf(lower, { name: 'Dockerfile', content: 'FROM scratch\nUSER usual\n' })), 'usual')

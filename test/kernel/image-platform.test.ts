@@ -78,15 +78,15 @@ describe('platforms of an image', () => {
     await load(layout)
     assert.deepEqual(await rows(), [[imageId(own), ['app:1'], all]])
     assert.deepEqual(
-      [images.forRun('app:1').id, images.forRun('app:1', 'linux/riscv64').id],
+      [images.store.forRun('app:1').id, images.store.forRun('app:1', 'linux/riscv64').id],
       [imageId(own), imageId(foreign)],
     )
     assert.equal((await images.history('app:1', 'linux/riscv64')).length, 1)
-    assert.equal(images.forRun(store.target('app:1')).id, imageId(own))
+    assert.equal(images.store.forRun(store.target('app:1')).id, imageId(own))
     // An id, as lists show it, means all platforms too.
     await images.tag(imageId(own), 'app', '2')
     assert.deepEqual(await rows(), [[imageId(own), ['app:1', 'app:2'], all]])
-    assert.equal(images.forRun('app:2', 'linux/riscv64').id, imageId(foreign))
+    assert.equal(images.store.forRun('app:2', 'linux/riscv64').id, imageId(foreign))
 
     const saved = async (...platforms: string[]): Promise<Buffer> => {
       const pieces: Uint8Array[] = []
@@ -141,7 +141,7 @@ describe('platforms of an image', () => {
       Manifests?.map(({ Kind, Available }) => `${Kind} ${Available}`),
       ['image true', 'image true', 'image true', 'attestation true'],
     )
-    assert.throws(() => images.forRun('app:1', 'windows/amd64'), /does not provide the specified platform/)
+    assert.throws(() => images.store.forRun('app:1', 'windows/amd64'), /does not provide the specified platform/)
     const hasWindows = async (...platforms: string[]): Promise<boolean> =>
       (await buffer(await images.save(['app:1'], signal, platforms))).includes('"os":"windows","created"')
     assert.deepEqual([await hasWindows(), await hasWindows(here, 'linux/riscv64')], [true, false])
@@ -178,7 +178,7 @@ describe('platforms of an image', () => {
       },
     ])
     await images.remove('riscv64', { force: false, prune: true })
-    assert.equal(images.forRun('app:1', 'linux/riscv64').id, second.id)
+    assert.equal(images.store.forRun('app:1', 'linux/riscv64').id, second.id)
     await images.remove(architecture, { force: false, prune: true })
     await images.remove('app:1', { force: false, prune: true })
     host.assertEmpty()

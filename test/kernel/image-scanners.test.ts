@@ -70,7 +70,7 @@ describe('scans by grype and Trivy', function () {
     return path
   }
 
-  const create = (host: RegistryHost): Promise<void> => host.images.requireWithinLimit('app:1', undefined, signal)
+  const create = (host: RegistryHost): Promise<void> => host.scans.requireWithinLimit('app:1', undefined, signal)
 
   it('grype finds vulnerabilities with a downloaded archive, and a damaged database allows nothing', async function () {
     await toolOrSkip(this, 'grype')

@@ -46,12 +46,12 @@ describe('scans of images', () => {
     await images.load(Readable.from([archive]), { quiet: true }, () => undefined, signal)
     const { id } = store.find('app:1')
     assert.equal(scans.countsOf(id), undefined)
-    await images.requireWithinLimit('app:1', undefined, signal)
+    await scans.requireWithinLimit('app:1', undefined, signal)
     assert.deepEqual(scans.countsOf(id), { medium: 1 })
 
     // A container may ask for a lower limit than that of the host, but not for a higher one.
     const labelled = (limit: string) =>
-      images.requireWithinLimit('app:1', undefined, signal, { 'skep.vulnerability-limit': limit })
+      scans.requireWithinLimit('app:1', undefined, signal, { 'skep.vulnerability-limit': limit })
     await assert.rejects(labelled('medium'), /\(1 medium\), and the label skep.vulnerability-limit is medium/)
     await assert.rejects(labelled('hi'), /invalid severity "hi" in the label skep.vulnerability-limit/)
 
@@ -59,7 +59,7 @@ describe('scans of images', () => {
     writeFileSync(database, advisory('high'))
     utimesSync(database, 1, 1)
     await assert.rejects(
-      images.requireWithinLimit('app:1', undefined, signal),
+      scans.requireWithinLimit('app:1', undefined, signal),
       /image app:1 was refused: it has vulnerabilities \(1 high\), and vulnerability-limit is high/,
     )
     await assert.rejects(labelled('critical'), /and vulnerability-limit is high/)
@@ -69,7 +69,7 @@ describe('scans of images', () => {
       [id, 'debian 12', 1, 1, 'CVE-2026-1'],
     )
     writeFileSync(database, '{')
-    await assert.rejects(images.requireWithinLimit('app:1', undefined, signal), /advisories.json cannot be read/)
+    await assert.rejects(scans.requireWithinLimit('app:1', undefined, signal), /advisories.json cannot be read/)
     assert.deepEqual(host.snapshots.writables(), [])
   })
 })

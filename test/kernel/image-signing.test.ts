@@ -96,7 +96,7 @@ describe('signing an image', function () {
     )
     assert.match(accepted.stderr, /team\/app:1 \(sha256:[0-9a-f]{64}\): accepted/)
     await host.pull(name)
-    assert.ok(host.images.forRun(name))
+    assert.ok(await host.gate.admitForRun({ ref: name }, new AbortController().signal))
   })
 
   it('works in both directions with the program cosign', async function () {

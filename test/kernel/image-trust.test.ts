@@ -123,13 +123,13 @@ describe('signature policies', () => {
       await open(repository)
       addSignature(team.privateKey, digest, `${registry.host}/team/web`)
       await host.pull(name)
-      const id = host.images.forRun(name).id
-      assert.equal(host.images.forRun(id).id, id)
+      const id = host.store.forRun(name).id
+      assert.equal(host.store.forRun(id).id, id)
       // A new daemon remembers it, but not for other repositories.
       const policy = readPolicy(join(folder, 'policy.json'))
       const later = trustOf(policy)
-      later.checkRun(id as never, () => [parseReference(name)])
-      assert.throws(() => later.checkRun(id as never, () => [parseReference(`${registry.host}/other:1`)]), {
+      later.requireProof(id as never, parseReference(name))
+      assert.throws(() => later.requireProof(id as never, parseReference(`${registry.host}/other:1`)), {
         kind: 'forbidden',
         message: /other:1 was refused: its signature was not verified on this host: pull it again/,
       })
@@ -161,14 +161,13 @@ describe('signature policies', () => {
     it('can reject a registry, also for images that are here already', async () => {
       host = await RegistryHost.open(systemClock)
       await host.pull(name)
-      const id = host.images.forRun(name).id
+      const id = host.store.forRun(name).id
       await host[Symbol.asyncDispose]()
       await open(undefined, 'reject')
       await assert.rejects(host.pull(name), /the signature policy rejects .*team\/web:1/)
       const policy = readPolicy(join(folder, 'policy.json'))
       const trust = trustOf(policy)
-      assert.throws(() => trust.checkRun(id as never, () => [parseReference(name)]), /rejects/)
-      trust.checkRun(id as never, () => [parseReference(name), parseReference('mine:1')])
+      assert.throws(() => trust.requireProof(id as never, parseReference(name)), /rejects/)
     })
   })
 })

@@ -132,7 +132,7 @@ describe('images', () => {
         [imageId(other), ['other:latest'], 9],
       ],
     )
-    const run = images.forRun('app:1')
+    const run = images.store.forRun('app:1')
     assert.deepEqual([run.id, run.config.Cmd, run.platform], [imageId(app), ['/app'], 'linux/amd64'])
     await snapshots.prepare('c', run.chainId)
     const merged = await snapshots.mount('c')
@@ -145,11 +145,11 @@ describe('images', () => {
     const arm: TestImage = { ...app, architecture: 'arm64', layers: [[{ name: 'arm', content: 'arm' }]] }
     const layout = tarOf(...ociLayout('docker.io/library/app:2', [arm, app]))
     assert.equal(await load(layout, { platform: 'linux/amd64' }), 'Loaded image: app:2\n')
-    assert.equal(images.forRun('app:2').id, imageId(app))
+    assert.equal(images.store.forRun('app:2').id, imageId(app))
     await assert.rejects(images.inspect('app:2', { platform: 'linux/arm64' }), { kind: 'notFound' })
     await load(layout, { platform: 'linux/arm64' })
-    assert.equal(images.forRun('app:2').id, imageId(app))
-    assert.equal(images.forRun('app:2', 'linux/arm64').id, imageId(arm))
+    assert.equal(images.store.forRun('app:2').id, imageId(app))
+    assert.equal(images.store.forRun('app:2', 'linux/arm64').id, imageId(arm))
     assert.equal((await images.inspect('app:2', { platform: 'linux/arm64' })).Architecture, 'arm64')
     await assert.rejects(
       load(layout, { platform: 'linux/s390x' }),
@@ -165,8 +165,8 @@ describe('images', () => {
     const arm: TestImage = { ...app, architecture: 'arm64', layers: [[{ name: 'arm', content: 'arm' }]] }
     const layout = ociLayout('docker.io/library/app:2', [arm, app], { manifestJsonOf: arm })
     assert.equal(await load(tarOf(...layout)), 'Loaded image: app:2\n')
-    assert.equal(images.forRun('app:2').id, imageId(app))
-    assert.equal(images.forRun('app:2', 'linux/arm64').id, imageId(arm))
+    assert.equal(images.store.forRun('app:2').id, imageId(app))
+    assert.equal(images.store.forRun('app:2', 'linux/arm64').id, imageId(arm))
     // Other tools write both images side by side, without a name.
     const flat = layout.filter(({ name }) => name.startsWith('blobs/'))
     const index = flat.find(({ content }) => String(content).includes('"manifests"'))?.content ?? ''
@@ -181,16 +181,16 @@ describe('images', () => {
     await images.remove('app:2', { force: false, prune: true })
     const lacking = new Set(own.map(({ name }) => name).filter((name) => name.startsWith('blobs/')))
     assert.equal(await load(tarOf(...layout.filter(({ name }) => !lacking.has(name)))), 'Loaded image: app:2\n')
-    assert.equal(images.forRun('app:2').id, imageId(arm))
+    assert.equal(images.store.forRun('app:2').id, imageId(arm))
   })
 
   it('gives a name to the image for this host when several platforms have it', async () => {
     const small: TestImage = { ...app, architecture: '386' }
     const arm: TestImage = { ...app, architecture: 'arm64' }
     await load(tarOf(...legacyArchive(small)))
-    assert.equal(images.forRun('app:1').id, imageId(small))
+    assert.equal(images.store.forRun('app:1').id, imageId(small))
     await load(tarOf(...legacyArchive(arm, app, small)))
-    assert.equal(images.forRun('app:1').id, imageId(app))
+    assert.equal(images.store.forRun('app:1').id, imageId(app))
     assert.deepEqual(new Set(store.list().map(({ id }) => id)), new Set([imageId(small), imageId(app)]))
     // Some tools write absolute names.
     await load(tarOf(...legacyArchive(other).map((file) => ({ ...file, name: `/${file.name}` }))))
@@ -559,7 +559,7 @@ describe('images', () => {
 
   it('keeps the layers of a container whose image was removed', async () => {
     await load(tarOf(...legacyArchive(app)))
-    await snapshots.prepare('c', images.forRun('app:1').chainId)
+    await snapshots.prepare('c', images.store.forRun('app:1').chainId)
     await images.remove(imageId(app), { force: true, prune: true })
     assert.equal(snapshots.layers().length, 2)
     assert.equal(readFileSync(join(await snapshots.mount('c'), 'app'), 'utf8'), 'one')
@@ -572,7 +572,7 @@ describe('images', () => {
     await load(tarOf(...legacyArchive(app, other)))
     await open()
     assert.equal((await list()).length, 2)
-    assert.equal(images.forRun('other').id, imageId(other))
+    assert.equal(images.store.forRun('other').id, imageId(other))
     assert.equal(await load(await save('app:1')), 'Loaded image: app:1\n')
   })
 

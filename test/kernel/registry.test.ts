@@ -65,7 +65,7 @@ describe('pulling', function () {
       id: name('team/app:v1'),
       attributes: { name: name('team/app'), tier: 'web' },
     })
-    await host.snapshots.prepare('c', host.images.forRun(id).chainId)
+    await host.snapshots.prepare('c', host.store.forRun(id).chainId)
     assert.equal(readFileSync(join(await host.snapshots.mount('c'), 'app'), 'utf8'), 'one')
     assert.deepEqual(
       (await host.pull(name('team/app:v1'))).map(({ status }) => status),
@@ -92,7 +92,7 @@ describe('pulling', function () {
       const last = new Map(news.filter(({ id: of }) => of !== packing).map((line) => [line.id, line.status]))
       last.delete(undefined)
       assert.deepEqual([...last.values()], Array(3).fill('Pull complete'))
-      assert.equal(host.images.forRun(name(`app:${packing}`)).id, id)
+      assert.equal(host.store.forRun(name(`app:${packing}`)).id, id)
     }
   })
 
@@ -108,7 +108,7 @@ describe('pulling', function () {
       layers: layers.map((digest) => described('layer.v1.tar+gzip', digest)),
     })
     await host.pull(name('app:bare'))
-    assert.equal(host.images.forRun(name('app:bare')).id, id)
+    assert.equal(host.store.forRun(name('app:bare')).id, id)
   })
 
   it('chooses by platform, and pulls by digest and all tags', async () => {
@@ -127,14 +127,14 @@ describe('pulling', function () {
       ],
     })
     await host.pull(name('app:latest'), { platform: 'linux/amd64' })
-    assert.equal(host.images.forRun(name('app')).id, amd64.id)
+    assert.equal(host.store.forRun(name('app')).id, amd64.id)
     assert.deepEqual((await host.images.inspect(name('app'))).RepoDigests, [name(`app@${index.digest}`)])
     const last = async (platform: string) => (await host.pull(name('app:latest'), { platform })).at(-1)?.status ?? ''
     assert.match(await last('linux/arm64'), /^Status: Downloaded newer image/)
     assert.match(await last('linux/arm64'), /^Status: Image is up to date/)
     // Both are here under one name, and containers get the one for this machine.
-    assert.equal(host.images.forRun(name('app')).id, amd64.id)
-    assert.equal(host.images.forRun(name('app'), 'linux/arm64').id, arm.id)
+    assert.equal(host.store.forRun(name('app')).id, amd64.id)
+    assert.equal(host.store.forRun(name('app'), 'linux/arm64').id, arm.id)
     assert.deepEqual((await host.images.inspect(name('app'))).RepoDigests, [name(`app@${index.digest}`)])
     await assert.rejects(
       host.pull(name('app:latest'), { platform: 'linux/s390x' }),
@@ -158,7 +158,7 @@ describe('pulling', function () {
       manifests: [{ ...small.manifest, platform: { os: 'linux', architecture: '386' } }],
     })
     await host.pull(name('small:latest'), { platform: 'linux/amd64' })
-    assert.equal(host.images.forRun(name('small')).id, small.id)
+    assert.equal(host.store.forRun(name('small')).id, small.id)
     const tagged = registry.addImage('many', 'a', app)
     registry.addImage('many', 'b', { ...app, layers: [base] })
     registry.manifests.delete('app/latest')
@@ -497,7 +497,7 @@ describe('pulling', function () {
     })
     const { id } = elsewhere.addImage('library/app', 'v1', app)
     const lines = await host.pull('app:v1', { credentials: { username: 'ann', password: 'secret' } })
-    assert.equal(host.images.forRun('app:v1').id, id)
+    assert.equal(host.store.forRun('app:v1').id, id)
     assert.equal(lines.at(-1)?.status, 'Status: Downloaded newer image for app:v1')
     assert.deepEqual(
       elsewhere.seen.filter(({ authorization }) => authorization !== undefined),

@@ -35,6 +35,7 @@ export async function startBuildDaemon(
     await Builder.open({
       engine: engine as Engine,
       store: host.store,
+      gate: host.gate,
       files: scope.use(new FileThreads(systemClock, start)),
       proxies: { httpProxy: '', httpsProxy: '', noProxy: '' },
       ids,

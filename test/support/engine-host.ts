@@ -16,7 +16,7 @@ import { Engine } from '#engine/containers/engine.js'
 import { readHostFacts } from '#engine/containers/host-facts.js'
 import { networkStore } from '#daemon/host-parts.js'
 import { EnginePaths } from '#engine/containers/paths.js'
-import type { ImageProvider } from '#engine/containers/net/ports.js'
+import type { ImageAdmission, ImageProvider } from '#engine/containers/net/ports.js'
 import { StateDb } from '#engine/containers/state-db.js'
 import { createNetns, deleteNetns } from '#engine/kernel/netns.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
@@ -144,8 +144,8 @@ async function openIn(
   await rootfs.recover()
   if (!rootfs.has(chainId)) await addBusyboxLayer(rootfs)
   const known: Record<string, ImageConfig> = { busybox: busyboxConfig, ...images }
-  const provider: ImageProvider = {
-    forRun: (ref, platform = 'linux/amd64') => {
+  const gate: ImageAdmission = {
+    admitForRun: async ({ ref, platform = 'linux/amd64' }) => {
       const config = known[ref]
       if (!config) throw notFound(`No such image: ${ref}:latest`)
       if (platform !== 'linux/amd64')
@@ -154,7 +154,10 @@ async function openIn(
         )
       return { id: chainId, chainId, config, platform }
     },
-    requireWithinLimit: () => Promise.resolve(),
+    admit: () => Promise.resolve(),
+  }
+  const provider: ImageProvider = {
+    idOf: (ref) => (known[ref] ? chainId : undefined),
     bytesOf: () => 0,
     parentOf: () => undefined,
     commit: () => Promise.reject(notFound('no images are made here')),
@@ -192,6 +195,7 @@ async function openIn(
     cgroupMode,
     rng: systemRng,
     images: provider,
+    gate,
     host: readHostFacts(),
     paths: new EnginePaths(join(folder, runName), join(folder, dataName)),
     runtimes: await runtimesHere(),

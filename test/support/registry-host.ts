@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { Worker } from 'node:worker_threads'
 import { strict as assert } from 'node:assert'
 import { ContentStore } from '#engine/image/content-store.js'
+import { ImageGate } from '#engine/image/image-gate.js'
 import type { ImageEvent } from '#engine/image/image-record.js'
 import { ImageStore } from '#engine/image/image-store.js'
 import { Images } from '#engine/image/images.js'
@@ -39,6 +40,7 @@ type RegistryHostOptions = Partial<RegistriesOptions> & {
 /** The images and registries of one host in their own folder. Everything but the database is real. */
 export class RegistryHost implements AsyncDisposable {
   readonly images: Images
+  readonly gate: ImageGate
   readonly scans: ImageScans
   readonly events: ImageEvent[] = []
   readonly registries: Registries
@@ -58,7 +60,7 @@ export class RegistryHost implements AsyncDisposable {
       start: startScan,
       ...scan,
     })
-    this.images = new Images(store, { usersOf: () => [] }, undefined, trust, this.scans)
+    this.images = new Images(store, { usersOf: () => [] })
     store.onEvent((event) => this.events.push(event))
     this.registries = new Registries(
       {
@@ -80,6 +82,7 @@ export class RegistryHost implements AsyncDisposable {
       },
     )
     const signing = trust ?? new ImageTrust({ bucket: kv.bucket('image-proofs'), clock })
+    this.gate = new ImageGate({ store, trust: signing, scans: this.scans, hasLimit: scan.limit !== undefined })
     this.signatures = new ImageSignatures(this.registries, signing)
   }
 

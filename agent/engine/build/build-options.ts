@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
 import type { BuildMessage, BuildOptions } from '#model/engine-api/build.js'
 import type { Engine } from '../containers/engine.js'
+import type { ImageGate } from '../image/image-gate.js'
 import type { ImageStore } from '../image/image-store.js'
 import type { BuildCache } from './build-cache.js'
 import type { ImageDigests } from './copy-source.js'
@@ -29,6 +30,8 @@ export type Emit = (message: BuildMessage) => Promise<void>
 export interface BuildDeps {
   engine: Engine
   store: ImageStore
+  /** Every image from outside of the build passes it. The containers of steps are not checked again. */
+  gate: ImageGate
   ids: IdSource
   clock: Clock
   cache: BuildCache

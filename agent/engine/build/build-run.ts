@@ -427,7 +427,9 @@ export class BuildRun {
 
   private async imageOf(name: string, platform: string | undefined, emit: Emit, isBase = false): Promise<ImageRecord> {
     const image = await this.presentImage(name, platform, emit, isBase)
-    const { store } = this.deps
+    const { store, gate } = this.deps
+    this.held.hold(image)
+    await gate.admit({ ref: name, id: image.id }, this.signal)
     if (!store.isIdReference(name)) {
       const repository = repositoryOf(parseReference(name))
       // Registries know an image by another digest than the local manifest's.

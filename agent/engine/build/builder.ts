@@ -360,6 +360,7 @@ export class Builder implements Disposable {
   private async scan(image: ImageRecord, generator: string, signal: AbortSignal): Promise<Predicate[]> {
     await using held = await this.hold(image, signal)
     const scanner = this.deps.store.find(generator)
+    await this.deps.gate.admit({ ref: generator, id: scanner.id }, signal)
     return await scanWith(this.deps, scanner, generator, held.root, () => Promise.resolve(), signal)
   }
 

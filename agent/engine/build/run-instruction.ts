@@ -126,10 +126,15 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
 /** With `--rm=false`, the classic builder leaves a container also for a step that only changes settings. It never runs. */
 export async function leaveContainer({ around, image, config }: StageBuilder, line: StepLine): Promise<void> {
   if (!image) return
+  const { engine } = around.deps
   const { Labels = {}, Env = [] } = config
   const Cmd = ['/bin/sh', '-c', line.key.replace('/bin/sh -c ', '')]
   const request = createRequest({ Image: image.id, Cmd, Labels, Env, HostConfig: around.options.hostConfig })
-  const { Id: id = '' } = await around.deps.engine.create(undefined, request, undefined, { withoutImageVolumes: true })
+  const { Id: id = '' } = await engine.create(undefined, request, undefined, {
+    temporary: true,
+    withoutImageVolumes: true,
+  })
+  await engine.keep(id)
   await around.emit({ stream: ` ---> Running in ${shortId(id)}\n` })
 }
 

@@ -20,6 +20,8 @@ export interface ContainerRecord {
   /** The client's request, unchanged. */
   imageRef: string
   imageId: string
+  /** The limit that the client asked for by a label. Labels that come from the image set none. */
+  vulnerabilityLimit?: string
   platform: string
   chainId?: string
   /** The merged settings of image and client. */

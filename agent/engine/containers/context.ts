@@ -23,7 +23,7 @@ import type { UserFiles } from './files/user-files.js'
 import type { EventLog } from './view/events.js'
 import type { EnginePaths } from './paths.js'
 import type { StatsSampler } from './view/stats-sampler.js'
-import type { ImageProvider, NetworkProvider, RootfsProvider, VolumeProvider } from './net/ports.js'
+import type { ImageAdmission, ImageProvider, NetworkProvider, RootfsProvider, VolumeProvider } from './net/ports.js'
 
 /** The daemon's settings for containers. */
 export interface EngineSettings {
@@ -115,6 +115,7 @@ export interface EngineContext {
   store: ContainerStore
   events: EventLog
   images: ImageProvider
+  gate: ImageAdmission
   files: UserFiles
   rootfs: RootfsProvider
   volumes: VolumeProvider

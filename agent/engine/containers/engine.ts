@@ -61,6 +61,7 @@ import { removeContainer } from './life/remove.js'
 import { startContainer } from './life/start.js'
 import type { LogPlugins } from '../log-drivers/plugins.js'
 import { Plugins } from '../plugin-protocol/plugins.js'
+import { admitContainer } from './life/admission.js'
 import { startRestarting } from './life/start-restarting.js'
 import { cgroupPath } from './life/set-up.js'
 import { taskStates, type TaskStates } from './view/task-states.js'
@@ -78,7 +79,7 @@ import { waitContainer, waitForEnd } from './life/wait.js'
 export interface EngineOptions
   extends Pick<
     EngineContext,
-    'clock' | 'rng' | 'ids' | 'log' | 'paths' | 'images' | 'rootfs' | 'volumes' | 'network' | 'host'
+    'clock' | 'rng' | 'ids' | 'log' | 'paths' | 'images' | 'gate' | 'rootfs' | 'volumes' | 'network' | 'host'
   > {
   db: KeyValueStore
   settings?: Partial<EngineSettings>
@@ -323,6 +324,8 @@ export class Engine implements AsyncDisposable {
 
   private async stopAndStart(container: Container, options: StopOptions): Promise<void> {
     if (container.isUp || container.status === 'restarting') {
+      // What could not be started again is not stopped.
+      await admitContainer(this.context, container)
       container.staysAfterExit = true
       try {
         await stopContainer(this.context, container, options)

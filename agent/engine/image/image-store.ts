@@ -185,13 +185,14 @@ export class ImageStore {
     return found.sort().map(parseReference)
   }
 
-  /** The name by which an image was asked for, or all its names if it was by its id. */
-  namesFor(ref: string, id: Digest): Reference[] {
-    const names = this.namesOf(id)
-    const isId = isDigest(ref) || /^[0-9a-f]{64}$/.test(ref)
-    const asked = isId ? undefined : canonicalName(normalized(ref))
-    const same = names.find((one) => canonicalName(one) === asked)
-    return same ? [same] : names
+  /** The names by which an image can be run on any platform, sorted: its own and those of all indexes that have it. */
+  namesLeadingTo(id: Digest): Reference[] {
+    const leadsThere = (target: Digest): boolean =>
+      target === id || this.indexes.images(target).some(({ record }) => record.id === id)
+    return [...this.names]
+      .flatMap(([name, target]) => (leadsThere(target) ? [name] : []))
+      .sort()
+      .map(parseReference)
   }
 
   /** All images that have a name. */

@@ -11,7 +11,7 @@ import { applyChanges } from './config-changes.js'
 import { hostPlatform, parsePlatform, type Digest } from './descriptor.js'
 import { loadImages } from './image-load.js'
 import { makeImage, type ImageToMake } from './image-make.js'
-import type { ImageForRun, ImageUsers } from './image-record.js'
+import type { ImageUsers } from './image-record.js'
 import { pruneImages } from './image-prune.js'
 import { removeImage, removePlatforms } from './image-remove.js'
 import { saveImageAs, saveImages } from './image-save.js'
@@ -20,7 +20,6 @@ import { imageBytes, imageHistory, inspectImage, listImages, manifestsOf, type I
 import { download } from './import-url.js'
 import type { Progress } from './progress.js'
 import { familiarName, referenceOf } from './reference.js'
-import type { ImageTrust } from './trust/image-trust.js'
 import { Proxies } from './registry/proxies.js'
 import { withoutPadding } from './archive-padding.js'
 
@@ -46,17 +45,6 @@ export interface ImportOptions {
   platform?: string
 }
 
-/** Refuses images with severe vulnerabilities. */
-export interface VulnerabilityLimits {
-  /** Throws `forbidden` for a refused image. May scan it first. */
-  requireWithinLimit(
-    ref: string,
-    platform: string | undefined,
-    signal: AbortSignal,
-    labels?: Record<string, string>,
-  ): Promise<void>
-}
-
 /** All image operations of the Engine API and the engine, on one store. */
 export class Images {
   constructor(
@@ -64,8 +52,6 @@ export class Images {
     private readonly users: ImageUsers,
     /** Used for URLs of imported images. */
     private readonly proxies: Proxies = new Proxies({ httpProxy: '', httpsProxy: '', noProxy: '' }),
-    private readonly trust?: ImageTrust,
-    private readonly limits?: VulnerabilityLimits,
   ) {}
 
   /** Throws `notFound` ("No such image: x:latest"), and `invalid` for an invalid name. */
@@ -78,20 +64,9 @@ export class Images {
     return this.store.lookUp(imageId)?.parent
   }
 
-  /** Also throws `forbidden` if the signature policy refuses the image. */
-  forRun(ref: string, platform?: string): ImageForRun {
-    const image = this.store.forRun(ref, platform)
-    this.trust?.checkRun(image.id, () => this.store.namesFor(ref, image.id))
-    return image
-  }
-
-  async requireWithinLimit(
-    ref: string,
-    platform: string | undefined,
-    signal: AbortSignal,
-    labels?: Record<string, string>,
-  ): Promise<void> {
-    await this.limits?.requireWithinLimit(ref, platform, signal, labels)
+  /** Undefined for an image that is not here. Throws `invalid` for an invalid name. */
+  idOf(ref: string): string | undefined {
+    return this.store.lookUp(ref)?.id
   }
 
   /** Whether the image exists on this host. Throws `invalid` for an invalid name. */

@@ -7,7 +7,7 @@ import { RuntimeError } from '../runtime/runtime-error.js'
 import { interfaceType } from './plugin-config.js'
 import { isMetricsCollector } from './metrics-collector.js'
 import type { PluginRecord } from './plugin-record.js'
-import { endLeftover, onHost, PluginRun, socketPath, unmountPlugin, type PluginRunDeps } from './plugin-run.js'
+import { endLeftover, onHost, type PluginRun, socketPath, unmountPlugin, type PluginRunDeps } from './plugin-run.js'
 
 /**
  * Interfaces of Docker that this daemon does not use. Enabling such a plugin would have no effect, so it is refused.
@@ -38,7 +38,7 @@ export class PluginControl {
     /** Replaced as a whole, never modified. */
     public record: PluginRecord,
     private readonly keep: (record: PluginRecord) => Promise<void>,
-    private readonly runs: PluginRuns = PluginRun,
+    private readonly runs: PluginRuns,
   ) {}
 
   /**

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Timer } from '#base/clock.js'
-import { conflict, ErrorKind, invalid, notFound, StatusError } from '#base/errors.js'
+import { conflict, ErrorKind, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Plugin, PluginPrivilege } from '#model/engine-api/plugin.js'
 import { removeTree } from '#sys/remove-tree.js'
@@ -18,7 +18,6 @@ import {
 } from '../image/reference.js'
 import type { Credentials } from '../image/registry/credentials.js'
 import { bringPlugin, fetchPlugin, pushPlugin, type PluginContent } from '../image/registry/plugins.js'
-import type { Registries } from '../image/registry/registries.js'
 import { unmountAll } from '../kernel/mount.js'
 import type { ManagedPlugin, ManagedPlugins, PluginInterface } from '../plugin-protocol/plugins.js'
 import { Cgroups } from '../runtime/cgroup/cgroup.js'
@@ -27,10 +26,11 @@ import { Conmon } from '../runtime/conmon.js'
 import { ExitWatch } from '../runtime/exit-watch.js'
 import { OciRuntime, type RuntimeChoice } from '../runtime/oci-runtime.js'
 import { makePlugin } from './make-plugin.js'
+import { admitPlugin, verifyPlugin, type PluginAdmissionDeps } from './plugin-admission.js'
 import { parsePluginConfig, privilegesOf, refusalOf } from './plugin-config.js'
-import { PluginControl } from './plugin-control.js'
+import { PluginControl, type PluginRuns } from './plugin-control.js'
 import { PluginPaths, contentKeys, shownPlugin, type PluginRecord } from './plugin-record.js'
-import { endLeftover, type PluginRunDeps } from './plugin-run.js'
+import { endLeftover, PluginRun, type PluginRunDeps } from './plugin-run.js'
 import type { PluginStore } from './plugin-store.js'
 import { carriedSettings, changedSettings, initialSettings } from './settings.js'
 
@@ -55,12 +55,13 @@ export interface PluginUsers {
   holdsDriver(name: string): boolean
 }
 
-export interface PluginManagerOptions extends Pick<PluginRunDeps, 'clock' | 'log' | 'host' | 'files' | 'serveMetrics'> {
+export interface PluginManagerOptions
+  extends PluginAdmissionDeps,
+    Pick<PluginRunDeps, 'clock' | 'log' | 'host' | 'files' | 'serveMetrics'> {
   execRoot: string
   dataRoot: string
   store: PluginStore
   images: ImageStore
-  registries: Registries
   ids: IdSource
   users: PluginUsers
   onEvent: (event: PluginEvent) => void
@@ -80,6 +81,15 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   private readonly controls = new Map<string, PluginControl>()
   private readonly pins = new Map<string, Disposable>()
   private readonly run: PluginRunDeps
+  private readonly closing = new AbortController()
+  /** Every start passes the gate: by `enable`, with the daemon, and after a failure. */
+  private readonly runs: PluginRuns = {
+    start: async (deps, record) => {
+      await admitPlugin(this.deps, record, this.closing.signal)
+      return await PluginRun.start(deps, record)
+    },
+    find: (deps, record) => PluginRun.find(deps, record),
+  }
   private round: Timer | undefined
   private disabledListener: (name: string) => void = () => undefined
 
@@ -121,6 +131,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   /** Stops the plugins that no running container needs. The others keep running, and the next daemon finds them. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.round?.cancel()
+    this.closing.abort(unavailable('the daemon is stopping'))
     await Promise.all(
       [...this.controls.values()].map((control) => control.close(this.deps.users.holdsDriver(control.record.name))),
     )
@@ -178,16 +189,16 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   }
 
   /**
-   * Installs a plugin, disabled. Throws `conflict` for a name in use, and `invalid` if other privileges are needed than
-   * were granted.
+   * Installs a plugin, disabled. Throws `conflict` for a name in use, `forbidden` if the signature policy refuses it,
+   * and `invalid` if other privileges are needed than were granted.
    */
   async pull(remote: string, options: PluginPullOptions, progress: Progress, signal: AbortSignal): Promise<void> {
     const name = this.localName(remote, options.name)
     this.deps.store.checkFree(name)
-    const { reference, config, content, pin } = await this.receive(remote, options, progress, signal)
+    const { reference, sourceTag, config, content, pin } = await this.receive(remote, options, progress, signal)
     using _pin = pin
     this.deps.onEvent({ action: 'pull', id: familiarName(reference), name })
-    await this.add(name, canonicalName(reference), config, content)
+    await this.add(name, { reference: canonicalName(reference), sourceTag }, config, content)
   }
 
   /** Replaces a disabled plugin with another version. Settings are kept if the new version has them. */
@@ -201,7 +212,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     await this.control(ref).exclusively(async (control) => {
       const { record } = control
       if (record.enabled) throw conflict(`plugin must be disabled before upgrading: plugin ${record.name} is enabled`)
-      const { reference, config, content, pin } = await this.receive(remote, options, progress, signal)
+      const { reference, sourceTag, config, content, pin } = await this.receive(remote, options, progress, signal)
       using _pin = pin
       this.deps.onEvent({ action: 'pull', id: familiarName(reference), name: record.name })
       const old = record.rootfs
@@ -210,7 +221,15 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
       try {
         control.unmount()
         const settings = carriedSettings(record.config, record.settings, config)
-        await this.keep({ ...record, reference: canonicalName(reference), config, settings, content, rootfs })
+        await this.keep({
+          ...record,
+          reference: canonicalName(reference),
+          sourceTag,
+          config,
+          settings,
+          content,
+          rootfs,
+        })
       } catch (thrown) {
         await this.deps.images.snapshots.removeWritable(rootfs)
         throw thrown
@@ -231,7 +250,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     this.deps.store.checkFree(full)
     const { config, content, pin } = await makePlugin(this.deps.images, archive, signal)
     using _pin = pin
-    const { id } = await this.add(full, full, config, content)
+    const { id } = await this.add(full, { reference: full }, config, content)
     this.deps.onEvent({ action: 'create', id, name: full })
   }
 
@@ -321,8 +340,8 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   }
 
   private async receive(remote: string, options: PluginPullOptions, progress: Progress, signal: AbortSignal) {
-    const { reference } = remoteReference(remote)
-    const { registries } = this.deps
+    const { reference, tag: sourceTag } = remoteReference(remote)
+    const { registries, trust } = this.deps
     const received = await registries.receive(reference, options.credentials, signal, async (client, deps) => {
       const found = await fetchPlugin(client, reference, deps, signal)
       const config = parsePluginConfig(found.configData)
@@ -331,7 +350,13 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
       const refusal = refusalOf(privilegesOf(config), options.privileges)
       // It is not the registry's fault, so no other address is tried.
       if (refusal) return refusal
-      return { reference, config, ...(await bringPlugin(deps, client, reference, found, progress, signal)) }
+      const name = { ...reference, ...(sourceTag !== undefined && { tag: sourceTag }) }
+      const { descriptor, top } = found.resolved
+      await verifyPlugin(trust, { client, attemptsMax: deps.attemptsMax, signal }, name, [
+        descriptor.digest,
+        top.digest,
+      ])
+      return { reference, sourceTag, config, ...(await bringPlugin(deps, client, reference, found, progress, signal)) }
     })
     if (received instanceof StatusError) throw received
     return received
@@ -340,7 +365,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   /** Adds a new plugin, whose content the caller keeps. */
   private async add(
     name: string,
-    reference: string,
+    source: Pick<PluginRecord, 'reference' | 'sourceTag'>,
     config: PluginRecord['config'],
     content: PluginContent,
   ): Promise<PluginRecord> {
@@ -351,7 +376,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     const record: PluginRecord = {
       id,
       name,
-      reference,
+      ...source,
       enabled: false,
       timeoutSeconds: 0,
       config,
@@ -377,7 +402,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   private adopt(record: PluginRecord): void {
     this.pins.set(record.id, this.deps.images.pin(contentKeys(record.content)))
-    this.controls.set(record.id, new PluginControl(this.run, record, (changed) => this.keep(changed)))
+    this.controls.set(record.id, new PluginControl(this.run, record, (changed) => this.keep(changed), this.runs))
   }
 
   /** Replaces the record. */

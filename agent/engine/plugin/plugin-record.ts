@@ -11,6 +11,8 @@ export interface PluginRecord {
   name: string
   /** Its source: `docker.io/vieux/sshfs:latest`. For a local plugin, its own name. */
   reference: string
+  /** The tag that stood beside the digest of its source. The signature policy may have rules for it. */
+  sourceTag?: string | undefined
   enabled: boolean
   /** The time limit for its calls in seconds. 0 leaves it to the caller. */
   timeoutSeconds: number

@@ -95,8 +95,13 @@ export class GraphRun {
     const { store } = this.deps
     const line = this.lineOf(step, inputs)
     switch (operation.kind) {
-      case 'source':
-        return [await this.bare(store.find(await this.client.source(step, emit, this.signal)))]
+      case 'source': {
+        const image = store.find(await this.client.source(step, emit, this.signal))
+        // An image that is given by its name has passed the gate in the FROM that fetched it.
+        const isById = operation.identifier.endsWith(`@${image.id}`) || operation.identifier.startsWith('oci-layout:')
+        if (isById) await this.deps.gate.admit({ ref: image.id, id: image.id }, this.signal)
+        return [await this.bare(image)]
+      }
       case 'passthrough':
         return operation.outputs.map((input) => inputs[input])
       case 'merge': {

@@ -4,6 +4,7 @@ import { hostname } from 'node:os'
 import { invalid } from '#base/errors.js'
 import type { ContainerCreateResponse, HostConfig } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
+import { vulnerabilityLimitLabel } from '#model/engine-api/image-scan.js'
 import { requireLogDriver } from '../../log-drivers/plugins.js'
 import { commandLine } from '../../runtime/bundle/process.js'
 import { checkDeviceRequests } from '../cdi/devices.js'
@@ -38,7 +39,7 @@ export interface CreateOptions {
 }
 
 /**
- * Creates a container from an image. Throws `notFound` for the image, `conflict` for a taken name, and `invalid` for
+ * Creates a container from an image. Throws `notFound` or `forbidden` for the image, `conflict` for a taken name, and `invalid` for
  * invalid settings. A failure leaves nothing behind.
  */
 export async function createContainer(
@@ -64,10 +65,9 @@ export async function createContainer(
     mainNetwork(hostConfig),
     ...Object.keys(networking.EndpointsConfig ?? {}),
   ])
-  // Only results of builds are scanned, not their steps.
-  if (!options.withoutImageVolumes)
-    await context.images.requireWithinLimit(asked.Image, options.platform, context.ending, asked.Labels)
-  const image = context.images.forRun(asked.Image, options.platform)
+  const { temporary = false, platform } = options
+  const limit = asked.Labels?.[vulnerabilityLimitLabel]
+  const image = await context.gate.admitForRun({ ref: asked.Image, platform, limit, isStep: temporary }, context.ending)
   const config = mergeConfig(asked, image.config)
   if (options.withoutImageVolumes) config.Volumes = { ...asked.Volumes }
   if (config.StopSignal) signalNumber(config.StopSignal)
@@ -97,6 +97,7 @@ export async function createContainer(
     createdMs: context.clock.nowMs(),
     imageRef: asked.Image,
     imageId: image.id,
+    ...(limit !== undefined && { vulnerabilityLimit: limit }),
     platform: image.platform,
     ...(image.chainId !== undefined && { chainId: image.chainId }),
     config,
@@ -120,7 +121,6 @@ export async function createContainer(
   }
   context.store.checkName(chosen)
   // Reserve the name at once, and save all records together. After a crash, files without a record are removed.
-  const { temporary = false } = options
   const adding = context.store.add(record, temporary)
   adding.catch(() => undefined)
   const undo: (() => Promise<unknown>)[] = [async () => context.store.delete(await adding)]
@@ -133,7 +133,7 @@ export async function createContainer(
     for (const [index, mount] of planned.entries()) {
       const made =
         mount.type === 'image'
-          ? await makeImageMount(context, mount, `${id}-image-${index}`)
+          ? await makeImageMount(context, mount, `${id}-image-${index}`, limit)
           : await makeMount(context, mount)
       record.mounts[index] = made
       const { image: mounted } = made
@@ -188,9 +188,14 @@ async function makeMount(context: EngineContext, planned: PlannedMount): Promise
   return mount
 }
 
-/** Mounts the image's file system and protects its layers from removal. Throws `notFound`. */
-async function makeImageMount(context: EngineContext, planned: PlannedMount, layer: string): Promise<MountRecord> {
-  const image = context.images.forRun(planned.source)
+/** Mounts the image's file system and protects its layers from removal. Throws `notFound` and `forbidden`. */
+async function makeImageMount(
+  context: EngineContext,
+  planned: PlannedMount,
+  layer: string,
+  limit: string | undefined,
+): Promise<MountRecord> {
+  const image = await context.gate.admitForRun({ ref: planned.source, limit }, context.ending)
   await context.rootfs.prepare(layer, image.chainId)
   return { ...withoutPlan(planned), image: { id: image.id, layer } }
 }

@@ -3,6 +3,7 @@ import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
 import { saveWithRetry } from '../late-record.js'
+import type { AdmittedContainer } from './admission.js'
 import { startHealthChecks } from './health.js'
 import { removeContainer } from './remove.js'
 import { removeStaged } from './staged-mounts.js'
@@ -13,7 +14,7 @@ import { setUpSteps, tearDown, type StartDraft } from './set-up.js'
  * Sets up and starts a container that the caller has locked. After a failure, a `restarting` container keeps that state
  * if its policy allows another attempt, or if its record cannot be saved: the caller retries.
  */
-export async function launch(context: EngineContext, container: Container): Promise<void> {
+export async function launch(context: EngineContext, container: AdmittedContainer): Promise<void> {
   const { state } = container.record
   container.restartTimer?.cancel()
   container.restartTimer = undefined

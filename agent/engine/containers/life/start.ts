@@ -3,21 +3,23 @@ import { restartDelay } from '../../runtime/restart-delay.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
+import { admitForStart } from './admission.js'
 import { neededContainers } from './dependencies.js'
 import { launch } from './launch.js'
 
 /**
- * Starts a stopped container. Throws `notModified` if it runs, `conflict` if its state does not allow it, and the
- * runtime's message if its program cannot be run. A failure leaves nothing behind.
+ * Starts a stopped container. Throws `notModified` if it runs, `conflict` if its state does not allow it, `forbidden`
+ * if a policy refuses its image, and the runtime's message if its program cannot be run. A failure leaves nothing behind.
  */
 export async function startContainer(context: EngineContext, container: Container): Promise<void> {
   await container.exclusive(async () => {
     assertStartable(container)
+    const admitted = await admitForStart(context, container)
     container.record.state.stoppedByHand = false
     container.restartDelayMs = 0
     container.record.restartCount = 0
     try {
-      await launch(context, container)
+      await launch(context, admitted)
     } catch (thrown) {
       // It was waiting for its restart by policy, and continues to.
       if (container.status === ContainerStatus.restarting) scheduleRestart(context, container, 0)
@@ -69,8 +71,11 @@ export async function restart(context: EngineContext, container: Container, isFi
   try {
     await container.exclusive(async () => {
       if (!isRestarting()) return
+      // A refusal uses up none of the attempts, so that the container comes back when the cause is gone.
+      const admitted = await admitForStart(context, container)
+      if (!isRestarting()) return
       if (!isFirst) record.restartCount++
-      await launch(context, container)
+      await launch(context, admitted)
     })
   } catch (thrown) {
     const triedAgain = isRestarting()

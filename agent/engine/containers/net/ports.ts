@@ -1,20 +1,16 @@
-import type { ImageForRun } from '../../image/image-record.js'
+import type { ImageGate } from '../../image/image-gate.js'
 import type { CommitRequest } from '../../image/images.js'
 import type { NetworkController } from '../../network/controller.js'
 import type { Snapshotter } from '../../snapshot/snapshotter.js'
 import type { VolumeFolder } from '../../volume/volume-folder.js'
 
-/** The image operations that the engine needs. */
+/** The engine's only way to the files of an image. */
+export type ImageAdmission = Pick<ImageGate, 'admitForRun' | 'admit'>
+
+/** The other image operations that the engine needs. */
 export interface ImageProvider {
-  /** Throws `notFound` ("No such image: ..."), and if there is no image for the platform (`os[/arch[/variant]]`). */
-  forRun(ref: string, platform?: string): ImageForRun
-  /** Throws `forbidden` if containers of the image are refused because of its vulnerabilities. May scan it first. */
-  requireWithinLimit(
-    ref: string,
-    platform: string | undefined,
-    signal: AbortSignal,
-    labels?: Record<string, string>,
-  ): Promise<void>
+  /** Undefined for an image that is not here. Throws `invalid` for an invalid name. */
+  idOf(ref: string): string | undefined
   /** The size of an image's layers. 0 for a removed image. */
   bytesOf(imageId: string): number
   /** The image that it was built or committed from, if it exists on this host. */

@@ -202,7 +202,7 @@ function findOr(context: EngineContext, key: string, ref: string): Container {
 /** A missing image matches nothing. */
 function idOfImage(context: EngineContext, ref: string): string {
   try {
-    return context.images.forRun(ref).id
+    return context.images.idOf(ref) ?? ref
   } catch {
     return ref
   }

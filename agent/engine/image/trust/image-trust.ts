@@ -11,10 +11,10 @@ import { findSignatures, type FoundSignatures } from './found-signatures.js'
 import type { Envelope } from './notation/envelope.js'
 import { notationRule, type NotationPolicy, type NotationRule } from './notation/trust-policy.js'
 import { requireNotation } from './notation/verify.js'
-import { requirementsFor, type ImagePolicy, type SignatureRequirement } from './policy.js'
+import { matchesIdentity, requirementsFor, type ImagePolicy, type SignatureRequirement } from './policy.js'
 import type { ImageSignature } from './signature.js'
 import { marksOf, type SignerRule } from './signer.js'
-import type { SignatureSource } from './signatures.js'
+import { signedImage, type SignatureSource } from './signatures.js'
 import type { TrustedKey } from './trusted-key.js'
 import { firstAccepted, requireAccepted, type AskedImage } from './verdict.js'
 
@@ -24,6 +24,25 @@ export interface Proof {
   keys: string[]
   /** When its signature expires. */
   expiresAtMs?: number
+  /**
+   * What the accepted signers signed the image as, so that a proof for one tag does not count for another. Proofs of
+   * 0.1.0 lack it, and count for the whole repository until the next pull.
+   */
+  signed?: SignedName[]
+}
+
+interface SignedName {
+  /** The signer, as in `Proof.keys`. */
+  mark: string
+  /** Some signatures have no name. */
+  name?: Reference
+}
+
+/** The refusal of an image whose signature this host has not seen. The registry may have one that is accepted. */
+export class MissingProofError extends StatusError {
+  constructor(name: Reference, why: string) {
+    super(ErrorKind.forbidden, `image ${familiarName(name)} was refused: ${why}`)
+  }
 }
 
 /** The policies that decide which images may run. Without any, all images may. */
@@ -39,6 +58,7 @@ interface ImageTrustDeps {
 }
 
 const proofsMax = 100_000
+const signedNamesMax = 1_000
 
 /**
  * Decides which images may be pulled and run. The result of the check at a pull is stored, so that containers start
@@ -52,6 +72,10 @@ export class ImageTrust {
     readonly policies: TrustPolicies = {},
   ) {
     this.proofs = new RecentEntries(deps.bucket, proofsMax)
+  }
+
+  get hasPolicy(): boolean {
+    return this.policies.policy !== undefined || this.policies.notation !== undefined
   }
 
   /**
@@ -102,7 +126,8 @@ export class ImageTrust {
 
   /** Throws `forbidden` with the reason if the image does not meet a need. */
   private prove(needs: readonly Need[], found: FoundSignatures, asked: AskedImage): Proof {
-    const proof: Proof = { keys: [] }
+    const signed: SignedName[] = []
+    const proof: Proof = { keys: [], signed }
     for (const need of needs) {
       try {
         const { mark, expiresAtMs } =
@@ -110,6 +135,7 @@ export class ImageTrust {
             ? proveSigstore(need.requirement, found.sigstore, asked)
             : this.proveNotation(need.rule, found.notation, asked)
         proof.keys.push(mark)
+        if (need.type === 'sigstore') signed.push(...signedNames(need.requirement.rule, found.sigstore, asked))
         if (expiresAtMs !== undefined) proof.expiresAtMs = expiresAtMs
       } catch (thrown) {
         throw refusal(asked.reference, messageOf(thrown), thrown)
@@ -136,37 +162,29 @@ export class ImageTrust {
     return { mark: rule.mark }
   }
 
+  /** Stores the result of `check`. Signed names of earlier pulls stay, because several indexes may share an image. */
   async remember(imageId: Digest, reference: Reference, proof: Proof | undefined): Promise<void> {
-    if (proof) await this.proofs.put(keyOf(imageId, reference), proof)
+    if (!proof) return
+    const key = keyOf(imageId, reference)
+    const all = [...(proof.signed ?? []), ...(this.proofs.get(key)?.signed ?? [])]
+    const distinct = new Map(all.map((one) => [`${one.mark} ${one.name ? canonicalName(one.name) : ''}`, one]))
+    await this.proofs.put(key, { ...proof, signed: [...distinct.values()].slice(0, signedNamesMax) })
   }
 
-  /** Throws `forbidden` unless the policies let containers of this image run under one of the names. */
-  checkRun(imageId: Digest, names: () => readonly Reference[]): void {
-    if (!this.policies.policy && !this.policies.notation) return
-    let refused: Error | undefined
-    for (const name of names()) {
-      try {
-        this.requireProof(imageId, name)
-        return
-      } catch (thrown) {
-        refused ??= thrown instanceof Error ? thrown : new Error(String(thrown))
-      }
+  /**
+   * Throws `forbidden` unless the policies accept the image under this name, by what its pulls have stored. It is a
+   * `MissingProofError` if another pull may help.
+   */
+  requireProof(imageId: Digest, name: Reference): void {
+    const proof = this.proofs.get(keyOf(imageId, name)) ?? { keys: [] }
+    const { keys, expiresAtMs = Infinity } = proof
+    for (const need of this.needsOf(name)) {
+      const isMet =
+        need.type === 'sigstore' ? meetsRequirement(proof, need.requirement, name) : keys.includes(need.rule.mark)
+      if (!isMet) throw new MissingProofError(name, 'its signature was not verified on this host: pull it again')
+      if (need.type === 'notation' && this.deps.clock.nowMs() >= expiresAtMs)
+        throw new MissingProofError(name, `its signature expired on ${rfc3339(expiresAtMs)}: sign and pull it again`)
     }
-    // Images without a name, such as the steps of a build, have no rules.
-    if (refused) throw refused
-  }
-
-  private requireProof(imageId: Digest, name: Reference): void {
-    const needs = this.needsOf(name)
-    if (needs.length === 0) return
-    const { keys = [], expiresAtMs = Infinity } = this.proofs.get(keyOf(imageId, name)) ?? {}
-    const isMet = needs.every((need) => {
-      const marks = need.type === 'sigstore' ? marksOf(need.requirement.rule) : [need.rule.mark]
-      return marks.some((mark) => keys.includes(mark))
-    })
-    if (!isMet) throw refusal(name, 'its signature was not verified on this host: pull it again')
-    if (this.deps.clock.nowMs() >= expiresAtMs)
-      throw refusal(name, `its signature expired on ${rfc3339(expiresAtMs)}: sign and pull it again`)
   }
 
   /** The signatures that the policies ask for. Throws `forbidden` for a name that they reject. */
@@ -174,7 +192,10 @@ export class ImageTrust {
     const { policy, notation } = this.policies
     const requirements = policy ? requirementsFor(policy, reference) : []
     if (requirements.some(({ type }) => type === 'reject'))
-      throw refusal(reference, `the signature policy rejects ${canonicalName(reference)}`)
+      throw refusal(
+        reference,
+        `the signature policy rejects ${canonicalName(reference)}: use another image, or change the policy`,
+      )
     const needs = requirements.flatMap((one): Need[] =>
       one.type === 'sigstoreSigned' ? [{ type: 'sigstore', requirement: one }] : [],
     )
@@ -202,6 +223,26 @@ function proveSigstore(
 
 function refusal(reference: Reference, why: string, cause?: unknown): StatusError {
   return new StatusError(ErrorKind.forbidden, `image ${familiarName(reference)} was refused: ${why}`, { cause })
+}
+
+/** All names under which the signers of a rule signed the image. */
+function signedNames(rule: SignerRule, found: readonly ImageSignature[], asked: AskedImage): SignedName[] {
+  return found.flatMap((signature) => {
+    try {
+      const { mark } = requireAccepted(signature, { rule, identity: { type: 'matchDigest' } }, asked)
+      const name = signedImage(signature)?.name
+      return [{ mark, ...(name && { name }) }]
+    } catch {
+      // Anybody who can push may add signatures of their own.
+      return []
+    }
+  })
+}
+
+function meetsRequirement({ keys, signed }: Proof, { rule, identity }: SignatureRequirement, name: Reference): boolean {
+  const marks = marksOf(rule)
+  if (!signed) return marks.some((mark) => keys.includes(mark))
+  return signed.some((one) => marks.includes(one.mark) && matchesIdentity(identity, name, one.name))
 }
 
 const keyOf = (imageId: Digest, reference: Reference): string => `${imageId} ${repositoryOf(reference)}`

@@ -1,6 +1,5 @@
 import { strict as assert } from 'node:assert'
 import { Filters } from '#api/filters.js'
-import { notFound } from '#base/errors.js'
 import type { Container } from '#engine/containers/container.js'
 import type { EngineContext } from '#engine/containers/context.js'
 import { listContainers } from '#engine/containers/view/list.js'
@@ -38,7 +37,7 @@ describe('the list of containers', () => {
       clock: { nowMs: () => 5 },
       store: { all: () => containers, links: () => new Map() },
       images: {
-        forRun: (ref: string) => images[ref] ?? assert.fail(notFound(ref)),
+        idOf: (ref: string) => images[ref]?.id,
         parentOf: (id: string) => parents[id],
       },
     } as unknown as EngineContext

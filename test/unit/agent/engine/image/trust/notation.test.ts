@@ -64,8 +64,8 @@ describe('signatures by Notation', () => {
     await check(trustAt(now, laptop), ['notation-cose'])
     const name = parseReference(`${registry.host}/team/web:1`)
     await trust.remember('sha256:a', name, proof)
-    trust.checkRun('sha256:a', () => [name])
-    assert.throws(() => trust.checkRun('sha256:b', () => [name]), /its signature was not verified on this host/)
+    trust.requireProof('sha256:a', name)
+    assert.throws(() => trust.requireProof('sha256:b', name), /its signature was not verified on this host/)
   })
 
   it('refuse containers after their expiry', async () => {
@@ -75,7 +75,7 @@ describe('signatures by Notation', () => {
     const name = parseReference(`${registry.host}/team/web:1`)
     await trust.remember('sha256:a', name, await check(trust, ['notation-jws']))
     clock.setWall((later ?? 0) - (now ?? 0))
-    assert.throws(() => trust.checkRun('sha256:a', () => [name]), /its signature expired on 2027-12-21T/)
+    assert.throws(() => trust.requireProof('sha256:a', name), /its signature expired on 2027-12-21T/)
   })
 
   it('refuse an image with the reason', async () => {

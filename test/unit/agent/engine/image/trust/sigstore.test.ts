@@ -232,10 +232,10 @@ describe('signatures by cosign', () => {
     const name = parseReference(`${registry.host}/team/web:1`)
     const id = `sha256:${createHash('sha256').update('id').digest('hex')}`
     await trust.remember(id, name, proof)
-    new ImageTrust(deps, { policy: policyOf(ann) }).checkRun(id, () => [name])
+    new ImageTrust(deps, { policy: policyOf(ann) }).requireProof(id, name)
     const bob = { ...ann, fulcio: { ...ann.fulcio, subjectEmail: 'bob@example.com' } }
     const stricter = new ImageTrust(deps, { policy: policyOf(bob) })
-    assert.throws(() => stricter.checkRun(id, () => [name]), /was not verified on this host: pull it again/)
+    assert.throws(() => stricter.requireProof(id, name), /was not verified on this host: pull it again/)
   })
 
   it('need a policy without mistakes', () => {

@@ -1,0 +1,36 @@
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { Container } from '../container.js'
+import type { EngineContext } from '../context.js'
+
+declare const admitted: unique symbol
+/** A container whose images have just passed the gate. Only such a one can be launched. */
+export type AdmittedContainer = Container & { readonly [admitted]: true }
+
+/**
+ * Holds a container's image, and those that it mounts, to the policies as they are now: these, the signatures' expiry
+ * and the known vulnerabilities may have changed since its creation. A refusal changes nothing about the container.
+ */
+export async function admitContainer(context: EngineContext, container: Container): Promise<AdmittedContainer> {
+  const { imageRef, imageId, mounts, vulnerabilityLimit: limit } = container.record
+  const uses = [
+    { ref: imageRef, id: imageId, isStep: container.isTemporary },
+    ...mounts.flatMap(({ source, image }) => (image ? [{ ref: source, id: image.id }] : [])),
+  ]
+  try {
+    for (const use of uses) await context.gate.admit({ ...use, limit }, context.ending)
+  } catch (cause) {
+    throw new StatusError(kindOf(cause), `cannot start container ${container.name}: ${messageOf(cause)}`, { cause })
+  }
+  return container as AdmittedContainer
+}
+
+/** Admits a container that the caller has locked for a start. `inspect` shows the reason for a refusal. */
+export async function admitForStart(context: EngineContext, container: Container): Promise<AdmittedContainer> {
+  const { state } = container.record
+  try {
+    return await admitContainer(context, container)
+  } catch (thrown) {
+    if (!context.ending.aborted) state.error = messageOf(thrown)
+    throw thrown
+  }
+}
