@@ -111,15 +111,6 @@ export class Exchange {
     })
   }
 
-  /**
-   * The same for an endless answer of many small parts. It ends when the connection closes, so parts are written
-   * unchanged. As chunks, each would be four writes, at twice the cost.
-   */
-  startEndlessStream(contentType: string): void {
-    this.response.useChunkedEncodingByDefault = false
-    this.startStream(contentType)
-  }
-
   /** Resolves when the client keeps up. Throws `cancelled` if it disconnected. */
   write(chunk: Uint8Array | string): Promise<void> {
     return this.reviewed ? this.reviewed.then(() => writeTo(this.response, chunk)) : writeTo(this.response, chunk)
@@ -198,7 +189,9 @@ export class Exchange {
   async hijack(contentType: string): Promise<HijackedConnection> {
     const { connection } = this.transport
     if (!connection) {
-      this.startEndlessStream(contentType)
+      // Clients read raw bytes, so the answer has no chunks and ends with the connection.
+      this.response.useChunkedEncodingByDefault = false
+      this.startStream(contentType)
       await this.settled()
       this.hijacked = true
       return {

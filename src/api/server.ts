@@ -115,7 +115,12 @@ export class ApiServer {
         })
       : createHttpServer(options)
     server.on('connection', (socket: Socket) => this.accept(socket))
-    server.on('secureConnection', (socket: Duplex) => this.accept(socket))
+    server.on('secureConnection', (socket: Duplex) => {
+      // Clients of `attach` and `exec` close their side after their input, and still read. Before the handshake, a
+      // closed side means that the client is gone.
+      socket.allowHalfOpen = true
+      this.accept(socket)
+    })
     server.on('request', (request, response) => {
       if (!this.answerAtOnce(request, response)) void this.serve(request, response, { body: request })
     })

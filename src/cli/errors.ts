@@ -1,4 +1,4 @@
-import { messageOf } from '#base/errors.js'
+import { errnoOf, messageOf } from '#base/errors.js'
 import { DaemonError } from '#client/http.js'
 
 /** Ends the command with this exit code. The message is written unchanged to standard error. */
@@ -20,6 +20,9 @@ const dockerCommand = /(?<=["'`])docker (?=[a-z])/g
  * on them, but the commands in them get their names here.
  */
 export function errorText(thrown: unknown): string {
+  // This one word is all that Node.js says about an answer that breaks off.
+  if (errnoOf(thrown) === 'ECONNRESET' && messageOf(thrown) === 'aborted')
+    return 'the connection broke before the answer was complete'
   return thrown instanceof DaemonError
     ? `Error response from daemon: ${thrown.message.replace(dockerCommand, 'skep ')}`
     : messageOf(thrown)

@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import type { LabHost } from '../lab/lab-host.js'
-import { dockerIsAtLeast, pathWithDocker } from '../support/docker-client.js'
+import { dockerIsAtLeast } from '../support/docker-client.js'
+import { writeSshStandIn } from '../support/ssh-stand-in.js'
 import { startLab } from './support.js'
 
 /** Debian's python3-docker: containers, execs, volumes, networks, images, events, and a service. */
@@ -146,18 +147,8 @@ describe('SDKs', function () {
   })
 
   it('docker and skep over SSH, with the command line of the far side', async () => {
-    const folder = join(host.folder, 'ssh')
-    mkdirSync(join(folder, 'far'), { recursive: true })
-    for (const name of ['docker', 'skep']) symlinkSync(join(programsFolder, 'skep'), join(folder, 'far', name))
-    // Replaces `ssh`: runs the remote command on this machine in a shell, with the programs and the daemon of the other
-    // side.
-    const far = `export DOCKER_HOST=unix://${host.socketPath} PATH='${folder}/far:'"$PATH"`
-    writeFileSync(
-      join(folder, 'ssh'),
-      `#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done\nshift 2\n${far}\neval "$*"\n`,
-      { mode: 0o755 },
-    )
-    const env = { DOCKER_HOST: 'ssh://ann@far:2222', HOME: host.folder, PATH: `${folder}:${pathWithDocker}` }
+    const PATH = writeSshStandIn(join(host.folder, 'ssh'), host.socketPath)
+    const env = { DOCKER_HOST: 'ssh://ann@far:2222', HOME: host.folder, PATH }
     const skep = [process.execPath, join(programsFolder, 'skep')]
     for (const [program = '', ...words] of [['docker'], skep]) {
       const { code, stdout, stderr } = await host.run(

@@ -40,8 +40,7 @@ export function streamHandlers(containers: ContainersBackend, clock: Clock) {
     const samples = containers.stats(exchange.param('id'), { once, oneShot }, signal)[Symbol.asyncIterator]()
     // Read the first sample before the header, so that a missing container gives a 404.
     let sample = await samples.next()
-    if (once || oneShot) exchange.startStream('application/json')
-    else exchange.startEndlessStream('application/json')
+    exchange.startStream('application/json')
     for (; sample.done !== true; sample = await samples.next())
       await exchange.write(`${JSON.stringify(sample.value)}\n`)
     exchange.end()

@@ -500,21 +500,17 @@ describe('the API server', () => {
       socket.destroy()
     })
 
-    it('send continuous statistics without chunks, and a single sample as a normal response', async () => {
+    it('send statistics in chunks, so that clients can tell their end from a cut connection', async () => {
       const { Id } = JSON.parse((await call('POST', '/containers/create', { Image: 'busybox' })).text) as { Id: string }
-      const endless = raw(`GET /containers/${Id}/stats HTTP/1.1\r\nHost: x\r\n\r\n`)
-      await endless.ended
-      const [header = '', body = ''] = endless.received().split('\r\n\r\n')
-      assert.match(header, /\r\nConnection: close/)
-      assert.doesNotMatch(header, /Transfer-Encoding|Content-Length/)
+      const endless = await call('GET', `/containers/${Id}/stats`)
+      assert.equal(endless.headers['transfer-encoding'], 'chunked')
       assert.deepEqual(
-        body
+        endless.text
           .trimEnd()
           .split('\n')
           .map((line) => (JSON.parse(line) as { id: string }).id),
         [Id, Id],
       )
-      endless.socket.destroy()
       const single = await call('GET', `/containers/${Id}/stats?stream=false`)
       assert.equal(single.headers['transfer-encoding'], 'chunked')
       assert.equal((JSON.parse(single.text) as { id: string }).id, Id)

@@ -1,4 +1,4 @@
-import { invalid } from '#base/errors.js'
+import { invalid, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
@@ -62,6 +62,11 @@ export const exec = verb({
       stderr: true,
       detachKeys: keys,
     })
-    return end === 'detached' ? 0 : ((await api.exec.inspect(id)).ExitCode ?? 0)
+    if (end === 'detached') return 0
+    // The output also ends if the connection is cut.
+    const { ExitCode: code } = await api.exec.inspect(id)
+    if (code === null)
+      throw unavailable(`the connection to ${context.host} ended before the command did: it may still run in ${ref}`)
+    return code
   },
 })
