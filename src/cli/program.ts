@@ -49,7 +49,9 @@ export async function runProgram(
     )
     return 125
   }
-  const { values: flags, args, help } = globals
+  const { values, given, args, help } = globals
+  // As in Docker's client, `--tlsverify=false` turns TLS on too.
+  const flags = { ...values, tls: values.tls || given.has('tlsverify') }
   if (flags.version) {
     stdout.write(`skep version ${program.version}, build ${program.commit}\n`)
     return 0

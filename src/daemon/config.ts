@@ -82,7 +82,7 @@ export function loadConfig(flags: DaemonFlags, given: ReadonlySet<string>): Daem
   const config: Record<string, unknown> = {
     ...flags,
     ...(builder !== undefined && { builder }),
-    ...(minimum !== undefined && { 'min-api-version': minimumVersion(minimum) }),
+    ...(minimum !== undefined && minimum !== null && { 'min-api-version': minimumVersion(minimum) }),
   }
   const unknown: string[] = []
   const twice: string[] = []
@@ -96,6 +96,8 @@ export function loadConfig(flags: DaemonFlags, given: ReadonlySet<string>): Daem
       unknown.push(key)
       continue
     }
+    // As in dockerd, null leaves a setting as it is.
+    if (value === null) continue
     const converted = convert(key, value, spec.kind)
     if (given.has(name))
       twice.push(`${key}: (from flag: ${JSON.stringify(config[name])}, from file: ${JSON.stringify(converted)})`)
@@ -113,7 +115,9 @@ export function loadConfig(flags: DaemonFlags, given: ReadonlySet<string>): Daem
       `the following directives are specified both as a flag and in the configuration file: ${twice.join(', ')}`,
     )
   // An empty list or path turns the feature off.
-  if (!given.has('cdi-spec-dir') && !('cdi-spec-dirs' in file)) config['cdi-spec-dir'] = [...cdiFoldersByDefault]
+  if (!given.has('cdi-spec-dir') && !file['cdi-spec-dirs']) config['cdi-spec-dir'] = [...cdiFoldersByDefault]
+  // As in dockerd, `tlsverify` turns TLS on whatever its value: false only does without the clients' certificates.
+  if (given.has('tlsverify') || typeof file['tlsverify'] === 'boolean') config['tls'] = true
   const whole = config as DaemonConfig
   // Relative folders start at the folder where the daemon was started.
   const merged = { ...whole, 'data-root': resolve(whole['data-root']), 'exec-root': resolve(whole['exec-root']) }
@@ -139,7 +143,8 @@ function fileEntries(file: Record<string, unknown>): [string, unknown][] {
   return Object.entries(file).flatMap(([key, value]): [string, unknown][] => {
     if (key !== 'proxies')
       return proxyKeys.includes(key) ? [[`${key} (which belongs into "proxies")`, value]] : [[key, value]]
-    if (typeof value !== 'object' || value === null || Array.isArray(value))
+    if (value === null) return []
+    if (typeof value !== 'object' || Array.isArray(value))
       throw invalid(
         'the configuration file\'s "proxies" must be an object of {"http-proxy", "https-proxy", "no-proxy"}',
       )

@@ -104,13 +104,14 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
       'nftables: its library libnftables.so.1 is not installed; install the package libnftables1 (Debian, Ubuntu) or nftables-libs',
     )
   }
-  const runtimes = await findRuntimes(options, note)
+  const { runtimes, absent } = await findRuntimes(options, note)
   const conmon = await findProgram('conmon', options.environment)
   if (conmon === undefined) note('conmon: it is not installed; install the package conmon')
   if (missing.length > 0 || !cgroupMode || conmon === undefined) return { missing }
   const appArmor = isInUserNamespace() ? AppArmor.none : await AppArmor.open()
   const problem = await encryptionCheck(options).problem()
   const warnings = [
+    ...absent,
     ...(problem === undefined ? [] : [`Encrypted overlay networks cannot be used on this host: ${problem}`]),
     ...(appArmor.problem === undefined ? [] : [`AppArmor does not confine containers: ${appArmor.problem}`]),
     ...((await selinuxEnforces())
@@ -139,10 +140,11 @@ function isChrooted(): boolean {
   }
 }
 
+/** `absent` has a sentence for each added runtime that is left out. As with dockerd, it keeps only its containers from starting. */
 async function findRuntimes(
   { defaultRuntime, addedRuntimes, environment }: HostCheckOptions,
   note: (problem: string) => undefined,
-) {
+): Promise<{ runtimes: HostTools['runtimes']; absent: string[] }> {
   const candidates = [
     ...addedRuntimes.map((text) => {
       const at = text.indexOf('=')
@@ -153,11 +155,14 @@ async function findRuntimes(
     ...knownRuntimes.map((name) => ({ name, path: name, args: [] })),
   ]
   const found: HostTools['runtimes'] = []
+  const absent: string[] = []
   for (const { name, path, args } of candidates) {
     if (found.some((one) => one.name === name)) continue
     const program = path.includes('/') ? path : await findProgram(path, environment)
     const version = program === undefined ? undefined : await versionOf(program)
     if (program !== undefined && version !== undefined) found.push({ name, path: program, args, version })
+    else if (name !== defaultRuntime && !knownRuntimes.includes(name))
+      absent.push(`Containers cannot use the OCI runtime ${name}: ${path} cannot be run; install it and restart skepd`)
     else if (path.includes('/')) note(`OCI runtime ${name}: ${path} cannot be run`)
   }
   if (defaultRuntime !== '') {
@@ -168,7 +173,7 @@ async function findRuntimes(
       )
     else found.unshift(...found.splice(at, 1))
   } else if (found.length === 0) note('OCI runtime: neither crun nor runc is installed; install the package crun')
-  return found
+  return { runtimes: found, absent }
 }
 
 /** Undefined for anything but a path or the configuration file's object. */

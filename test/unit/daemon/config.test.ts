@@ -29,6 +29,28 @@ describe('the daemon’s configuration', () => {
     assert.equal(load('\ufeff{"debug": true}').debug, true)
   })
 
+  it('turns TLS on with tlsverify, also if that is false', () => {
+    const tlsOf = ({ tls, tlsverify }: DaemonConfig) => ({ tls, tlsverify })
+    assert.deepEqual(tlsOf(load({})), { tls: false, tlsverify: false })
+    assert.deepEqual(tlsOf(load({}, '--tlsverify=false')), { tls: true, tlsverify: false })
+    assert.deepEqual(tlsOf(load({ tlsverify: false })), { tls: true, tlsverify: false })
+    assert.deepEqual(tlsOf(load({ tlsverify: true })), { tls: true, tlsverify: true })
+  })
+
+  it('takes null for a setting that is not given', () => {
+    const keys = [
+      'max-concurrent-uploads',
+      'labels',
+      'cdi-spec-dirs',
+      'proxies',
+      'min-api-version',
+      'tlsverify',
+      'debug',
+    ]
+    assert.deepEqual(load(Object.fromEntries(keys.map((key) => [key, null])), '--debug'), load({}, '--debug'))
+    assert.throws(() => load({ nonsense: null }), /don't match any configuration option: nonsense/)
+  })
+
   it('combines flags and file, with the names of dockerd', () => {
     const config = load(
       {
