@@ -48,9 +48,16 @@ export function withChangedAddresses(
   }
 }
 
-/** Whether the advertised address is one of the host's own, and not one that a router translates. */
-export function advertisesOwnAddress({ advertiseAddress, followed = [] }: SwarmState): boolean {
-  return followed.some(({ current }) => current === hostOf(advertiseAddress))
+/** Whether a manager listens at the advertised address and port itself, so that nothing has to translate them. */
+export function listensAsAdvertised({ advertiseAddress, listenAddress, followed = [] }: SwarmState): boolean {
+  const advertised = splitAddress(advertiseAddress, defaults.remoteApiPort)
+  const listened = splitAddress(listenAddress, defaults.remoteApiPort)
+  const anyAddress = isIP(advertised.host) === 4 ? ['0.0.0.0', '::'] : ['::']
+  return (
+    listened.port === advertised.port &&
+    [advertised.host, ...anyAddress].includes(listened.host) &&
+    followed.some(({ current }) => current === advertised.host)
+  )
 }
 
 /** Whether the node has taken its advertised address by itself, in place of another. */

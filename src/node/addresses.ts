@@ -91,9 +91,10 @@ export function resolveDataPathAddress(
 
 /** The name of the interface with this address. The device for published ports has only a copy of another's. */
 export function interfaceWith(ip: string, interfaces: Interfaces): string | undefined {
-  return Object.keys(interfaces).find(
-    (name) => name !== ingressDevice && interfaces[name]?.some(({ address }) => address === ip),
-  )
+  // Loopback has all of 127.0.0.0/8, and lists one address.
+  const matches = ({ address }: NetworkInterfaceInfo): boolean =>
+    address === ip || (address === '127.0.0.1' && ip.startsWith('127.'))
+  return Object.keys(interfaces).find((name) => name !== ingressDevice && interfaces[name]?.some(matches))
 }
 
 /** Where a program on this host reaches a socket that listens on host:port. */

@@ -17,7 +17,7 @@ import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
 import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
-import { advertisesOwnAddress, hasMoved } from './address-changes.js'
+import { hasMoved, listensAsAdvertised } from './address-changes.js'
 import { joinAddress, reachedLocallyAt, splitAddress } from './addresses.js'
 import type { AgentSide, SwarmPlace } from './agent-side.js'
 import { callAbsentNodes } from './manager-calls.js'
@@ -65,9 +65,9 @@ export class SwarmMembership {
     this.managers = new ManagerList(rng, state.managers)
     const pool = this.scope.use(new ConnectionPool(identity, clock, agentLimits))
     const listenAddress = deps.outside ? joinAddress('0.0.0.0', this.listening.port) : state.listenAddress
-    // Behind NAT, a host may not reach the address that it advertises. An address of its own is used as it is, so that
-    // after a boot no task starts before DHCP has answered.
-    const translated = advertisesOwnAddress(state) ? undefined : state.advertiseAddress
+    // Behind NAT or a forwarded port, a host may not reach the address that it advertises. An address of its own is
+    // used as it is, so that after a boot no task starts before DHCP has answered.
+    const translated = listensAsAdvertised(state) ? undefined : state.advertiseAddress
     const route = (address: string): string =>
       this.role.manager && address === translated ? reachedLocallyAt(listenAddress) : address
     this.connections = {

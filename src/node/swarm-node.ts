@@ -57,6 +57,8 @@ export interface SwarmNodeDeps {
 
 /** `swarm join` returns after this time even without a session. Joining continues. */
 const joinWaitMs = 20_000
+/** How long after its start a worker waits for its first session, before it says that it has none. */
+const firstSessionWaitMs = 3_000
 
 /**
  * This host's part in a swarm: none, worker or manager. Creating, joining and leaving run one after another. The role
@@ -70,6 +72,8 @@ export class SwarmNode implements AsyncDisposable {
   private sealed: SwarmState | undefined
   private current: SwarmMembership | undefined
   private failure = ''
+  /** In monotonic milliseconds. */
+  private startedMs = -Infinity
   /** The parameters to take part once the clock is right, if its time is why this node cannot. */
   private waitingForClock: SwarmState | undefined
   private readonly clockWatch: Disposable
@@ -126,7 +130,16 @@ export class SwarmNode implements AsyncDisposable {
         return
       }
       await this.resume(state)
+      this.startedMs = this.deps.clock.monotonicMs()
     })
+  }
+
+  /**
+   * Resolves when the node's state says something: at once, except for a worker that has just started and has no session
+   * yet. dockerd serves nothing until then, so scripts ask right after a restart.
+   */
+  async settled(): Promise<void> {
+    if (!this.current?.manager) await this.waitForSession(this.startedMs + firstSessionWaitMs)
   }
 
   /**
@@ -493,17 +506,21 @@ export class SwarmNode implements AsyncDisposable {
   }
 
   private async connected(): Promise<void> {
+    if (await this.waitForSession(this.deps.clock.monotonicMs() + joinWaitMs)) return
+    throw new StatusError(
+      ErrorKind.deadline,
+      'Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the "docker info" command to see the current swarm status of your node.',
+    )
+  }
+
+  /** False if this node takes part and still has no session at that monotonic time. */
+  private async waitForSession(untilMs: number): Promise<boolean> {
     const { clock } = this.deps
-    const untilMs = clock.monotonicMs() + joinWaitMs
     while (this.current && !this.current.session.state.connected) {
-      if (clock.monotonicMs() >= untilMs) {
-        throw new StatusError(
-          ErrorKind.deadline,
-          'Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the "docker info" command to see the current swarm status of your node.',
-        )
-      }
+      if (clock.monotonicMs() >= untilMs) return false
       await delay(clock, 20)
     }
+    return true
   }
 
   private assertInNone(): void {

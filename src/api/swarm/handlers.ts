@@ -59,6 +59,7 @@ function swarmHandlers(swarm: SwarmBackend) {
   const join: Handler = async (exchange) => {
     const body = await exchange.readJson(joinBody)
     if ((body.RemoteAddrs ?? []).length === 0) throw invalid('at least 1 RemoteAddr is required to join')
+    if (body.RemoteAddrs?.includes('')) throw invalid('invalid remoteAddr "": the address of a manager is expected')
     await swarm.join({
       listenAddr: listenAddress(body.ListenAddr),
       advertiseAddr: body.AdvertiseAddr ?? '',

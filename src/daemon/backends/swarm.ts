@@ -72,6 +72,7 @@ function localInfo(node: SwarmNode): SwarmInfo {
 }
 
 async function swarmInfo(node: SwarmNode): Promise<SwarmInfo> {
+  await node.settled()
   const info = localInfo(node)
   const manager = node.locked ? undefined : node.membership?.manager
   if (!manager) return info

@@ -11,6 +11,7 @@ import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
 import { askServiceNeeds } from '#daemon/backends/service-needs.js'
+import { swarmBackend } from '#daemon/backends/swarm.js'
 import type { AgentSide } from '#node/agent-side.js'
 import { SwarmNode } from '#node/swarm-node.js'
 import { defaultClusterSpec } from '#model/defaults.js'
@@ -34,7 +35,7 @@ describe('a swarm node', () => {
   })
   afterEach(() => scope[Symbol.asyncDispose]())
 
-  function start(clock: Clock = systemClock): SwarmNode {
+  function start(clock: Clock = systemClock, dataRoot = root): SwarmNode {
     const agent: AgentSide = {
       consumer: { onAssignments: () => Promise.resolve() },
       networks: { onNetworks: () => undefined },
@@ -48,8 +49,8 @@ describe('a swarm node', () => {
       publishLogs: () => Promise.resolve(),
     }
     const deps = {
-      dataRoot: root,
-      engineId: 'engine',
+      dataRoot,
+      engineId: dataRoot === root ? 'engine' : dataRoot,
       agent,
       defaultAdvertiseAddress: '',
       clock,
@@ -86,6 +87,40 @@ describe('a swarm node', () => {
     )
     assert.equal(await node.init(await forced()), id)
     assert.equal((await node.control().getCluster()).id, clusterId)
+  })
+
+  for (const [what, listenHost, advertiseHost, isSamePort] of [
+    ['another port', '127.0.0.1', '127.0.0.1', false],
+    ['another address of its host', '127.0.0.2', '127.0.0.3', true],
+    ['a further address of loopback', '127.0.0.2', '127.0.0.2', true],
+  ] as const)
+    it(`gets ready as a manager that advertises ${what}, also after a restart`, async () => {
+      const port = await freePort()
+      const advertiseAddr = `${advertiseHost}:${isSamePort ? port : await freePort()}`
+      const first = start()
+      await first.init({ ...(await forced()), listenAddr: `${listenHost}:${port}`, advertiseAddr })
+      await first[Symbol.asyncDispose]()
+      const node = start()
+      await node.start()
+      await eventually('it has a session', () => node.membership?.session.state.connected)
+      assert.equal(node.membership?.state.advertiseAddress, advertiseAddr)
+    })
+
+  it('is active in the first answer after its restart as a worker, and pending without a manager', async () => {
+    const [manager, founding] = [start(), await forced()]
+    await manager.init(founding)
+    const { joinTokens } = (await manager.control().getCluster()).rootCa
+    let worker = start(systemClock, join(root, 'worker'))
+    await worker.join({ ...(await forced()), remoteAddrs: [founding.advertiseAddr], joinToken: joinTokens.worker })
+    const stateAfterRestart = async (): Promise<string | undefined> => {
+      await worker[Symbol.asyncDispose]()
+      worker = start(systemClock, join(root, 'worker'))
+      await worker.start()
+      return (await swarmBackend(worker, () => Promise.reject(new Error('not expected'))).info()).LocalNodeState
+    }
+    assert.equal(await stateAfterRestart(), 'active')
+    await manager[Symbol.asyncDispose]()
+    assert.equal(await stateAfterRestart(), 'pending')
   })
 
   it('needs a token to join', async () => {
