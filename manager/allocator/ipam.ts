@@ -8,6 +8,7 @@ import {
   addressText,
   containsPrefix,
   firstFree,
+  isSizeRequest,
   lastAddress,
   overlaps,
   parseSubnet,
@@ -148,7 +149,8 @@ export class Ipam {
 
   /**
    * Completes a network's configuration and reserves it: without a subnet, the network gets one from the pools for
-   * IPv4, and one from the unique local addresses for IPv6. Chosen subnets avoid `hosts`, the networks that nodes are
+   * IPv4, and one from the unique local addresses for IPv6. So does a subnet that only names a size.
+   * Chosen subnets avoid `hosts`, the networks that nodes are
    * connected to; those of nodes that are down only while others are free. Throws `conflict` for an overlap,
    * `exhausted` when the pools are used up, and `invalid` for a contradiction.
    */
@@ -161,7 +163,13 @@ export class Ipam {
     ingress = false,
   ): IpamConfig[] {
     assert(!this.networks.has(networkId), 'the network has its subnets already')
-    const configs = wanted.filter((config) => config.subnet !== '')
+    const configs = wanted.filter(({ subnet }) => subnet !== '' && !isSizeRequest(subnet))
+    for (const config of wanted.filter(({ subnet }) => isSizeRequest(subnet))) {
+      const { family, length } = parseSubnet(config.subnet)
+      const own = configs.map(({ subnet }) => parseSubnet(subnet))
+      const block = family === 4 ? this.freeSubnet(hosts, length, own) : this.freeIpv6Subnet(hosts, length, own)
+      configs.push({ ...config, subnet: prefixText(block) })
+    }
     const present = new Set(configs.map((config) => parseSubnet(config.subnet).family))
     const open = wanted.find((config) => config.subnet === '')
     if (!present.has(4)) {
@@ -278,27 +286,28 @@ export class Ipam {
     return undefined
   }
 
-  private freeSubnet(hosts: readonly HostSubnet[]): Prefix {
+  /** A subnet of `length` bits, or with 0 of the usual size. `own` are the other subnets of its network. */
+  private freeSubnet(hosts: readonly HostSubnet[], length = 0, own: readonly Prefix[] = []): Prefix {
     for (const text of this.pools) {
       const pool = parseSubnet(text)
       if (pool.family !== 4) continue
-      const found = this.firstFree(pool, Math.max(this.subnetSize, pool.length), hosts)
+      const found = this.firstFree(pool, length || Math.max(this.subnetSize, pool.length), hosts, own)
       if (found) return found
     }
     const up = hosts.filter(({ down }) => !down)
-    if (up.length < hosts.length) return this.freeSubnet(up)
+    if (up.length < hosts.length) return this.freeSubnet(up, length, own)
     throw new StatusError(
       ErrorKind.exhausted,
-      `could not find an available subnet of /${this.subnetSize} in the default address pools (${this.pools.join(', ')})${inTheWay(this.pools, hosts)}: remove unused networks, or give the network a subnet of its own`,
+      `could not find an available subnet of /${length || this.subnetSize} in the default address pools (${this.pools.join(', ')})${inTheWay(this.pools, hosts)}: remove unused networks, or give the network a subnet of its own`,
     )
   }
 
-  private freeIpv6Subnet(hosts: readonly HostSubnet[]): Prefix {
+  private freeIpv6Subnet(hosts: readonly HostSubnet[], length = 0, own: readonly Prefix[] = []): Prefix {
     const text = this.pools.find((pool) => pool.includes(':')) ?? 'fd5e:c3a1:7b00::/48'
     const pool = parseSubnet(text)
-    const found = this.firstFree(pool, Math.max(64, pool.length), hosts)
+    const found = this.firstFree(pool, length || Math.max(64, pool.length), hosts, own)
     const up = hosts.filter(({ down }) => !down)
-    if (!found && up.length < hosts.length) return this.freeIpv6Subnet(up)
+    if (!found && up.length < hosts.length) return this.freeIpv6Subnet(up, length, own)
     if (!found)
       throw new StatusError(
         ErrorKind.exhausted,
@@ -308,8 +317,13 @@ export class Ipam {
   }
 
   /** The lowest free subnet of `length` bits in `pool`. */
-  private firstFree(pool: Prefix, length: number, hosts: readonly HostSubnet[]): Prefix | undefined {
-    return firstFree([{ base: pool, length }], this.taken(hosts))
+  private firstFree(
+    pool: Prefix,
+    length: number,
+    hosts: readonly HostSubnet[],
+    own: readonly Prefix[],
+  ): Prefix | undefined {
+    return firstFree([{ base: pool, length }], [...this.taken(hosts), ...own])
   }
 
   private taken(hosts: readonly HostSubnet[]): Prefix[] {

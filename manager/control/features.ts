@@ -2,6 +2,7 @@ import type { Control } from '#model/control.js'
 import { listsStartingTasks } from '#model/network-table.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { isSizeRequest } from '#model/subnet.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
 import { checkManagersHave, useRelease } from '../store/releases.js'
 import type { Store, WriteTx } from '../store/store.js'
@@ -36,6 +37,11 @@ export function withFeatureChecks(control: Control, store: Store): Control {
   }
   return {
     ...control,
+    async createNetwork(spec) {
+      if (spec.ipam?.configs.some(({ subnet }) => isSizeRequest(subnet)))
+        checkManagersHave(store.view(), '0.2.0', 'a --subnet that only names a size')
+      return control.createNetwork(spec)
+    },
     async createService(spec) {
       check(spec)
       return control.createService(spec)

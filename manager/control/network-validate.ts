@@ -6,6 +6,7 @@ import {
   mtuMax,
   mtuMin,
   mtuOption,
+  nodeLocalDrivers,
   predefinedLabel,
   vniOption,
   type IpamConfig,
@@ -14,15 +15,13 @@ import {
 } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import { isAddress, isSubnet } from '#model/address-text.js'
-import { containsAddress, containsPrefix, overlaps, parseSubnet } from '#model/subnet.js'
+import { containsAddress, containsPrefix, isSizeRequest, overlaps, parseSubnet } from '#model/subnet.js'
 import { validateAnnotations } from './annotations-validate.js'
 
 /** Networks that every node has by itself. Their names are taken. */
 const predefined = ['bridge', 'host', 'none', 'default', 'docker_gwbridge']
 const internalLabel = 'com.docker.swarm.internal'
 const drivers = ['overlay']
-/** Their networks have settings that differ from node to node (`--config-from`). */
-const nodeLocalDrivers = ['bridge', 'macvlan', 'ipvlan']
 const vniMax = 2 ** 24 - 1
 /** The smallest MTU for IPv6 (RFC 8200). */
 const ipv6MtuMin = 1280
@@ -52,7 +51,7 @@ export function validateNetwork(spec: NetworkSpec): void {
     throw new StatusError('unsupported', 'only overlay driver is currently supported for ingress network')
   }
   if (spec.ingress && spec.attachable) throw invalid('ingress network cannot be attachable')
-  const possible = spec.configFrom === '' ? drivers : nodeLocalDrivers
+  const possible = spec.configFrom === '' ? [...drivers, ...nodeLocalDrivers] : nodeLocalDrivers
   if (spec.driver.name !== '' && !possible.includes(spec.driver.name) && !isPluginDriver(spec.driver.name)) {
     const kind = spec.configFrom === '' ? 'a network of the swarm' : "a network with each node's own configuration"
     throw invalid(`network driver "${spec.driver.name}" is not supported for ${kind}: use ${possible.join(', ')}`)
@@ -117,6 +116,10 @@ function validateIpam({ subnet, range, gateway, auxAddresses }: IpamConfig): voi
     return
   }
   if (!isSubnet(subnet)) throw invalid(`ipam configuration: invalid subnet ${subnet}: write it as 10.1.0.0/24`)
+  if (isSizeRequest(subnet) && (range !== '' || gateway !== '' || Object.keys(auxAddresses).length > 0))
+    throw invalid(
+      `ipam configuration: subnet ${subnet} only names a size: a range, gateway or auxiliary address needs a subnet`,
+    )
   const net = parseSubnet(subnet)
   if (range !== '') {
     if (!isSubnet(range)) throw invalid(`ipam configuration: invalid range ${range}: write it as 10.1.0.128/25`)
@@ -141,13 +144,13 @@ function validateIpam({ subnet, range, gateway, auxAddresses }: IpamConfig): voi
  * address manager.
  */
 export function checkSubnets(spec: NetworkSpec, networks: readonly Network[]): void {
-  const wanted = (spec.ipam?.configs ?? []).filter(({ subnet }) => subnet !== '')
+  const wanted = subnetsOf(spec)
   if (wanted.length === 0) return
   for (const network of networks) {
     if (network.pendingDelete) continue
-    const taken = [...(network.ipam?.configs ?? []), ...(network.spec.ipam?.configs ?? [])]
-    for (const { subnet } of wanted) {
-      if (!taken.some((other) => overlap(subnet, other.subnet))) continue
+    const taken = [...(network.ipam?.configs ?? []).map(({ subnet }) => subnet), ...subnetsOf(network.spec)]
+    for (const subnet of wanted) {
+      if (!taken.some((other) => overlap(subnet, other))) continue
       throw new StatusError(
         'forbidden',
         `invalid pool request: Pool overlaps with other one on this address space: ${subnet} is in use by network ${network.spec.name}`,
@@ -218,9 +221,11 @@ export function checkVni(spec: NetworkSpec, networks: readonly Network[]): void 
     )
 }
 
-/** The subnets that a network asks for. */
+/** The subnets that a network asks for by their addresses. */
 function subnetsOf(spec: NetworkSpec): string[] {
-  return (spec.ipam?.configs ?? []).map(({ subnet }) => subnet).filter((subnet) => subnet !== '')
+  return (spec.ipam?.configs ?? [])
+    .map(({ subnet }) => subnet)
+    .filter((subnet) => subnet !== '' && !isSizeRequest(subnet))
 }
 
 /** False if one of them is empty or malformed. */

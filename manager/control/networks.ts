@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, StatusError } from '#base/errors.js'
 import type { NetworkId } from '#model/ids.js'
-import { isPredefinedNetwork, type Network, type NetworkSpec } from '#model/network.js'
+import { isPredefinedNetwork, nodeLocalDrivers, type Network, type NetworkSpec } from '#model/network.js'
 import { PublishMode } from '#model/service.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
@@ -46,8 +46,11 @@ export class NetworkControl {
       const nodes = tx.list('node')
       checkDriver(spec, nodes)
       checkIpamDriver(spec, nodes)
-      checkNodeAddresses(spec, nodes)
-      checkHostNetworks(spec, nodes)
+      // The subnet of a macvlan network, for example, is meant to be the one that the hosts are on.
+      if (!nodeLocalDrivers.includes(spec.driver.name)) {
+        checkNodeAddresses(spec, nodes)
+        checkHostNetworks(spec, nodes)
+      }
       tx.create('network', { id, spec, pendingDelete: false })
       return must(tx.get('network', id), 'a created network is there')
     })

@@ -102,6 +102,9 @@ export function isPluginDriver(name: string): boolean {
   return name !== '' && !builtInDrivers.includes(name)
 }
 
+/** Built-in drivers that connect no hosts. Each node makes a swarm's network of one for itself, with its own addresses. */
+export const nodeLocalDrivers: readonly string[] = ['bridge', 'macvlan', 'ipvlan']
+
 /** The label of objects that represent every node's own networks, as Docker names it. */
 export const predefinedLabel = 'com.docker.swarm.predefined'
 

@@ -1,6 +1,6 @@
 import ipaddr from 'ipaddr.js'
 import { invalid } from '#base/errors.js'
-import { familyOf } from './address-text.js'
+import { familyOf, isSubnet } from './address-text.js'
 
 /** A prefix as numbers, for both families. `base` is its first address. */
 export interface Prefix {
@@ -36,8 +36,21 @@ export function parseSubnet(text: string): Prefix {
   return { family, base: (addressNumber(address) >> hostBits(family, length)) << hostBits(family, length), length }
 }
 
+/**
+ * Whether a requested subnet only names a size. `0.0.0.0/24` and `::/120` ask for any free subnet of that prefix length,
+ * and the length 0 for one of the usual size, as in Docker 29.
+ */
+export function isSizeRequest(subnet: string): boolean {
+  return isSubnet(subnet) && addressNumber(subnet.split('/', 1)[0] ?? '') === 0n
+}
+
 export function prefixText(prefix: Prefix): string {
   return `${addressText(prefix.family, prefix.base)}/${prefix.length}`
+}
+
+/** The order in which Docker shows a network's subnets. Scripts take the first one for the IPv4 subnet. */
+export function ipv4First<T extends { subnet: string }>(configs: readonly T[]): T[] {
+  return configs.toSorted((a, b) => Number(a.subnet.includes(':')) - Number(b.subnet.includes(':')))
 }
 
 function hostBits(family: 4 | 6, length: number): bigint {

@@ -1,7 +1,11 @@
 import { strict as assert } from 'node:assert'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
+import { converged, recipes } from './support.js'
 
 /** Two hosts that are connected to the subnets that the swarm would choose first. */
 describe("subnets of a swarm's networks", function () {
@@ -73,5 +77,31 @@ describe("subnets of a swarm's networks", function () {
     assert.equal(await subnetOf('ingress'), '10.255.128.0/18')
     await manager.docker('network', 'create', '-d', 'overlay', 'one')
     assert.equal(await subnetOf('one'), '10.0.2.0/24')
+  })
+
+  it('have the size that a subnet without an address names', async () => {
+    await manager.docker('network', 'create', '-d', 'overlay', '--subnet', '0.0.0.0/22', 'sized')
+    await eventually('it is allocated', async () => (await subnetOf('sized')) === '10.0.4.0/22')
+  })
+
+  it("may be a host's own for a macvlan network of the swarm", async () => {
+    const lan = ['-d', 'macvlan', '-o', 'parent=lan0', '--subnet', '10.0.0.0/24']
+    await manager.docker('network', 'create', '--scope', 'swarm', ...lan, 'lan')
+    assert.equal(await subnetOf('lan'), '10.0.0.0/24')
+  })
+
+  it('are chosen by each node for a bridge network of the swarm', async () => {
+    const image = join(lab.folder, 'busybox.tar')
+    await writeFile(image, await busyboxArchive(recipes.slice(0, 1)))
+    await Promise.all(lab.hosts.map((host) => host.docker('load', '-i', image)))
+    await manager.docker('network', 'create', '--scope', 'swarm', '--attachable', 'own')
+    const service = ['--name', 'each', '--mode', 'global', '--network', 'own', '--stop-signal', 'KILL']
+    await manager.docker('service', 'create', '-d', '--no-resolve-image', ...service, 'busybox', 'sleep', '600')
+    await converged(manager, 'each', 2)
+    for (const host of lab.hosts)
+      assert.match(await host.docker('run', '--rm', '--network', 'own', 'busybox', 'ping', '-c1', 'each'), /from 172\./)
+    await manager.docker('service', 'rm', 'each')
+    await manager.docker('network', 'rm', 'own')
+    await eventually('its bridge is gone', async () => !(await worker.runOk('ip', ['link'])).includes('br-'))
   })
 })

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import type { NetworkController } from '#engine/network/controller.js'
-import type { NetworkOptions, PortBinding } from '#engine/network/types.js'
+import type { NetworkOptions, NetworkSpec, PortBinding } from '#engine/network/types.js'
 import { NetworkHost } from '../support/network-host.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }
@@ -54,6 +54,36 @@ describe("the daemon's options for networks", () => {
     assert.equal(await host.ask(host.client, one.address, 81, 400), undefined)
     await networks.removeSandbox(ids.one)
     assert.doesNotMatch(tool(host.host, 'nft', 'list', 'set', 'inet', 'skep', 'direct4'), /elements/)
+  })
+
+  it('--bridge refuses a bridge that is missing, unless an older release created it', async () => {
+    await assert.rejects(open({ bridge: 'mine' }), /bridge device with non default name mine must be created manually/)
+    assert.doesNotMatch(tool(host.host, 'ip', 'link'), /mine/)
+    tool(host.host, 'ip', 'link', 'add', 'mine', 'type', 'bridge')
+    await open({ bridge: 'mine' })
+    const key = `network/${networks.find('bridge').id}`
+    networks[Symbol.dispose]()
+    tool(host.host, 'ip', 'link', 'delete', 'mine')
+    await assert.rejects(host.controller({ bridge: 'mine' }), /must be created manually/)
+    await host.store.put(key, { ...(host.store.get(key) as object), adoptedDevice: undefined })
+    await host.controller({ bridge: 'mine' })
+    assert.match(tool(host.host, 'ip', 'link'), /mine/)
+  })
+
+  it('--default-network-opt and --opt choose the IP families, unless the request has a field for one', async () => {
+    const [ipv4, ipv6] = ['com.docker.network.enable_ipv4', 'com.docker.network.enable_ipv6']
+    await open({ defaultDriverOptions: { bridge: { [ipv6]: 'true' } } })
+    const create = async (spec: NetworkSpec): Promise<unknown[]> => {
+      const { ipam, options } = await networks.createNetwork(spec)
+      return [ipam.config.map(({ subnet }) => (subnet.includes(':') ? 6 : 4)), Object.keys(options)]
+    }
+    assert.deepEqual(await create({ name: 'both' }), [[4, 6], [ipv6]])
+    assert.deepEqual(await create({ name: 'field', enableIpv6: false }), [[4], []])
+    assert.deepEqual(await create({ name: 'four', options: { [ipv6]: 'false' } }), [[4], [ipv6]])
+    assert.deepEqual(await create({ name: 'six', options: { [ipv4]: 'false' } }), [[6], [ipv6, ipv4]])
+    await networks.createNetwork({ name: 'settings', configOnly: true })
+    assert.deepEqual(await create({ name: 'taken', configFrom: 'settings' }), [[4, 6], []])
+    await assert.rejects(create({ name: 'bad', options: { [ipv6]: 'please' } }), /is not a valid bool/)
   })
 
   it('--ip-forward=false leaves the switch of the kernel as it is', async () => {

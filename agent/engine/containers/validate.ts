@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { ContainerConfig, HostConfig, NetworkingConfig, RestartPolicy } from '#model/engine-api/container.js'
 import { parseExtraHost } from '../network/dns/hosts-file.js'
-import { interfaceSysctls } from '../network/endpoint-plan.js'
+import { interfaceSysctls } from '../network/endpoint-options.js'
 import { deviceRules } from '../runtime/bundle/devices.js'
 import { effectiveCapabilities } from '../runtime/bundle/capabilities.js'
 import { rlimits, securityFlag, securityOption, writableCgroups } from '../runtime/bundle/process.js'

@@ -2,7 +2,9 @@ import { StatusError } from '#base/errors.js'
 import type { Clock } from '#base/clock.js'
 import type { Endpoint, StoredNetwork } from './endpoint.js'
 import { prefixLengthOf } from './endpoint.js'
+import { disablesIpv6 } from './endpoint-options.js'
 import { AddressSpace } from './ipam.js'
+import { nodeLocalDrivers } from '#model/network.js'
 import { containsAddress, parseSubnet } from '#model/subnet.js'
 import type { EndpointSettings, Subnet } from './types.js'
 
@@ -19,12 +21,12 @@ export class AddressBook {
   constructor(private readonly clock: Clock) {}
 
   addNetwork(network: StoredNetwork): void {
+    // Where the managers give the addresses, they know whose the auxiliary ones are.
+    const isOfManagers = network.scope === 'swarm' && !nodeLocalDrivers.includes(network.driver)
     this.spaces.set(
       network.id,
       (network.pools ? [] : network.ipam.config).map(
-        // The managers give the addresses of cluster networks, and know whose the auxiliary ones are.
-        (subnet) =>
-          new AddressSpace(network.scope === 'swarm' ? { ...subnet, auxiliaryAddresses: {} } : subnet, network.name),
+        (subnet) => new AddressSpace(isOfManagers ? { ...subnet, auxiliaryAddresses: {} } : subnet, network.name),
       ),
     )
   }
@@ -45,7 +47,7 @@ export class AddressBook {
   allocate(network: StoredNetwork, settings: EndpointSettings): EndpointAddresses {
     const ipv4 = this.take(network, 4, settings.ipv4Address)
     try {
-      const ipv6 = this.take(network, 6, settings.ipv6Address)
+      const ipv6 = takesIpv6(network, settings) ? this.take(network, 6, settings.ipv6Address) : noAddress
       return {
         ipv4Address: ipv4.address,
         ipv4PrefixLength: ipv4.prefixLength,
@@ -75,7 +77,7 @@ export class AddressBook {
     const spaces = (this.spaces.get(network.id) ?? []).filter((space) => space.prefix.family === family)
     const space = wanted ? (spaces.find((one) => containsAddress(one.prefix, wanted)) ?? spaces[0]) : spaces[0]
     if (!space) {
-      if (!wanted) return { address: '', prefixLength: 0, gateway: '' }
+      if (!wanted) return noAddress
       throw new StatusError(
         'invalid',
         `cannot give the container ${wanted}: network ${network.name} has no IPv${family} subnet`,
@@ -107,6 +109,13 @@ export class AddressBook {
   private spaceOf(networkId: string, address: string): AddressSpace | undefined {
     return (this.spaces.get(networkId) ?? []).find((space) => containsAddress(space.prefix, address))
   }
+}
+
+const noAddress = { address: '', prefixLength: 0, gateway: '' }
+
+/** False if the container turns IPv6 off. On an overlay network, it keeps the address that other nodes know it by. */
+function takesIpv6({ driver }: StoredNetwork, settings: EndpointSettings): boolean {
+  return driver === 'overlay' || !disablesIpv6(settings)
 }
 
 /** Docker's names of auxiliary addresses that containers use as their gateway, in place of the bridge's address. */

@@ -4,14 +4,8 @@ import { writeSysctl } from '../kernel/sysctl.js'
 import type { AddressBook, EndpointAddresses } from './address-book.js'
 import type { LinkedContainers } from './bridge/linked-containers.js'
 import type { ContainerPorts } from './container-ports.js'
-import {
-  askedInterfaceName,
-  checkConnect,
-  checkInterfaceName,
-  checkMac,
-  interfaceSysctls,
-  planEndpoint,
-} from './endpoint-plan.js'
+import { askedInterfaceName, interfaceSysctls } from './endpoint-options.js'
+import { checkConnect, checkInterfaceName, checkMac, planEndpoint } from './endpoint-plan.js'
 import type { EndpointTable } from './endpoint-table.js'
 import { publicEndpoint } from './endpoint-view.js'
 import { gatewayEndpoint, macOfHex, nextInterfaceName } from './endpoint.js'
@@ -20,7 +14,7 @@ import type { Networks } from './networks.js'
 import type { IpamPlugins } from './plugin/ipam-plugins.js'
 import { gatewayNetworkName } from './predefined.js'
 import type { SandboxWatchers } from './sandbox-watchers.js'
-import { setDefaultRoutes, type ContainerNamespaces } from './container-namespaces.js'
+import { addLinkLocalAddresses, setDefaultRoutes, type ContainerNamespaces } from './container-namespaces.js'
 import type { EndpointInfo, EndpointSettings } from './types.js'
 
 export interface ContainerConnectionsGiven {
@@ -96,8 +90,11 @@ export class ContainerConnections {
     if (sandbox) {
       ports.move(sandbox, endpoint)
       const left = endpoints.ofContainer(containerId)
-      if (left.length > 0 && namespaces.exists(containerId))
-        namespaces.with(containerId, ({ links }) => setDefaultRoutes(links, left))
+      // The container may have changed its other interfaces so that they take no route. It is disconnected anyway.
+      if (left.length > 0)
+        void networks.attempt(network, () =>
+          namespaces.withExisting(containerId, ({ links }) => setDefaultRoutes(links, left)),
+        )
       await endpoints.saveSandbox(sandbox)
     }
     await removed
@@ -157,7 +154,8 @@ export class ContainerConnections {
     if (!driver.hasAddresses) return
     namespaces.with(endpoint.containerId, (sandbox) => {
       driver.join(network, endpoint, sandbox)
-      setDefaultRoutes(sandbox.links, endpoints.ofContainer(endpoint.containerId))
+      addLinkLocalAddresses(sandbox, endpoint)
+      setDefaultRoutes(sandbox.links, endpoints.ofContainer(endpoint.containerId), endpoint)
     })
   }
 

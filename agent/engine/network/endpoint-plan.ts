@@ -2,6 +2,7 @@ import { conflict, invalid, StatusError } from '#base/errors.js'
 import { isMacAddress } from '#model/address-text.js'
 import { parseAddress } from '../kernel/address-bytes.js'
 import type { EndpointAddresses } from './address-book.js'
+import { askedInterfaceName, disablesIpv6, interfaceNameOption, interfaceSysctls } from './endpoint-options.js'
 import { macOfHex, macOfIpv4, nextInterfaceName } from './endpoint.js'
 import type { Endpoint, Sandbox, StoredNetwork } from './endpoint.js'
 import type { EndpointSettings } from './types.js'
@@ -50,41 +51,8 @@ export function checkConnect(
   interfaceSysctls(settings, '')
 }
 
-/** Docker's endpoint option for the interface's name in the container. */
-const interfaceNameOption = 'com.docker.network.endpoint.ifname'
 /** /proc/sys uses these names for settings of all interfaces. */
 const reservedNames = ['lo', 'all', 'default']
-
-/** The requested interface name in the container. Undefined for any. */
-export function askedInterfaceName({ driverOptions }: EndpointSettings): string | undefined {
-  return driverOptions?.[interfaceNameOption] || undefined
-}
-
-/** Docker's endpoint option for kernel parameters of the interface: `net.ipv4.conf.IFNAME.log_martians=1,...`. */
-const sysctlsOption = 'com.docker.network.endpoint.sysctls'
-
-/**
- * The requested kernel parameters for an interface of this name: path below /proc/sys, and value. Throws `invalid`,
- * with Docker's text, for anything but a parameter of one interface.
- */
-export function interfaceSysctls(
-  { driverOptions }: Pick<EndpointSettings, 'driverOptions'>,
-  interfaceName: string,
-): { path: string; value: string }[] {
-  const asked = driverOptions?.[sysctlsOption]
-  return asked === undefined
-    ? []
-    : asked.split(',').map((sysctl) => {
-        // The client writes options in lower case.
-        const [, family, table, name, value] =
-          /^net\.(ipv4|ipv6|mpls)\.([a-z0-9_-]+)\.ifname\.([a-z0-9_-]+)(?:=(.*))?$/is.exec(sysctl) ?? []
-        if (family === undefined || value === undefined) {
-          const form = `represent 'net.X.Y.ethN.Z=V' as 'net.X.Y.IFNAME.Z=V', 'X' must be 'ipv4', 'ipv6' or 'mpls'`
-          throw invalid(`invalid endpoint settings:\nunrecognised network interface sysctl '${sysctl}'; ${form}`)
-        }
-        return { path: ['net', family, table, interfaceName, name].join('/'), value }
-      })
-}
 
 /** Docker's texts for containers that cannot be on a network. */
 export const notOfHost = 'cannot connect container to host network - container must be created in host network mode'
@@ -147,6 +115,9 @@ export function planEndpoint(plan: EndpointPlan): Endpoint {
   const asked = settings.macAddress?.toLowerCase().replaceAll('-', ':')
   const ours = addresses.ipv4Address === '' ? macOfHex(endpointId) : macOfIpv4(addresses.ipv4Address)
   const derived = plan.choosesMac ? '' : ours
+  const linkLocalAddresses = (settings.linkLocalAddresses ?? []).filter(
+    (address) => !address.includes(':') || !disablesIpv6(settings),
+  )
   return {
     endpointId,
     networkId: network.id,
@@ -164,6 +135,7 @@ export function planEndpoint(plan: EndpointPlan): Endpoint {
       : '',
     driverOptions: { ...settings.driverOptions },
     hostLink: devices.host,
+    ...(linkLocalAddresses.length > 0 && { linkLocalAddresses }),
     ...(plan.apart && settings.linkedTo && { linkedTo: [...settings.linkedTo] }),
     ...(plan.apart && settings.exposedPorts && { exposedPorts: [...settings.exposedPorts] }),
   }

@@ -3,7 +3,14 @@ import type { EndpointInfo, NetworkMember } from './types.js'
 
 /** An endpoint in the output of `container inspect`. */
 export function publicEndpoint(endpoint: Endpoint): EndpointInfo {
-  const { hostLink: _, linkedTo: _linkedTo, exposedPorts: _exposedPorts, plugin: _plugin, ...rest } = endpoint
+  const {
+    hostLink: _,
+    linkedTo: _linkedTo,
+    exposedPorts: _exposedPorts,
+    plugin: _plugin,
+    linkLocalAddresses: _linkLocal,
+    ...rest
+  } = endpoint
   return structuredClone(rest)
 }
 

@@ -11,6 +11,8 @@ export interface Endpoint extends EndpointInfo {
   linkedTo?: string[]
   /** On such networks, and on those of plugins: the ports that linked containers can reach. */
   exposedPorts?: ExposedPort[]
+  /** Further addresses of the interface that the user asked for. */
+  linkLocalAddresses?: string[]
   /** On networks of plugins: what the plugin made. */
   plugin?: PluginPart
   /** Set when the container left it, until all plugins know that. */

@@ -1,7 +1,7 @@
 import type { Links } from '../kernel/link.js'
 import type { Address, Route } from '../kernel/netlink-route.js'
 import { StatusError } from '#base/errors.js'
-import { containsPrefix, overlaps, parseSubnet, prefixText, type Prefix } from '#model/subnet.js'
+import { containsPrefix, isSizeRequest, overlaps, parseSubnet, prefixText, type Prefix } from '#model/subnet.js'
 
 /** The kernel's data about a host's interfaces and routes. */
 export interface HostLinks {
@@ -62,7 +62,7 @@ export function checkOnHost(links: Pick<Links, 'list' | 'addresses'>, subnets: r
     prefix: parseSubnet(`${address}/${prefixLength}`),
     name: names.get(index) ?? '',
   }))
-  for (const subnet of subnets) {
+  for (const subnet of subnets.filter((one) => !isSizeRequest(one))) {
     const wanted = parseSubnet(subnet)
     // Ingress devices only have the data path's address, which its own interface has as well.
     const clash = own.find(({ prefix, name }) => overlaps(prefix, wanted) && !name.startsWith('lo'))

@@ -7,6 +7,7 @@ import {
   containsAddress,
   containsPrefix,
   firstFree,
+  isSizeRequest,
   lastAddress,
   overlaps,
   parseSubnet,
@@ -115,10 +116,18 @@ export function planSubnets(request: SubnetRequest): Subnet[] {
     planned.push(completeSubnet(prefix, config, request.hasGateway?.(prefix.family) ?? true))
     inUse.push(prefix)
   }
-  for (const config of request.config) {
+  // Named subnets go first, so that a chosen one cannot take their addresses.
+  const isChosen = ({ subnet = '' }: IpamConfig): number => Number(isSizeRequest(subnet))
+  for (const config of request.config.toSorted((a, b) => isChosen(a) - isChosen(b))) {
     if (config.subnet === undefined || config.subnet === '') continue
     const prefix = parseSubnet(config.subnet)
     if (prefix.family === 4 ? !request.enableIpv4 : !request.enableIpv6) continue
+    if (isSizeRequest(config.subnet)) {
+      if (config.ipRange || config.gateway || Object.keys(config.auxiliaryAddresses ?? {}).length > 0)
+        throw invalid(`subnet ${config.subnet} only names a size: a range, gateway or auxiliary address needs a subnet`)
+      add(chooseSubnet(prefix.family, request, inUse, prefix.length), {})
+      continue
+    }
     if (inUse.some((other) => overlaps(other, prefix))) {
       throw new StatusError(
         'forbidden',
@@ -133,13 +142,14 @@ export function planSubnets(request: SubnetRequest): Subnet[] {
   if (request.enableIpv4 && !hasFamily(4)) {
     if (open.ipRange || open.gateway)
       throw invalid('user specified ipRange or gateway needs a subnet: give one in IPAM.Config')
-    add(choose(4, request, inUse), open)
+    add(chooseSubnet(4, request, inUse), open)
   }
-  if (request.enableIpv6 && !hasFamily(6)) add(choose(6, request, inUse), {})
+  if (request.enableIpv6 && !hasFamily(6)) add(chooseSubnet(6, request, inUse), {})
   return planned
 }
 
-function choose(family: 4 | 6, request: SubnetRequest, inUse: readonly Prefix[]): Prefix {
+/** The first free subnet in the pools. With the `length` 0, each pool's own size counts. */
+function chooseSubnet(family: 4 | 6, request: SubnetRequest, inUse: readonly Prefix[], length = 0): Prefix {
   const bases = request.pools
     .map((pool) => ({ base: parseSubnet(pool.base), length: pool.size }))
     .filter(({ base }) => base.family === family)
@@ -147,7 +157,11 @@ function choose(family: 4 | 6, request: SubnetRequest, inUse: readonly Prefix[])
     const base = (0xfdn << 120n) | (request.uniqueLocalBits() << 80n)
     bases.push({ base: { family: 6, base, length: 48 }, length: 64 })
   }
-  const found = firstFree(bases, [...inUse, ...request.onHost])
+  const fitting =
+    length === 0 ? bases : bases.filter(({ base }) => base.length <= length).map(({ base }) => ({ base, length }))
+  if (length > 0 && fitting.length === 0)
+    throw invalid(`invalid address pool: no default address pool has room for a /${length}: ask for a smaller subnet`)
+  const found = firstFree(fitting, [...inUse, ...request.onHost])
   if (found) return found
   throw new StatusError(
     'exhausted',

@@ -1,6 +1,7 @@
 import { conflict, invalid, kindOf, messageOf, notFound, internal, StatusError } from '#base/errors.js'
 import type { Clock } from '#base/clock.js'
 import { deepEqual } from '#model/equality.js'
+import { ipFamilyOption, readIpFamilyOption } from '#model/ip-family-options.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -34,6 +35,7 @@ import {
   gatewayNetworkSpec,
   isOwnDevice,
   predefinedNames,
+  userManagedBridge,
 } from './predefined.js'
 import type { NetworkStore } from './store.js'
 import { familyOf } from '../kernel/address-bytes.js'
@@ -139,6 +141,7 @@ export class Networks {
    * networks.
    */
   async start(forwards: readonly PortForward[], openings: readonly LinkOpening[]): Promise<void> {
+    this.checkUserManagedBridge()
     for (const network of this.all()) {
       // Earlier versions kept the addresses that other daemons had left on it.
       if (network.adoptedDevice && this.isOwn(network)) {
@@ -156,6 +159,18 @@ export class Networks {
     if (!this.table.byName('host')) await this.add({ name: 'host', driver: 'host' })
     if (!this.table.byName('none')) await this.add({ name: 'none', driver: 'null' })
     if (!this.table.byName('bridge')) await this.followOptions()
+  }
+
+  /** Throws `forbidden` with Docker's text if the bridge of `--bridge` is missing, unless release 0.1.0 created it. */
+  private checkUserManagedBridge(): void {
+    const device = userManagedBridge(this.given.options)
+    if (device === undefined || this.given.kernel.links.find(device)) return
+    const stored = this.table.byName('bridge')
+    if (stored && !stored.adoptedDevice && this.deviceOf(stored) === device) return
+    throw new StatusError(
+      'forbidden',
+      `bridge device with non default name ${device} must be created manually: run "ip link add ${device} type bridge", or leave out --bridge`,
+    )
   }
 
   /** Whether there is a default network. */
@@ -189,11 +204,17 @@ export class Networks {
     return spec.configOnly ? this.addConfiguration(spec) : this.add(this.checked(spec))
   }
 
+  /** Throws for a request for a network of the cluster whose configuration network or bridge options cannot work. */
+  checkForCluster(spec: NetworkSpec): void {
+    const configured = this.withConfiguration(spec)
+    if (spec.driver === this.bridgeDriver.name) this.bridgeDriver.validate(configured)
+  }
+
   /**
    * The request with the settings that it takes from a configuration network. Throws `notFound` if there is none of
    * that name, and `forbidden` if the request has settings of its own.
    */
-  configured(spec: NetworkSpec): NetworkSpec {
+  private withConfiguration(spec: NetworkSpec): NetworkSpec {
     return spec.configFrom ? withConfiguration(spec, this.table.byName(spec.configFrom)) : spec
   }
 
@@ -353,12 +374,25 @@ export class Networks {
 
   /** The request with all its settings, which its driver has accepted. */
   private checked(spec: NetworkSpec): NetworkSpec {
-    const configured = this.configured(spec)
+    const configured = this.withConfiguration(spec)
     const driver = this.driver(spec.driver || 'bridge')
-    const options = { ...this.given.options.defaultDriverOptions?.[driver.name], ...configured.options }
-    const whole = { ...configured, options }
+    const whole = this.withDefaults(configured)
     driver.validate(whole)
     return whole
+  }
+
+  /** The request with the daemon's default options for its driver, and with the IP families that the options ask for. */
+  private withDefaults(spec: NetworkSpec): NetworkSpec & { enableIpv4: boolean; enableIpv6: boolean } {
+    const options = { ...this.given.options.defaultDriverOptions?.[spec.driver || 'bridge'], ...spec.options }
+    // A field overrules its option, which would then mislead in `network inspect`.
+    if (spec.enableIpv4 !== undefined) delete options[ipFamilyOption[4]]
+    if (spec.enableIpv6 !== undefined) delete options[ipFamilyOption[6]]
+    return {
+      ...spec,
+      options,
+      enableIpv4: spec.enableIpv4 ?? readIpFamilyOption(options, 4) ?? true,
+      enableIpv6: spec.enableIpv6 ?? readIpFamilyOption(options, 6) ?? false,
+    }
   }
 
   /** Nothing is created in the kernel, and no address is in use. */
@@ -368,8 +402,9 @@ export class Networks {
       ...{ subnet, gateway, auxiliaryAddresses },
       ...(ipRange && { ipRange }),
     }))
+    const { enableIpv4, enableIpv6 } = this.withDefaults(spec)
     // Docker gives it this driver.
-    const network: StoredNetwork = { ...this.recordOf(spec, 'null'), configOnly: true }
+    const network: StoredNetwork = { ...this.recordOf(spec, 'null'), enableIpv4, enableIpv6, configOnly: true }
     network.ipam.config = config
     await this.table.add(network)
     return publicNetwork(network)
@@ -468,6 +503,8 @@ export class Networks {
     }
     if (network.ipam.driver === 'null') {
       if (driver === this.bridgeDriver) throw invalid(`cannot make network ${network.name}: ipv4 pool is empty`)
+      if (spec.ipam?.config?.some(({ subnet }) => subnet))
+        throw invalid('null ipam driver does not handle specific address pool requests: leave out the subnet')
       return
     }
     network.ipam.config = planSubnets({

@@ -35,6 +35,11 @@ export function isOwnDevice(device: string, options: NetworkOptions): boolean {
   )
 }
 
+/** The bridge of `--bridge`, if its user has to create it. The default names of skep and Docker need no user. */
+export function userManagedBridge({ bridge }: NetworkOptions): string | undefined {
+  return bridge === undefined || ['none', defaultBridgeDevice, 'docker0'].includes(bridge) ? undefined : bridge
+}
+
 /** The spec of the default network from the daemon's options. */
 export function defaultBridgeSpec(options: NetworkOptions): NetworkSpec {
   const { bip, bip6, fixedCidr, fixedCidrV6, defaultGateway, defaultGateway6 } = options

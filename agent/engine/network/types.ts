@@ -96,6 +96,10 @@ export interface EndpointSettings {
   exposedPorts?: ExposedPort[]
   ipv4Address?: string
   ipv6Address?: string
+  /** The container's kernel parameters turn IPv6 off for this interface. */
+  ipv6Disabled?: boolean
+  /** Further addresses of the interface, from 169.254.0.0/16 and fe80::/10. Nobody allocates or resolves them. */
+  linkLocalAddresses?: string[]
   macAddress?: string
   /** The endpoint with the highest number has the default route. */
   gatewayPriority?: number

@@ -45,7 +45,7 @@ export interface NetworksBackend {
   problems(networkId: string): string[]
   /**
    * Checks the network that a request takes its settings from. Throws `notFound` if this host does not have it, and
-   * `forbidden` if the request has settings of its own.
+   * `forbidden` if the request has settings of its own. Throws `invalid` for options that no bridge can have.
    */
   checkConfiguration(body: NetworkCreateBody): Promise<void>
   /** Whether the driver is a plugin whose networks belong to the whole cluster. False if there is no such plugin. */

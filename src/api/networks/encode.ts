@@ -5,6 +5,7 @@ import type { Network as NetworkJson, NetworkServiceInfo, PeerInfo } from '#mode
 import { askedIpam, type IpamConfig, type Network, type NetworkSpec } from '#model/network.js'
 import { driver as driverSchema, type Driver } from '#model/object.js'
 import type { NetworkEndpoint, NetworkRows } from '#model/network-table.js'
+import { ipv4First } from '#model/subnet.js'
 import { encodeMeta, omitEmpty } from '../encode.js'
 import type { NetworkCreateBody } from './backend.js'
 import { atLeast, type ApiVersion } from '../versions.js'
@@ -24,14 +25,16 @@ export function encodeClusterNetwork(network: Network): NetworkJson {
     IPAM: {
       Driver: ipam === undefined || ipam.driver.name === '' ? 'default' : ipam.driver.name,
       Options: ipam?.driver.options ?? {},
-      Config: (ipam?.configs ?? []).map(readable).map((config) => ({
-        ...omitEmpty({
-          Subnet: config.subnet,
-          IPRange: config.range,
-          Gateway: config.gateway,
-          AuxiliaryAddresses: config.auxAddresses,
-        }),
-      })),
+      Config: ipv4First(ipam?.configs ?? [])
+        .map(readable)
+        .map((config) => ({
+          ...omitEmpty({
+            Subnet: config.subnet,
+            IPRange: config.range,
+            Gateway: config.gateway,
+            AuxiliaryAddresses: config.auxAddresses,
+          }),
+        })),
     },
     Internal: spec.internal,
     Attachable: spec.attachable,

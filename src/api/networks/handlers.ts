@@ -1,7 +1,9 @@
 import { ErrorKind, StatusError, conflict, invalid, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { untilFilterMs } from '#base/moment.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Network } from '#model/engine-api/network.js'
-import { isPluginDriver, predefinedLabel } from '#model/network.js'
+import { readIpFamilyOption } from '#model/ip-family-options.js'
+import { isPluginDriver, nodeLocalDrivers, predefinedLabel } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
@@ -26,8 +28,15 @@ export function networkRoutes(deps: Pick<ApiDeps, 'networks' | 'swarm' | 'clock'
   ]
 }
 
+interface CreateAnswer {
+  Id: string
+  Warning: string
+}
+
 /** The engine has the host's networks, and the manager those of the cluster. Clients see one list. */
 function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 'swarm' | 'clock'>) {
+  const creations = new KeyedSequencer()
+
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(networkFilters)
     const found = await everyNetwork()
@@ -87,6 +96,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
 
   const create: Handler = async (exchange) => {
     const body = await exchange.readJson(createBody)
+    if (!atLeast(exchange.version, '1.48')) delete body.EnableIPv4
     const name = body.Name ?? ''
     if (name === '') throw invalid('network name is missing: give one in Name')
     if (isPredefined(name))
@@ -96,23 +106,33 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
         ErrorKind.forbidden,
         'a configuration network belongs to one host: leave out its scope, and create it on each node',
       )
-    if (body.ConfigOnly || !(await isOfCluster(body))) {
-      const created = await networks.create(body)
-      exchange.json(201, { Id: created.Id, Warning: created.Warning ?? '' })
-      return
-    }
-    if (body.EnableIPv4 === false) throw invalid('IPv4 cannot be disabled in a Swarm scoped network')
+    // The host and the managers each keep their names. Two requests at once would not see each other's network.
+    const created = await creations.run(name, async () =>
+      body.ConfigOnly || !(await isOfCluster(body)) ? createOnHost(name, body) : createInCluster(name, body),
+    )
+    exchange.json(201, created)
+  }
+
+  const createOnHost = async (name: string, body: NetworkCreateBody): Promise<CreateAnswer> => {
+    if ((await clusterNetworks(swarm, () => undefined))?.some((network) => network.Name === name))
+      throw conflict(`network with name ${name} already exists`)
+    const created = await networks.create(body)
+    return { Id: created.Id ?? '', Warning: created.Warning ?? '' }
+  }
+
+  const createInCluster = async (name: string, body: NetworkCreateBody): Promise<CreateAnswer> => {
+    if ((body.EnableIPv4 ?? readIpFamilyOption(body.Options ?? {}, 4)) === false)
+      throw invalid('IPv4 cannot be disabled in a Swarm scoped network')
     const control = swarm.control()
+    const spec = decodeNetworkSpec(body)
     // The managers know the cluster's names. A network that is being removed may still be on this host.
     if ((await networks.list()).some((network) => network.Name === name && network.Scope !== 'swarm'))
       throw conflict(`network with name ${name} already exists`)
     await networks.checkConfiguration(body)
     // Its containers could not reach this host's own networks. The managers know those of the other hosts.
-    await networks.checkSubnets(
-      (body.IPAM?.Config ?? []).flatMap(({ Subnet }) => (Subnet === undefined || Subnet === '' ? [] : [Subnet])),
-    )
-    const created = await control.createNetwork(decodeNetworkSpec(body))
-    exchange.json(201, { Id: created.id, Warning: '' })
+    if (!nodeLocalDrivers.includes(spec.driver.name))
+      await networks.checkSubnets((spec.ipam?.configs ?? []).flatMap(({ subnet }) => subnet || []))
+    return { Id: (await control.createNetwork(spec)).id, Warning: '' }
   }
 
   /** In a swarm, plugins with a global scope have their networks on all nodes, without a request for that. */

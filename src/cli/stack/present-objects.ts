@@ -1,4 +1,5 @@
 import { conflict } from '#base/errors.js'
+import { isSizeRequest } from '#model/subnet.js'
 import type { NetworkCreate } from '#client/networks.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { Context } from '../context.js'
@@ -48,7 +49,7 @@ function settingsThatDiffer(present: Network, wanted: Partial<NetworkCreate>): s
   const pools = new Map(present.IPAM?.Config?.map((pool) => [pool.Subnet, pool]))
   const hasPool = ({ Subnet: subnet, Gateway: gateway, IPRange: range }: Pool): boolean => {
     const pool = pools.get(subnet)
-    if (subnet === undefined) return true
+    if (subnet === undefined || isSizeRequest(subnet)) return true
     return pool !== undefined && (!gateway || pool.Gateway === gateway) && (!range || pool.IPRange === range)
   }
   return [

@@ -7,7 +7,8 @@ import type { Engine } from '#engine/containers/engine.js'
 import { gatewayWarning } from '#engine/network/bridge/bridge-options.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { checkOnHost } from '#engine/network/host-subnets.js'
-import type { Network, NetworkDetails, NetworkSpec } from '#engine/network/types.js'
+import type { Network, NetworkDetails, NetworkSpec, Subnet } from '#engine/network/types.js'
+import { ipv4First } from '#model/subnet.js'
 
 /** This host's networks in the format of the Engine API. */
 export function networksBackend(networks: NetworkController, engine: Engine, view: ClusterView): NetworksBackend {
@@ -23,7 +24,7 @@ export function networksBackend(networks: NetworkController, engine: Engine, vie
     rows: (networkId, ask) => view.rows(networkId, ask),
     problems: (networkId) => networks.tables.troublesOf(networkId),
     trace: (request, node) => (node === undefined ? view.trace(request) : view.traceFrom(node, request)),
-    checkConfiguration: async (body) => void networks.networks.configured(specOf(body)),
+    checkConfiguration: async (body) => networks.networks.checkForCluster(specOf(body)),
     isGlobalDriver: (name) => networks.isGlobalDriver(name),
     checkSubnets: async (subnets) => checkOnHost(networks.kernel.links, subnets),
     list: async () => networks.list().map((network) => encodeDetails(networks.inspect(network.id))),
@@ -82,6 +83,13 @@ function specOf(body: NetworkCreateBody): NetworkSpec {
   }
 }
 
+/** The IPAM driver `null` leaves addresses to the network's driver. Docker shows that as a subnet of all addresses. */
+function subnetsToShow({ ipam, enableIpv4, enableIpv6, configOnly }: Network): Subnet[] {
+  if (ipam.driver !== 'null' || configOnly) return ipv4First(ipam.config)
+  const subnets = [...(enableIpv4 ? ['0.0.0.0/0'] : []), ...(enableIpv6 ? ['::/0'] : [])]
+  return subnets.map((subnet) => ({ subnet, gateway: '', auxiliaryAddresses: {} }))
+}
+
 function encodeNetwork(network: Network): NetworkJson {
   return {
     Name: network.name,
@@ -95,7 +103,7 @@ function encodeNetwork(network: Network): NetworkJson {
       Driver: network.ipam.driver,
       // Null means not given, which clients distinguish.
       Options: Object.keys(network.ipam.options).length > 0 ? network.ipam.options : null,
-      Config: network.ipam.config.map(({ subnet, ipRange, gateway, auxiliaryAddresses }) => ({
+      Config: subnetsToShow(network).map(({ subnet, ipRange, gateway, auxiliaryAddresses }) => ({
         Subnet: subnet,
         ...(ipRange !== undefined && { IPRange: ipRange }),
         ...(gateway !== '' && { Gateway: gateway }),

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import { decodeNetworkSpec } from '#api/networks/encode.js'
 import { withFeatureChecks } from '#manager/control/features.js'
 import type { NodeRole } from '#model/node.js'
 import { testNode } from '#test/support/manager-loops.js'
@@ -77,6 +78,15 @@ describe('a swarm with nodes of several releases', () => {
     const { control, store } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
     const oldLeader = { ...control, createService: () => assert.fail('the leader was asked') }
     await refused('conflict', 'first upgrade n2', withFeatureChecks(oldLeader, store).createService(withFeature))
+  })
+
+  it('refuses a subnet that only names a size while an older manager would take it literally', async () => {
+    const { control, store, upgrade } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
+    const spec = decodeNetworkSpec({ Name: 'sized', IPAM: { Config: [{ Subnet: '0.0.0.0/24' }] } })
+    await refused('conflict', 'first upgrade n2', withFeatureChecks(control, store).createNetwork(spec))
+    await upgrade('n2')
+    await withFeatureChecks(control, store).createNetwork(spec)
+    await withFeatureChecks(control, store).createNetwork({ ...spec, name: 'another' })
   })
 
   it('promotes an older node only while the swarm uses nothing that it lacks', async () => {

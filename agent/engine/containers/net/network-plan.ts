@@ -3,6 +3,7 @@ import type { ContainerConfig, HostConfig } from '#model/engine-api/container.js
 import type { EndpointSettings as ApiEndpointSettings } from '#model/engine-api/network.js'
 import { notOfHost, sharedNamespace } from '../../network/endpoint-plan.js'
 import { predefinedNames } from '../../network/predefined.js'
+import { isAddress } from '#model/address-text.js'
 import { containsAddress, parseSubnet } from '#model/subnet.js'
 import type { EndpointSettings, ExposedPort, PortBinding, Protocol, SandboxMode } from '../../network/types.js'
 import type { ContainerRecord, NetworksOfContainer } from '../container-record.js'
@@ -100,8 +101,23 @@ export function checkEndpoint(
     if (Aliases?.length) throw refuse('network-scoped aliases are only supported for user-defined networks')
     if (addresses.length > 0) throw refuse('user-specified IP address is supported on user-defined networks only')
   }
+  const foreign = ipam?.LinkLocalIPs?.find((address) => !isLinkLocal(address))
+  if (foreign !== undefined)
+    throw refuse(`invalid link-local IP address: ${foreign}: give one in 169.254.0.0/16 or fe80::/10`)
   const outside = addresses.find((address) => subnets?.every((one) => !containsAddress(parseSubnet(one), address)))
   if (outside !== undefined) throw refuse(`no configured subnet contains IP address ${outside}`)
+}
+
+const linkLocalPrefixes = ['169.254.0.0/16', 'fe80::/10'].map(parseSubnet)
+
+function isLinkLocal(address: string): boolean {
+  return isAddress(address) && linkLocalPrefixes.some((prefix) => containsAddress(prefix, address))
+}
+
+/** Whether `--sysctl` turns IPv6 off for the interface on this network. As in Docker, `eth0` means the main network. */
+function isIpv6Disabled({ hostConfig, networks }: ContainerRecord, network: string): boolean {
+  const interfaces = Object.keys(networks)[0] === network ? ['all', 'eth0'] : ['all']
+  return interfaces.some((name) => Number(hostConfig.Sysctls?.[`net.ipv6.conf.${name}.disable_ipv6`] ?? 0) !== 0)
 }
 
 /**
@@ -116,6 +132,8 @@ export function endpointSettings(
   const { IPAMConfig: ipam } = asked
   const hostname = record.config.Hostname ?? ''
   const given = hasNames(network) ? [record.id.slice(0, 12), hostname].filter((name) => name !== '') : []
+  // Release 0.1.0 stored any address here, and used none.
+  const linkLocalAddresses = (ipam?.LinkLocalIPs ?? []).filter(isLinkLocal)
   return {
     containerName: record.name,
     aliases: [...new Set([...(asked.Aliases ?? []), ...given])],
@@ -125,6 +143,8 @@ export function endpointSettings(
     ...linksAndPorts(record, network, asked),
     ...(ipam?.IPv4Address && { ipv4Address: ipam.IPv4Address }),
     ...(ipam?.IPv6Address && { ipv6Address: ipam.IPv6Address }),
+    ...(isIpv6Disabled(record, network) && { ipv6Disabled: true }),
+    ...(linkLocalAddresses.length > 0 && { linkLocalAddresses }),
     ...(asked.MacAddress && { macAddress: asked.MacAddress }),
     ...(asked.GwPriority && { gatewayPriority: asked.GwPriority }),
     ...(asked.DriverOpts && { driverOptions: asked.DriverOpts }),

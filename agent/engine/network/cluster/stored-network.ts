@@ -56,7 +56,7 @@ export function nodeLocalSpec({ spec }: Network): NetworkSpec {
     internal: spec.internal,
     attachable: spec.attachable,
     ...(spec.configFrom === ''
-      ? { options: spec.driver.options, enableIpv6: spec.ipv6Enabled, ipam: ipamOf(spec) }
+      ? { options: spec.driver.options, enableIpv4: true, enableIpv6: spec.ipv6Enabled, ipam: ipamOf(spec) }
       : { configFrom: spec.configFrom }),
   }
 }

@@ -5,6 +5,7 @@ import { containsAddress, overlaps, parseSubnet, type Prefix } from '#model/subn
 import { familyOf } from '../../kernel/address-bytes.js'
 import type { Plugins } from '../../plugin-protocol/plugins.js'
 import type { EndpointAddresses } from '../address-book.js'
+import { disablesIpv6 } from '../endpoint-options.js'
 import type { Endpoint, StoredNetwork } from '../endpoint.js'
 import type { Family } from '../forwarding.js'
 import type { EndpointSettings, IpamConfig, NetworkSpec, Subnet } from '../types.js'
@@ -90,7 +91,9 @@ export class IpamPlugins {
       ipv4Gateway: gatewayFor(network, ipv4),
     }
     try {
-      const ipv6 = await this.allocateOne(network, 6, settings.ipv6Address, options)
+      const ipv6 = disablesIpv6(settings)
+        ? undefined
+        : await this.allocateOne(network, 6, settings.ipv6Address, options)
       return {
         ...addresses,
         ipv6Address: ipv6?.address ?? '',

@@ -54,6 +54,27 @@ describe('subnets of networks', () => {
     assert.equal(all.claim('n', '10.5.0.2', 'task:web2'), '10.5.0.2/29')
   })
 
+  it('have the size that a request without an address names', () => {
+    const all = ipam()
+    const add = (id: string, ...subnets: string[]): string[] =>
+      all
+        .addNetwork(
+          id,
+          subnets.map((subnet) => config({ subnet })),
+          false,
+          id,
+        )
+        .map(({ subnet, gateway }) => `${subnet} ${gateway}`)
+    assert.deepEqual(add('a', '0.0.0.0/22', '10.0.0.0/24', '0.0.0.0/22', '::/120'), [
+      '10.0.0.0/24 10.0.0.1',
+      '10.0.4.0/22 10.0.4.1',
+      '10.0.8.0/22 10.0.8.1',
+      'fd5e:c3a1:7b00::/120 fd5e:c3a1:7b00::1',
+    ])
+    assert.deepEqual(add('b', '0.0.0.0/0'), ['10.0.1.0/24 10.0.1.1'])
+    assert.throws(() => add('c', '0.0.0.0/7'), { kind: 'exhausted', message: /subnet of \/7/ })
+  })
+
   it('skip those that users chose', () => {
     const all = ipam()
     all.addNetwork('mine', [config({ subnet: '10.0.0.0/15' })], false, 'mine')

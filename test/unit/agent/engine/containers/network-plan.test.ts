@@ -1,7 +1,13 @@
 import { strict as assert } from 'node:assert'
-import { checkEndpoint, checkTogether, chooseNetworks } from '#engine/containers/net/network-plan.js'
+import { checkEndpoint, checkTogether, chooseNetworks, endpointSettings } from '#engine/containers/net/network-plan.js'
 import { readRecord, type StoredRecord } from '#engine/containers/stored-record.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
+
+const recordWith = (hostConfig: object) =>
+  readRecord({
+    ...{ id: 'c'.repeat(64), name: 'web', config: {}, hostConfig },
+    ...{ endpoints: [], networks: { front: {}, back: {} } },
+  } as unknown as StoredRecord)
 
 describe('the network plan of a container', () => {
   it('contains only the networks that a client names', () => {
@@ -41,6 +47,23 @@ describe('the network plan of a container', () => {
     )
     assert.throws(() => checkEndpoint('bridge', { IPAMConfig }), /supported on user-defined networks only/)
     assert.throws(() => checkEndpoint('bridge', { Aliases: ['web'] }), /supported for user-defined networks/)
+  })
+
+  it('refuses link-local addresses that are none, and ignores those that an older release stored', () => {
+    const asked = (...LinkLocalIPs: string[]): EndpointSettings => ({ IPAMConfig: { LinkLocalIPs } })
+    checkEndpoint('bridge', asked('169.254.7.7', 'fe80::254:77'))
+    for (const address of ['169.253.5.5', '2001:db8::89'])
+      assert.throws(() => checkEndpoint('bridge', asked(address)), /invalid link-local IP address/)
+    const { linkLocalAddresses } = endpointSettings(recordWith({}), 'front', asked('169.253.5.5', '169.254.7.7'))
+    assert.deepEqual(linkLocalAddresses, ['169.254.7.7'])
+  })
+
+  it('knows on which networks --sysctl turns IPv6 off', () => {
+    const disabledOn = (Sysctls: Record<string, string>): string[] =>
+      ['front', 'back'].filter((network) => endpointSettings(recordWith({ Sysctls }), network, {}).ipv6Disabled)
+    assert.deepEqual(disabledOn({ 'net.ipv6.conf.all.disable_ipv6': '1' }), ['front', 'back'])
+    assert.deepEqual(disabledOn({ 'net.ipv6.conf.eth0.disable_ipv6': '1' }), ['front'])
+    assert.deepEqual(disabledOn({ 'net.ipv6.conf.all.disable_ipv6': '0' }), [])
   })
 
   it('gives the MAC address of a container to its main network', () => {

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
-import { checkConnect, checkInterfaceName, interfaceSysctls } from '#engine/network/endpoint-plan.js'
+import { interfaceSysctls } from '#engine/network/endpoint-options.js'
+import { checkConnect, checkInterfaceName } from '#engine/network/endpoint-plan.js'
 import { gatewayEndpoint, macOfHex, macOfIpv4, nextInterfaceName } from '#engine/network/endpoint.js'
 import type { Endpoint, Sandbox, StoredNetwork } from '#engine/network/endpoint.js'
 import type { EndpointSettings } from '#engine/network/types.js'

@@ -158,6 +158,26 @@ describe('planning subnets', () => {
     ])
   })
 
+  it('chooses a subnet from the pools for a request that only names a size', () => {
+    const plan = (...subnets: string[]): string[] =>
+      planSubnets(request({ config: subnets.map((subnet) => ({ subnet })), enableIpv6: true })).map(
+        ({ subnet, gateway }) => `${subnet} ${gateway}`,
+      )
+    assert.deepEqual(plan('0.0.0.0/24', '172.17.0.0/25', '0.0.0.0/24', '::/120'), [
+      '172.17.0.0/25 172.17.0.1',
+      '172.17.1.0/24 172.17.1.1',
+      '172.17.2.0/24 172.17.2.1',
+      'fd12:3456:7890::/120 fd12:3456:7890::1',
+    ])
+    assert.equal(plan('0.0.0.0/15')[0], '172.20.0.0/15 172.20.0.1', 'pools that are too small are skipped')
+    assert.deepEqual(plan('0.0.0.0/0', '::/0'), plan())
+    assert.throws(() => plan('0.0.0.0/8'), { kind: 'invalid', message: /no default address pool has room for a \/8/ })
+    assert.throws(() => planSubnets(request({ config: [{ subnet: '0.0.0.0/24', gateway: '0.0.0.1' }] })), {
+      kind: 'invalid',
+      message: /only names a size/,
+    })
+  })
+
   it('generates a unique local IPv6 subnet', () => {
     const planned = planSubnets(request({ enableIpv6: true }))
     assert.deepEqual(planned[1], {
