@@ -3,7 +3,7 @@ const commands: Readonly<Record<string, string>> = {
   buildx: "use `skep build`, or `docker buildx` with DOCKER_HOST set to the daemon's socket",
   checkpoint: 'skep cannot save the state of running containers',
   manifest: 'skep cannot create or change lists of images; pull, push and load keep them',
-  trust: 'skep does not verify signatures of images',
+  trust: 'skep has no Docker Content Trust; use `skep image sign` and `skep image verify`',
 }
 
 const windows = 'it is for Windows containers'
@@ -23,7 +23,7 @@ const flags: Readonly<Record<string, string>> = {
 /** Unsupported flags that other commands have, with the reason. */
 const reasonsOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   'compose build': {
-    check: 'there is no linter for Dockerfiles',
+    check: 'check each Dockerfile with `skep build --check`',
     print: 'the daemon builds without a bake file',
   },
   'compose publish': {

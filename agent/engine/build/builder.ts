@@ -56,7 +56,7 @@ const configureMsMax = 60_000
 
 type VariantOptions = Pick<BuildOptions, 'inlineCache' | 'rewriteTimestamps'>
 
-/** Builds images from Dockerfiles, step by step like Docker's classic builder. */
+/** Builds images from Dockerfiles and from BuildKit's graphs (LLB). Independent stages run in parallel. */
 export class Builder implements Disposable {
   /** Connections that clients keep open during their builds. */
   readonly sessions = new BuildSessions()
