@@ -1,5 +1,5 @@
-// Writes docs/cli from the commands' own definitions, and man pages for packages.
-//   npm run docs                 docs/cli
+// Writes the pages that follow from the declarations of commands and specs, and man pages for packages.
+//   npm run docs                 docs/cli and docs/api-fields.md
 //   npm run docs -- --man DIR    man pages into DIR
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,6 +9,7 @@ import { optionsOf } from '#cli/manual/pages.js'
 import { sections } from '#cli/tree.js'
 import { version } from '#cli/version.js'
 import { daemonFlags } from '#daemon/flags.js'
+import { apiFieldsPage } from './api-fields.js'
 import { cliDocs } from './manual-pages.js'
 
 function write(folder: string, pages: ReadonlyMap<string, string>): void {
@@ -22,6 +23,7 @@ if (option === undefined) {
   const pages = cliDocs()
   write(docs, pages)
   for (const name of readdirSync(docs)) if (!pages.has(name)) rmSync(join(docs, name))
+  writeFileSync(join(docs, '../api-fields.md'), apiFieldsPage())
 } else if (option === '--man' && folder !== undefined) {
   const commands = sections.flatMap((section) => section.commands)
   write(folder, manPages(commands, optionsOf(globalFlags), version))
