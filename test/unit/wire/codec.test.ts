@@ -73,6 +73,11 @@ describe('a codec', () => {
     })
   })
 
+  it('has generated encoders that do not ask whether each field is inherited', () => {
+    // scripts/gen-proto.mjs removes these checks from the output of pbjs, by their text.
+    assert.doesNotMatch(String(skep.v1.Task.encode) + String(skep.v1.TaskStatus.encode), /hasOwn/)
+  })
+
   it('ignores fields of a later version', () => {
     const later = Uint8Array.from([
       ...taskStatusCodec.encode({ state: 512, timestampMs: 1, message: '', err: '', ports: [], appliedBy: '' }),

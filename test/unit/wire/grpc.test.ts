@@ -26,7 +26,7 @@ import {
   type CallContext,
   type Handlers,
 } from '#wire/service-table.js'
-import { clientOf, servedMethods } from '#wire/transport.js'
+import { clientOf, only, servedMethods } from '#wire/transport.js'
 import { eventually } from '../../support/eventually.js'
 import { testCluster, type ChangingIdentity, type TestCluster } from './test-cluster.js'
 
@@ -155,6 +155,16 @@ describe('the gRPC server and client', () => {
     assert.deepEqual(upperCase, ['A', 'B'])
     assert.deepEqual(calls[0]?.caller, { nodeId: 'caller', role: 'manager', clusterId: 'cluster1' })
     assert.equal(calls[0]?.remoteAddress, '127.0.0.1')
+  })
+
+  it('carry a request that is given in parts, as long ones are', async () => {
+    const { pool } = await client()
+    const request = text.encode({ ref: 'x'.repeat(10_000) })
+    async function* inParts(): AsyncGenerator<Uint8Array[]> {
+      yield [request.subarray(0, 7), request.subarray(7)]
+    }
+    const answer = await only(pool.to(address).call('/skep.v1.Test/Join', inParts(), {}))
+    assert.deepEqual(text.decode(answer), { ref: 'x'.repeat(10_000) })
   })
 
   it('carry more than a thousand calls in a row without a reset of the connection', async function () {
