@@ -4,7 +4,7 @@ import { defaultAddressPools, planSubnets } from '#engine/network/ipam.js'
 import { defaultBridgeSpec } from '#engine/network/predefined.js'
 import { parseSubnet } from '#model/subnet.js'
 import { isSubnet } from '#model/address-text.js'
-import type { NetworkOptions } from '#engine/network/types.js'
+import type { NetworkOptions } from '#engine/network/options.js'
 import type { DaemonConfig } from './config.js'
 
 /** The settings of this host's networks. */

@@ -8,7 +8,8 @@ import { eventually } from '../support/eventually.js'
 import { NetworkHost } from '../support/network-host.js'
 import { ChunkType, RawSctp } from '../support/sctp.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import type { EndpointInfo, NetworkOptions, PortBinding, PublishedPort } from '#engine/network/types.js'
+import type { EndpointInfo, PortBinding, PublishedPort } from '#engine/network/types.js'
+import type { NetworkOptions } from '#engine/network/options.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64), three: '3'.repeat(64) }
 

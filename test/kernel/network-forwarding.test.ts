@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { createNetns, deleteNetns } from '#engine/kernel/netns.js'
-import type { NetworkOptions } from '#engine/network/types.js'
+import type { NetworkOptions } from '#engine/network/options.js'
 import { NetworkHost } from '#test/support/network-host.js'
 
 /** Runs `ip` and similar programs in a namespace. */

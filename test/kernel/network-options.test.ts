@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import type { NetworkController } from '#engine/network/controller.js'
-import type { NetworkOptions, NetworkSpec, PortBinding } from '#engine/network/types.js'
+import type { NetworkSpec, PortBinding } from '#engine/network/types.js'
+import type { NetworkOptions } from '#engine/network/options.js'
 import { NetworkHost } from '../support/network-host.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }

@@ -11,7 +11,7 @@ import { ClusterTables } from './cluster/cluster-tables.js'
 import { ContainerConnections } from './container-connections.js'
 import { ContainerPorts, createPublisher } from './container-ports.js'
 import { ContainerSandboxes } from './container-sandboxes.js'
-import { DnsService, type ResolverSettings } from './dns/dns-service.js'
+import { DnsService } from './dns/dns-service.js'
 import { DnsStandby, type DnsStandbyOptions } from './dns/standby.js'
 import { EndpointTable } from './endpoint-table.js'
 import { memberOf, publicEndpoint } from './endpoint-view.js'
@@ -33,13 +33,14 @@ import type {
   Network,
   NetworkDetails,
   NetworkMember,
-  NetworkOptions,
   NetworkSpec,
   PortBinding,
   PublishedPort,
+  ResolverSettings,
   SandboxInfo,
   SandboxMode,
 } from './types.js'
+import type { NetworkOptions } from './options.js'
 import type { Plugins } from '../plugin-protocol/plugins.js'
 import { createEncryption, type EncryptionOptions } from './wireguard/create-encryption.js'
 import type { Encryption } from './wireguard/encryption.js'

@@ -1,8 +1,7 @@
 import type { Links } from '../kernel/link.js'
 import type { Netns } from '../kernel/netns.js'
 import type { Endpoint, StoredNetwork } from './endpoint.js'
-import type { Family } from './forwarding.js'
-import type { ExposedPort, NetworkSpec, PortBinding } from './types.js'
+import type { ExposedPort, Family, NetworkSpec, PortBinding } from './types.js'
 
 /** The namespace of a container while it is entered. */
 export interface OpenSandbox {

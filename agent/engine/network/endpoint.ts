@@ -1,7 +1,13 @@
-import type { ResolverSettings } from './dns/dns-service.js'
-import type { StaticRoute } from './plugin/answers.js'
-import type { PluginPool } from './plugin/ipam-plugins.js'
-import type { EndpointInfo, ExposedPort, Network, PortBinding, PublishedPort, SandboxMode } from './types.js'
+import type { GivenPool } from '#model/network.js'
+import type {
+  EndpointInfo,
+  ExposedPort,
+  Network,
+  PortBinding,
+  PublishedPort,
+  ResolverSettings,
+  SandboxMode,
+} from './types.js'
 
 /** A stored endpoint: what the API shows, and what the driver needs to find it again. */
 export interface Endpoint extends EndpointInfo {
@@ -29,6 +35,12 @@ export interface PluginPart {
   leads?: boolean
 }
 
+/** A route through the endpoint's interface. Without a gateway, the destination is on the link. */
+export interface StaticRoute {
+  destination: string
+  gateway?: string
+}
+
 /** A container's stored network state. */
 export interface Sandbox {
   containerId: string
@@ -52,6 +64,9 @@ export interface StoredNetwork extends Network {
   /** The subnets that come from an IPAM plugin. */
   pools?: PluginPool[]
 }
+
+/** A subnet that a plugin allocated. */
+export type PluginPool = Omit<GivenPool, 'gateway'>
 
 /**
  * The endpoint of the container's default route, chosen as Docker does: the highest gateway priority, then the first

@@ -3,8 +3,7 @@ import type { Logger } from '#base/log.js'
 import { bootId, readSysctl, writeSysctl } from '../kernel/sysctl.js'
 import type { HostKernel } from './host-kernel.js'
 import type { NetworkStore } from './store.js'
-
-export type Family = 4 | 6
+import type { Family } from './types.js'
 
 const parameters = { 4: 'net/ipv4/ip_forward', 6: 'net/ipv6/conf/all/forwarding' } as const
 

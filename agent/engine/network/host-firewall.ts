@@ -1,15 +1,16 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { readSysctl } from '../kernel/sysctl.js'
-import { Forwarding, type Family } from './forwarding.js'
+import { Forwarding } from './forwarding.js'
 import type { HostKernel } from './host-kernel.js'
 import { keepHalfClosedConnections } from './lb/half-closed.js'
 import { HostTable } from './lb/host-table.js'
-import { ingressDevice } from './lb/ingress-ruleset.js'
+import { ingressDevice } from './lb/ingress-marks.js'
 import { TableGuard } from './lb/table-guard.js'
 import { OtherFirewalls } from './other-firewalls.js'
 import type { NetworkStore } from './store.js'
-import type { NetworkOptions } from './types.js'
+import type { Family } from './types.js'
+import type { NetworkOptions } from './options.js'
 
 export interface HostFirewallGiven {
   kernel: HostKernel

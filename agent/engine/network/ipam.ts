@@ -1,6 +1,7 @@
 import { invalid, StatusError } from '#base/errors.js'
 import { familyOf } from '../kernel/address-bytes.js'
-import type { AddressPool, IpamConfig, Subnet } from './types.js'
+import type { IpamConfig, Subnet } from './types.js'
+import type { AddressPool } from './options.js'
 import {
   addressNumber,
   addressText,

@@ -1,7 +1,8 @@
 import { StatusError } from '#base/errors.js'
 import { bridgeOption } from './bridge/bridge-options.js'
 import { defaultGatewayNames } from './address-book.js'
-import type { IpamConfig, NetworkOptions, NetworkSpec } from './types.js'
+import type { IpamConfig, NetworkSpec } from './types.js'
+import type { NetworkOptions } from './options.js'
 import { familyOf } from '../kernel/address-bytes.js'
 import { addressText, addressNumber, parseSubnet, prefixText } from '#model/subnet.js'
 

@@ -1,4 +1,4 @@
-import type { ResolverSettings } from './dns/dns-service.js'
+import type { ResolverSettings } from './types.js'
 import type { EndpointTable } from './endpoint-table.js'
 import type { Endpoint } from './endpoint.js'
 import type { ContainerNamespaces } from './container-namespaces.js'

@@ -2,8 +2,7 @@ import { isIP, isIPv4 } from 'node:net'
 import { invalid } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
 import { mtuMax, mtuMin, mtuOption } from '#model/network.js'
-import type { Family } from '../forwarding.js'
-import type { NetworkSpec } from '../types.js'
+import type { Family, NetworkSpec } from '../types.js'
 
 /** The parsed labels of Docker's bridge driver. */
 export interface BridgeOptions {

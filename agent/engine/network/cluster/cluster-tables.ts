@@ -1,6 +1,5 @@
 import type { Network } from '#model/network.js'
 import type { NetworkEndpoint, NetworkPeer, NetworkService } from '#model/network-table.js'
-import type { Trouble } from './repairs.js'
 
 /** One row, or one network, that was added, changed or removed. */
 export interface TableRow {
@@ -39,6 +38,14 @@ export interface Touched {
   /** Ids of networks that this node no longer needs. */
   gone: Set<string>
   peers: boolean
+}
+
+/** A current failure. */
+export interface Trouble {
+  /** Undefined if all networks may be affected. */
+  networkId: string | undefined
+  /** A sentence with the kernel's error. */
+  text: string
 }
 
 /** The tables that the managers sent to this node, in memory. */

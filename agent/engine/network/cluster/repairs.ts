@@ -3,6 +3,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import type { Trouble } from './cluster-tables.js'
 
 /** A part of this node's networks that is updated on its own. */
 export interface Part {
@@ -18,14 +19,6 @@ export interface Part {
   leads: boolean
   /** Applies all of the tables to it. Rejects with the kernel's error. */
   again: () => Promise<void> | void
-}
-
-/** A current failure. */
-export interface Trouble {
-  /** Undefined if all networks may be affected. */
-  networkId: string | undefined
-  /** A sentence with the kernel's error. */
-  text: string
 }
 
 interface Failing {

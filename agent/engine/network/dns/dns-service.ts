@@ -9,9 +9,9 @@ import type { SandboxWatcher } from '../sandbox-watchers.js'
 import { gatewayEndpoint } from '../endpoint.js'
 import type { Endpoint, StoredNetwork } from '../endpoint.js'
 import { gatewayNetworkName } from '../predefined.js'
+import type { ResolverSettings, Upstream } from '../types.js'
 import { DnsListener, type AnswerQuery, type ListenerSockets } from './dns-listener.js'
 import { forward } from './forwarder.js'
-import type { Upstream } from './forwarder.js'
 import {
   answerTo,
   failureOf,
@@ -27,13 +27,6 @@ import { clusterScope, localScope, withLinks } from './names.js'
 import type { NameScope } from './names.js'
 import type { LocalNames } from './saved-names.js'
 import { resolve, type Resolved } from './zone.js'
-
-/** How to answer a container's queries besides the names of its networks. */
-export interface ResolverSettings {
-  upstreams: Upstream[]
-  /** Whether the container set `ndots` above 0: then single-label names are tried with a search domain. */
-  ndotsSet: boolean
-}
 
 /** The sockets and network tables that the name server takes over from the previous daemon. */
 export interface Inherited {

@@ -5,14 +5,8 @@ import { ErrorBoundary } from '#base/error-boundary.js'
 import { anyAddress, familyOf } from '../../kernel/address-bytes.js'
 import { openSocket } from '../../kernel/socket.js'
 import { ResponseCode, responseCodeOf } from './message.js'
+import type { Upstream } from '../types.js'
 import { LengthPrefixed, withLength } from './tcp-frames.js'
-
-/** A name server that gets forwarded queries. */
-export interface Upstream {
-  address: string
-  /** Whether to query it from the host's namespace, because a container may have no route to the host's own servers. */
-  fromHost: boolean
-}
 
 const upstreamPort = 53
 /** As many as resolv.conf(5) takes. */

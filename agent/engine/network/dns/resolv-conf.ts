@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import type { ResolverSettings } from './dns-service.js'
+import type { ResolverSettings } from '../types.js'
 
 /** The settings of a resolv.conf(5) that are used here. Everything else is dropped. */
 export interface ResolvConf {

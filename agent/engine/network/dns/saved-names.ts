@@ -4,7 +4,7 @@ import type { ProcessIdentity } from '../../kernel/process.js'
 import { ClusterTables, type TableRow } from '../cluster/cluster-tables.js'
 import type { Endpoint, StoredNetwork } from '../endpoint.js'
 import type { ListenerSockets } from './dns-listener.js'
-import type { ResolverSettings } from './dns-service.js'
+import type { ResolverSettings } from '../types.js'
 
 /**
  * The two files from which names are answered without the daemon that wrote them. After an upgrade a newer release

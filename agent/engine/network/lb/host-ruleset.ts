@@ -1,6 +1,5 @@
-import type { Family } from '../forwarding.js'
-import type { Protocol } from '../types.js'
-import { ingressDevice, keepSourceMark } from './ingress-ruleset.js'
+import type { Family, Protocol } from '../types.js'
+import { ingressDevice, keepSourceMark } from './ingress-marks.js'
 
 /** The bit in marks of forwarded packets that belong to containers. Rules in other firewalls let them pass by it. */
 export const containerMark = '0x8000000'

@@ -4,12 +4,12 @@ import type { Address } from '../../kernel/netlink-route.js'
 import { readSysctl, writeSysctl, writeSysctlIfPresent } from '../../kernel/sysctl.js'
 import { loopbackAnswers } from '../bridge/bridge-driver.js'
 import type { StoredNetwork } from '../endpoint.js'
-import type { Family } from '../forwarding.js'
+import type { Family } from '../types.js'
 import type { HostKernel } from '../host-kernel.js'
 import { hostAddresses, macOfNode, type DataPath } from '../overlay/data-path.js'
 import type { OverlayDriver } from '../overlay/overlay-driver.js'
 import { entryAddressOf } from './entry-address.js'
-import { ingressDevice, ingressMark } from './ingress-ruleset.js'
+import { ingressDevice, ingressMark } from './ingress-marks.js'
 
 /** RT_TABLE_DEFAULT, which is used after the main table. */
 const defaultTable = 253

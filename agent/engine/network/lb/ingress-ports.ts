@@ -6,7 +6,7 @@ import { anyAddress, familyOf } from '../../kernel/address-bytes.js'
 import { openSocket } from '../../kernel/socket.js'
 import type { HostKernel } from '../host-kernel.js'
 import type { HeldPort } from '../port-allocator.js'
-import { ingressMark } from './ingress-ruleset.js'
+import { ingressMark } from './ingress-marks.js'
 import type { IngressPort } from './ingress-ruleset.js'
 import { TcpProxy } from './tcp-proxy.js'
 

@@ -2,6 +2,7 @@ import { parseAddress } from '../../kernel/address-bytes.js'
 import { nativeU32 } from '../../kernel/netlink-message.js'
 import type { ElementChange, NftElement } from '../../kernel/nft-elements.js'
 import type { Protocol } from '../types.js'
+import { ingressDevice, ingressMark, ingressMarkText, keepSourceMark, markChains } from './ingress-marks.js'
 
 /**
  * The nftables table of the routing mesh on a host: published ports lead to tasks on any node, and the client's address
@@ -17,21 +18,8 @@ export interface IngressPort {
   backends: readonly { address: string; port: number }[]
 }
 
-/** The host's device on the ingress network. */
-export const ingressDevice = 'sk-ingress'
-
 /**
- * The bit in marks of packets and flows that means "into the ingress network". The host may also have its subnet
- * elsewhere, so only these packets are routed there.
- */
-export const ingressMark = 0x0100_0000
-const markText = '0x01000000'
-
-/** The bit in packets' marks that keeps later rules from masquerading the source address. */
-export const keepSourceMark = '0x02000000'
-
-/**
- * The next bit marks packets that may reach a task of this host through the task's own bridge: those that came to a
+ * The bit that marks packets that may reach a task of this host through the task's own bridge: those that came to a
  * port from outside. For packets from a container, the bridge would send answers past this host.
  */
 export const nearMark = 0x0400_0000
@@ -53,7 +41,8 @@ export function removeIngressTables(): string {
 export function addIngressSize(table: string, backends: number): string {
   // The mark carries the random number to the next rule, and the bit that routes into the ingress network. A change
   // between two look-ups may have removed the chosen backend. Then use the first, which exists while there is any.
-  const draws = backends === 1 ? [markText] : [`numgen random mod ${backends} offset ${ingressMark}`, markText]
+  const draws =
+    backends === 1 ? [ingressMarkText] : [`numgen random mod ${backends} offset ${ingressMark}`, ingressMarkText]
   return ([4, 6] as const)
     .flatMap((family) => {
       const chain = `inet ${table} ${chainOf(family, backends)}`
@@ -61,7 +50,7 @@ export function addIngressSize(table: string, backends: number): string {
       return [
         `add chain ${chain}`,
         ...draws.flatMap((draw) => [
-          `add rule ${chain} meta mark set ${draw} ct mark set ct mark or ${markText}`,
+          `add rule ${chain} meta mark set ${draw} ct mark set ct mark or ${ingressMarkText}`,
           // nft accepts a port here only after a match of the protocol.
           `add rule ${chain} meta l4proto { tcp, udp, sctp } dnat ${ip} to meta l4proto . th dport . meta mark map @backends${family}`,
         ]),
@@ -142,16 +131,6 @@ const protocolNumbers = { tcp: 6, udp: 17, sctp: 132 } as const
 
 const chainOf = (family: 4 | 6, backends: number): string => `f${family}n${backends}`
 
-/** The chains that send the packets of a flow into the ingress network, by the flow's mark. */
-export const markChains = `  chain mark-prerouting {
-    type filter hook prerouting priority mangle; policy accept;
-    ct direction original ct mark and ${markText} == ${markText} meta mark set meta mark or ${markText}
-  }
-  chain mark-output {
-    type route hook output priority mangle; policy accept;
-    ct direction original ct mark and ${markText} == ${markText} meta mark set meta mark or ${markText}
-  }`
-
 function hostSkeleton(table: string, local: string | undefined): string {
   const loopback4 = local === undefined ? 'masquerade' : `snat ip to ${local}`
   return `table inet ${table} {
@@ -181,7 +160,7 @@ ${markChains}
   }
   chain near {
     type filter hook prerouting priority -94; policy accept;
-    meta mark and ${markText} != ${markText} return
+    meta mark and ${ingressMarkText} != ${ingressMarkText} return
     meta iifkind "bridge" return
     ip protocol tcp meta mark set meta mark or ${nearText}
   }

@@ -3,7 +3,8 @@ import { LinkBatch } from '../../kernel/link.js'
 import { writeSysctl } from '../../kernel/sysctl.js'
 import type { Endpoint } from '../endpoint.js'
 import type { HostKernel } from '../host-kernel.js'
-import { ingressMark, nearMark } from './ingress-ruleset.js'
+import { nearMark } from './ingress-ruleset.js'
+import { ingressMark } from './ingress-marks.js'
 
 /** Before the rule that routes into the ingress network. Packets without a route here continue there. */
 const rule = {

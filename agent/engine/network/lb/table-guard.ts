@@ -3,7 +3,7 @@ import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { NftWatch } from '../../kernel/nft-watch.js'
 import type { HostKernel } from '../host-kernel.js'
-import { markChains } from './ingress-ruleset.js'
+import { markChains } from './ingress-marks.js'
 
 /** The shortest time between two restores, because another program may keep removing the tables. */
 const restorePeriodMs = 200

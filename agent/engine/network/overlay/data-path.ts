@@ -2,7 +2,7 @@ import { parseAddress } from '../../kernel/address-bytes.js'
 import { formatMac } from '../../kernel/address-bytes.js'
 import type { Links } from '../../kernel/link.js'
 import type { Address } from '../../kernel/netlink-route.js'
-import { ingressDevice } from '../lb/ingress-ruleset.js'
+import { ingressDevice } from '../lb/ingress-marks.js'
 
 /** Where this node receives packets of overlay networks. */
 export interface DataPath {

@@ -1,7 +1,8 @@
 import { internal } from '#base/errors.js'
 import { familyOf, isMacAddress, isSubnet } from '#model/address-text.js'
 import { parseSubnet, prefixText } from '#model/subnet.js'
-import type { Family } from '../forwarding.js'
+import type { StaticRoute } from '../endpoint.js'
+import type { Family } from '../types.js'
 
 /**
  * Reads the answers of network and IPAM plugins. Their format is that of libnetwork's remote drivers (`remote.md` and
@@ -13,12 +14,6 @@ export interface AddressInSubnet {
   family: Family
   address: string
   prefixLength: number
-}
-
-/** A route through the endpoint's interface. Without a gateway, the destination is on the link. */
-export interface StaticRoute {
-  destination: string
-  gateway?: string
 }
 
 /** The answer to `Join`. */

@@ -6,14 +6,10 @@ import { familyOf } from '../../kernel/address-bytes.js'
 import type { Plugins } from '../../plugin-protocol/plugins.js'
 import type { EndpointAddresses } from '../address-book.js'
 import { disablesIpv6 } from '../endpoint-options.js'
-import type { Endpoint, StoredNetwork } from '../endpoint.js'
-import type { Family } from '../forwarding.js'
-import type { EndpointSettings, IpamConfig, NetworkSpec, Subnet } from '../types.js'
+import type { Endpoint, PluginPool, StoredNetwork } from '../endpoint.js'
+import type { EndpointSettings, Family, IpamConfig, NetworkSpec, Subnet } from '../types.js'
 import type { AddressInSubnet } from './answers.js'
 import { IpamCalls } from './ipam-calls.js'
-
-/** A subnet that a plugin allocated. */
-export type PluginPool = Omit<GivenPool, 'gateway'>
 
 /** The subnets of a new network, and what the plugin calls them. */
 export interface PlannedPools {

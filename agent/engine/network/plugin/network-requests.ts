@@ -1,7 +1,6 @@
 import { familyOf } from '../../kernel/address-bytes.js'
 import { prefixLengthOf, type StoredNetwork } from '../endpoint.js'
-import type { Family } from '../forwarding.js'
-import type { NetworkSpec } from '../types.js'
+import type { Family, NetworkSpec } from '../types.js'
 
 /** Keys of a network's options (libnetwork's `netlabel`). */
 const label = {

@@ -13,7 +13,8 @@ import {
   type Handshakes,
   type Paths,
 } from './handover.js'
-import type { OpenTunnel, Tunnels } from './host-tunnels.js'
+import type { Tunnels } from './host-tunnels.js'
+import type { OpenTunnel } from './tunnel.js'
 import { KeyStore, type StoredKey } from './key-store.js'
 import { newKeyPair, tunnelAddressOf } from './keys.js'
 import type { TunnelSpace } from './tunnel-space.js'

@@ -2,31 +2,9 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import type { HostKernel } from '../host-kernel.js'
-import type { DeviceState, Peer } from './device.js'
 import type { Slot, StoredKey } from './key-store.js'
-import { choosePort, interfaceName, isFree, removeInterface, Tunnel } from './tunnel.js'
+import { choosePort, interfaceName, isFree, removeInterface, Tunnel, type OpenTunnel } from './tunnel.js'
 import { removeTunnelSpace, TunnelSpace } from './tunnel-space.js'
-
-/** One of a node's WireGuard interfaces, with one key, to all other nodes. */
-export interface OpenTunnel {
-  readonly key: StoredKey
-  readonly name: string
-  /** Its address in the tunnels. */
-  readonly address: string
-  /** Resolves when the interface ends on its own. Undefined if that cannot happen. */
-  readonly ended: Promise<void> | undefined
-  /** Whether there are peers that should start the handshake. */
-  readonly isQuiet: boolean
-  read(): Promise<DeviceState>
-  /** Adds peers, and updates those that moved. Others stay. */
-  add(wanted: readonly Peer[]): Promise<void>
-  /** Removes all other peers. */
-  keepOnly(wanted: readonly Peer[]): Promise<void>
-  /** Starts the handshake with peers that should have started it. */
-  nudge(): Promise<void>
-  /** Closes sockets. The interface and its flows continue. */
-  close(): void
-}
 
 /** Creates tunnels. */
 export interface Tunnels {

@@ -7,12 +7,32 @@ import { KernelWireguard } from '../../kernel/wireguard-netlink.js'
 import type { HostKernel } from '../host-kernel.js'
 import { isEmpty, peerChanges } from './device.js'
 import type { DeviceState, Peer, TunnelDevice } from './device.js'
-import type { OpenTunnel } from './host-tunnels.js'
 import { KernelDevice } from './kernel-device.js'
 import type { Slot, StoredKey } from './key-store.js'
 import { tunnelAddressOf } from './keys.js'
 import type { TunnelSpace } from './tunnel-space.js'
 import { endUserspace, findUserspace, startUserspace, widenSockets, type UserspaceGiven } from './userspace.js'
+
+/** One of a node's WireGuard interfaces, with one key, to all other nodes. */
+export interface OpenTunnel {
+  readonly key: StoredKey
+  readonly name: string
+  /** Its address in the tunnels. */
+  readonly address: string
+  /** Resolves when the interface ends on its own. Undefined if that cannot happen. */
+  readonly ended: Promise<void> | undefined
+  /** Whether there are peers that should start the handshake. */
+  readonly isQuiet: boolean
+  read(): Promise<DeviceState>
+  /** Adds peers, and updates those that moved. Others stay. */
+  add(wanted: readonly Peer[]): Promise<void>
+  /** Removes all other peers. */
+  keepOnly(wanted: readonly Peer[]): Promise<void>
+  /** Starts the handshake with peers that should have started it. */
+  nudge(): Promise<void>
+  /** Closes sockets. The interface and its flows continue. */
+  close(): void
+}
 
 export interface TunnelGiven extends UserspaceGiven {
   space: TunnelSpace
