@@ -3,7 +3,7 @@ import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os'
 import { invalid } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
-import { ingressDevice } from '#engine/network/lb/ingress-marks.js'
+import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
 import type { SwarmState } from './state-file.js'
 

@@ -4,7 +4,7 @@ import { isIP } from 'node:net'
 import { delay, type Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { NodeState, type Node } from '#model/node.js'
-import { managerCall } from '#engine/network/cluster/data-path-probe.js'
+import { managerCall } from '#agent/network/probe/data-path-probe.js'
 import { peerOf } from '#manager/dispatcher/network-tables.js'
 import type { Manager } from '#manager/manager.js'
 

@@ -8,7 +8,7 @@ import { restartGraceMs } from '#model/node.js'
 import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
 import { identify, isAlive, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { hasOutput, spawnWithFds } from '#engine/kernel/spawn.js'
-import { DataPathProbe } from '#engine/network/cluster/data-path-probe.js'
+import { DataPathProbe } from '#agent/network/probe/data-path-probe.js'
 import { HiddenCommand, ownCommand } from '#daemon/own-command.js'
 
 /**

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { deleteNetns, listNetns } from '#engine/kernel/netns.js'
-import { ClusterNetworking } from '#engine/network/cluster/cluster-networking.js'
+import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import type { TableRow } from '#engine/network/cluster/cluster-tables.js'
 import { NetworkController } from '#engine/network/controller.js'
 import type { NetworkStore } from '#engine/network/store.js'

@@ -1,6 +1,6 @@
 import { conflict, internal, messageOf } from '#base/errors.js'
 import type { ContainerConnections } from './container-connections.js'
-import type { ContainerPorts } from './container-ports.js'
+import type { ContainerPorts } from './ports/container-ports.js'
 import type { EndpointTable } from './endpoint-table.js'
 import type { Sandbox } from './endpoint.js'
 import type { Networks } from './networks.js'

@@ -1,6 +1,6 @@
 import type { OutsideNetwork } from './outside-network.js'
-import { underlayMtu } from './overlay/data-path.js'
-import type { HeldPort, HoldPort } from './port-allocator.js'
+import { underlayMtu } from './drivers/overlay/data-path.js'
+import type { HeldPort, HoldPort } from './ports/port-allocator.js'
 import { PortSocket } from '../kernel/socket.js'
 import { deleteFlows } from '../kernel/conntrack.js'
 import { LinkRemover, Links } from '../kernel/link.js'

@@ -1,4 +1,4 @@
-import type { HeldPort, HoldPort } from './port-allocator.js'
+import type { HeldPort, HoldPort } from './ports/port-allocator.js'
 
 /**
  * The host's network, for a daemon without root. That daemon has a namespace of its own, and a program passes packets

@@ -1,5 +1,5 @@
 import { StatusError } from '#base/errors.js'
-import { bridgeOption } from './bridge/bridge-options.js'
+import { bridgeOption } from './drivers/bridge/bridge-options.js'
 import { defaultGatewayNames } from './address-book.js'
 import type { IpamConfig, NetworkSpec } from './types.js'
 import type { NetworkOptions } from './options.js'

@@ -9,7 +9,7 @@ import type { Service } from '#model/service.js'
 import type { ServiceTrace, TraceRequest } from '#model/service-trace.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { ClusterTables, type ClusterNetwork } from '#engine/network/cluster/cluster-tables.js'
-import { traceService } from '#engine/network/cluster/trace.js'
+import { traceService } from '#agent/network/trace/trace.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { endpointsOf, peerOf, servicesOf } from '#manager/dispatcher/network-tables.js'
 

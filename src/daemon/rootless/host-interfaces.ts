@@ -1,6 +1,6 @@
 import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os'
 import { Links } from '#engine/kernel/link.js'
-import { underlayMtu } from '#engine/network/overlay/data-path.js'
+import { underlayMtu } from '#engine/network/drivers/overlay/data-path.js'
 
 /** The host's IPv4 addresses by interface. */
 export type HostInterfaces = Record<string, (NetworkInterfaceInfo & { mtu: number })[]>

@@ -3,7 +3,7 @@ import { createServer } from 'node:net'
 import type { Clock } from '#base/clock.js'
 import { internal } from '#base/errors.js'
 import { PortSocket } from '#engine/kernel/socket.js'
-import type { HeldPort, HoldPort } from '#engine/network/port-allocator.js'
+import type { HeldPort, HoldPort } from '#engine/network/ports/port-allocator.js'
 import { checkPort } from './published-ports.js'
 
 export interface PastaPortsGiven {

@@ -1,5 +1,5 @@
 import { internal, messageOf, StatusError } from '#base/errors.js'
-import type { HoldPort } from '#engine/network/port-allocator.js'
+import type { HoldPort } from '#engine/network/ports/port-allocator.js'
 import type { Protocol } from '#engine/network/types.js'
 import { inside } from './helpers.js'
 import type { RouterProgram } from './requirements.js'

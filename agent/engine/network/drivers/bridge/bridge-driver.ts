@@ -1,0 +1,237 @@
+import { conflict, StatusError } from '#base/errors.js'
+import { familyOf } from '../../../kernel/address-bytes.js'
+import { LinkBatch } from '../../../kernel/link.js'
+import type { Route } from '../../../kernel/netlink-route.js'
+import { readSysctl, writeSysctl, writeSysctlIfPresent } from '../../../kernel/sysctl.js'
+import type { NetworkDriver, OpenSandbox } from '../../driver.js'
+import type { Endpoint, StoredNetwork } from '../../endpoint.js'
+import { addressesOf, macOfHex, prefixLengthOf } from '../../endpoint.js'
+import type { HostKernel } from '../../host-kernel.js'
+import { switchIpv6 } from '../../interface-ipv6.js'
+import type { HostTable } from '../../firewall/host-table.js'
+import type { TableNetwork } from '../../firewall/host-ruleset.js'
+import type { Family, NetworkSpec } from '../../types.js'
+import { checkGatewayModes, readBridgeOptions } from './bridge-options.js'
+import type { BridgeOptions } from './bridge-options.js'
+import type { LingeringLinks } from './lingering-links.js'
+
+/** Networks on this host: a Linux bridge, a veth pair for each endpoint, and rules in the host's nftables table. */
+export class BridgeDriver implements NetworkDriver {
+  readonly name = 'bridge'
+  readonly hasAddresses = true
+
+  constructor(
+    private readonly kernel: HostKernel,
+    private readonly table: HostTable,
+    private readonly defaultMtu: number,
+    private readonly lingering: LingeringLinks,
+  ) {}
+
+  validate(spec: NetworkSpec): void {
+    this.optionsOf('', spec.options ?? {})
+    checkGatewayModes(spec)
+  }
+
+  options(network: StoredNetwork): BridgeOptions {
+    return this.optionsOf(network.id, network.options)
+  }
+
+  deviceNames(network: StoredNetwork, endpointId: string): { containerPrefix: string; host: string } {
+    return {
+      containerPrefix: this.options(network).containerPrefix,
+      host: `${hostLinkPrefix}${endpointId.slice(0, 12)}`,
+    }
+  }
+
+  hasGateway(network: StoredNetwork, family: Family): boolean {
+    const { isolated, inhibitIpv4 } = this.options(network)
+    return !isolated.includes(family) && !(family === 4 && inhibitIpv4 && network.internal)
+  }
+
+  /** An internal network needs this only if links connect its isolated containers. */
+  forwards(network: StoredNetwork): Family[] {
+    if (network.internal && this.options(network).icc) return []
+    return [...(network.enableIpv4 ? [4 as const] : []), ...(network.enableIpv6 ? [6 as const] : [])]
+  }
+
+  createNetwork(network: StoredNetwork): void {
+    const options = this.options(network)
+    this.makeDevice(network, options)
+    this.table.addNetwork(tableNetwork(network, options))
+  }
+
+  async removeNetwork(network: StoredNetwork): Promise<void> {
+    const { device } = this.options(network)
+    this.table.removeNetwork(device)
+    // Delete it only if it is a bridge: a network that could not be created may have the name of another device.
+    if (!network.adoptedDevice && this.kernel.links.find(device)?.kind === 'bridge')
+      await this.kernel.remover.remove([device])
+  }
+
+  join(network: StoredNetwork, endpoint: Endpoint, sandbox: OpenSandbox): void {
+    const options = this.options(network)
+    const bridge = this.kernel.links.find(options.device)
+    if (!bridge)
+      throw new StatusError(
+        'internal',
+        `network ${network.name}: its bridge ${options.device} is gone; restart the daemon to make it again`,
+      )
+    this.makePair(endpoint, bridge.index, options, sandbox)
+    const link = sandbox.links.find(endpoint.interfaceName)
+    if (!link)
+      throw new StatusError(
+        'internal',
+        `network ${network.name}: the interface ${endpoint.interfaceName} vanished from the container`,
+      )
+    switchIpv6(sandbox, endpoint.interfaceName, endpoint.ipv6Address !== '')
+    const batch = new LinkBatch()
+    for (const [address, prefixLength] of addressesOf(endpoint))
+      batch.addAddress({ index: link.index, address, prefixLength })
+    sandbox.links.apply(batch.setLink(link.index, { up: true }))
+  }
+
+  async leave(_network: StoredNetwork, endpoint: Endpoint): Promise<void> {
+    await this.kernel.remover.remove([endpoint.hostLink])
+  }
+
+  forgot(_network: StoredNetwork, endpoint: Endpoint): void {
+    this.lingering.add(endpoint.hostLink)
+  }
+
+  /** Deletes the interfaces that ended containers have left. Those of running ones stay. */
+  close(): void {
+    this.lingering[Symbol.dispose]()
+  }
+
+  /** Removes the host ends on these networks' bridges that belong to no endpoint. Returns their names. */
+  async removeLeftovers(networks: readonly StoredNetwork[], known: ReadonlySet<string>): Promise<string[]> {
+    const links = this.kernel.links.list()
+    const devices = new Set(networks.map((network) => this.options(network).device))
+    const bridges = new Set(links.filter((link) => devices.has(link.name)).map((link) => link.index))
+    const left = links.filter(
+      (link) => link.name.startsWith(hostLinkPrefix) && bridges.has(link.master) && !known.has(link.name),
+    )
+    const names = left.map((link) => link.name)
+    await this.kernel.remover.remove(names)
+    return names
+  }
+
+  private optionsOf(id: string, options: Readonly<Record<string, string>>): BridgeOptions {
+    return readBridgeOptions(id, options, this.defaultMtu)
+  }
+
+  private makePair(endpoint: Endpoint, bridge: number, options: BridgeOptions, sandbox: OpenSandbox): void {
+    const { links } = this.kernel
+    const existing = links.find(endpoint.hostLink)
+    if (existing?.master !== bridge || !sandbox.links.find(endpoint.interfaceName)) {
+      const batch = new LinkBatch()
+      if (existing) batch.deleteLink(existing.index)
+      const peer = {
+        name: endpoint.interfaceName,
+        netnsFd: sandbox.netns.fd,
+        mac: endpoint.macAddress,
+        mtu: options.mtu,
+      }
+      // Set a MAC address, because udev would later replace a random one by a persistent one.
+      const mac = macOfHex(endpoint.endpointId, '06:42')
+      links.apply(
+        batch.addLink({ name: endpoint.hostLink, master: bridge, mtu: options.mtu, mac }, { kind: 'veth', peer }),
+      )
+    }
+    const link = links.find(endpoint.hostLink)
+    if (!link) throw new StatusError('internal', `the interface ${endpoint.hostLink} vanished while it was made`)
+    const port = {
+      // Isolate containers by the bridge itself: rules of the host see these frames only with br_netfilter.
+      isolated: !options.icc,
+      // With br_netfilter, a container's connection to its own published port is redirected on the bridge, and must
+      // leave by the port that it came from. Otherwise, broadcasts need not come back.
+      hairpin: this.kernel.run(() => bridgeFilterParameters.some((name) => readSysctl(name) === '1')),
+    }
+    links.apply(new LinkBatch().setBridgePort(link.index, port).setLink(link.index, { linkLocalIpv6: false, up: true }))
+  }
+
+  private makeDevice(network: StoredNetwork, options: BridgeOptions): void {
+    const { links } = this.kernel
+    let bridge = links.find(options.device)
+    if (bridge && bridge.kind !== 'bridge') {
+      throw conflict(
+        `cannot make network ${network.name}: a device ${options.device} exists and is not a bridge; choose another name`,
+      )
+    }
+    if (!bridge) {
+      // A bridge without a MAC address of its own uses one of its ports', which changes as they come and go.
+      const settings = { name: options.device, mtu: options.mtu, mac: macOfHex(digitsOf(network)) }
+      links.apply(new LinkBatch().addLink(settings, { kind: 'bridge', multicastSnooping: false }))
+      bridge = links.find(options.device)
+      if (!bridge) throw new StatusError('internal', `the bridge ${options.device} vanished while it was made`)
+    }
+    const { index } = bridge
+    const isAddressed = (family: Family): boolean =>
+      !options.isolated.includes(family) && !(family === 4 && options.inhibitIpv4)
+    const wanted = network.ipam.config
+      .filter(({ subnet }) => isAddressed(familyOf(subnet)))
+      .map(({ gateway, subnet }) => ({ index, address: gateway, prefixLength: prefixLengthOf(subnet) }))
+    const batch = new LinkBatch()
+    if (!network.adoptedDevice) {
+      const keep = new Set(wanted.map((one) => `${one.address}/${one.prefixLength}`))
+      const stale = links
+        .addresses()
+        .filter(
+          (one) =>
+            one.index === index && !one.address.startsWith('fe80:') && !keep.has(`${one.address}/${one.prefixLength}`),
+        )
+      for (const address of stale) batch.deleteAddress(address)
+    }
+    if (network.enableIpv6) {
+      this.kernel.run(() => {
+        writeSysctlIfPresent(`net/ipv6/conf/${options.device}/accept_ra`, '0')
+        writeSysctlIfPresent(`net/ipv6/conf/${options.device}/accept_dad`, '0')
+      })
+    }
+    if (!network.enableIpv6 || !isAddressed(6)) batch.setLink(index, { linkLocalIpv6: false })
+    // The host must not answer there for its addresses on other interfaces either.
+    if (!isAddressed(4) && !network.adoptedDevice)
+      this.kernel.run(() => writeSysctl(`net/ipv4/conf/${options.device}/arp_ignore`, '8'))
+    for (const address of wanted) batch.addAddress(address)
+    batch.setLink(index, { up: true })
+    if (network.enableIpv6) batch.setRoute(loopbackAnswers(index))
+    links.apply(batch)
+    // Allow answers from containers to 127.0.0.1, for ports published on it.
+    if (network.enableIpv4) this.kernel.run(() => writeSysctl(`net/ipv4/conf/${options.device}/route_localnet`, '1'))
+  }
+}
+
+/**
+ * A route that lets answers to ::1 come in by this device, for ports published there. The kernel accepts packets to ::1
+ * only where a route allows it, and never from other hosts.
+ */
+export function loopbackAnswers(index: number): Route {
+  // Its metric differs from that of `lo` and of other devices: equal routes would replace each other.
+  return { family: 6, destination: '::1/128', index, table: localTable, local: true, metric: 2_000 + index }
+}
+
+/** RT_TABLE_LOCAL. */
+const localTable = 255
+
+/** Host ends of veth pairs: `skv` and 12 digits of the endpoint's id. */
+export const hostLinkPrefix = 'skv'
+
+const bridgeFilterParameters = ['net/bridge/bridge-nf-call-iptables', 'net/bridge/bridge-nf-call-ip6tables']
+
+/** A network in the form that the host's table needs. */
+export function tableNetwork(network: StoredNetwork, options: BridgeOptions): TableNetwork {
+  return {
+    bridge: options.device,
+    subnets: network.ipam.config.map((config) => config.subnet),
+    internal: network.internal,
+    icc: options.icc,
+    masquerade: options.masquerade,
+    unprotected: options.unprotected,
+    sourceIps: options.sourceIps,
+  }
+}
+
+/** The ids of the swarm's networks are not hexadecimal. */
+function digitsOf({ id, scope }: StoredNetwork): string {
+  return scope === 'swarm' ? Buffer.from(id.slice(-4)).toString('hex') : id
+}

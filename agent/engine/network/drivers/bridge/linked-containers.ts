@@ -1,0 +1,135 @@
+import { LinkBatch } from '../../../kernel/link.js'
+import { writeSysctl, writeSysctlIfPresent } from '../../../kernel/sysctl.js'
+import type { EndpointTable } from '../../endpoint-table.js'
+import type { Endpoint, StoredNetwork } from '../../endpoint.js'
+import type { HostKernel } from '../../host-kernel.js'
+import type { LinkOpening } from '../../firewall/host-ruleset.js'
+import type { HostTable } from '../../firewall/host-table.js'
+import type { BridgeDriver } from './bridge-driver.js'
+
+export interface LinkedContainersGiven {
+  kernel: HostKernel
+  table: HostTable
+  endpoints: EndpointTable
+  driver: BridgeDriver
+}
+
+/**
+ * Opens what `--link` allows on networks with isolated containers (`enable_icc=false`): a container reaches the exposed
+ * ports of those it is linked to. Bridge ports stay isolated. The host answers for the linked addresses on the bridge
+ * and forwards the packets, and its table drops everything else.
+ */
+export class LinkedContainers {
+  /**
+   * IPv6 addresses that this host answers for, by bridge. They are read from the kernel when a bridge is first seen.
+   */
+  private readonly proxied = new Map<string, Set<string>>()
+  /** Bridges whose ports this host forwards packets between. */
+  private readonly led = new Set<string>()
+
+  constructor(private readonly given: LinkedContainersGiven) {}
+
+  /** Whether the network isolates its containers. */
+  isApart(network: StoredNetwork): boolean {
+    return network.driver === this.given.driver.name && !this.given.driver.options(network).icc
+  }
+
+  /** The links that should be open on these networks. */
+  openings(networks: readonly StoredNetwork[]): LinkOpening[] {
+    return networks.filter((network) => this.isApart(network)).flatMap((network) => this.openingsOn(network))
+  }
+
+  /** Updates the kernel after a change of the network's endpoints. Throws the kernel's error. */
+  follow(network: StoredNetwork): void {
+    if (!this.isApart(network)) return
+    const { device } = this.given.driver.options(network)
+    const openings = this.openingsOn(network)
+    if (openings.length > 0) this.lead(network, device)
+    if (network.enableIpv6)
+      this.answerFor(
+        device,
+        new Set(openings.flatMap(({ source, target }) => [source, target]).filter((address) => address.includes(':'))),
+      )
+    this.given.table.setOpenings(device, openings)
+    if (openings.length === 0 && this.led.delete(device)) this.leadNoMore(device)
+  }
+
+  private openingsOn(network: StoredNetwork): LinkOpening[] {
+    return openingsBetween(this.given.driver.options(network).device, this.given.endpoints.ofNetwork(network.id))
+  }
+
+  /** Makes the host forward packets between ports of the bridge, and answer for neighbours without a delay. */
+  private lead(network: StoredNetwork, device: string): void {
+    const { kernel } = this.given
+    this.led.add(device)
+    kernel.run(() => {
+      if (network.enableIpv4) {
+        writeSysctl(`net/ipv4/neigh/${device}/proxy_delay`, '0')
+        writeSysctl(`net/ipv4/conf/${device}/proxy_arp_pvlan`, '1')
+      }
+      if (network.enableIpv6) {
+        writeSysctlIfPresent(`net/ipv6/neigh/${device}/proxy_delay`, '0')
+        writeSysctlIfPresent(`net/ipv6/conf/${device}/proxy_ndp`, '1')
+      }
+    })
+  }
+
+  /** Without links, answer that a neighbour is unreachable, so that clients do not wait for it. */
+  private leadNoMore(device: string): void {
+    this.given.kernel.run(() => {
+      writeSysctlIfPresent(`net/ipv4/conf/${device}/proxy_arp_pvlan`, '0')
+      writeSysctlIfPresent(`net/ipv6/conf/${device}/proxy_ndp`, '0')
+    })
+  }
+
+  private answerFor(device: string, wanted: ReadonlySet<string>): void {
+    const { links } = this.given.kernel
+    const index = links.find(device)?.index
+    if (index === undefined) return
+    const present =
+      this.proxied.get(device) ??
+      new Set(
+        links
+          .proxiedAddresses()
+          .filter((one) => one.index === index)
+          .map(({ address }) => address),
+      )
+    const batch = new LinkBatch()
+    for (const address of present) if (!wanted.has(address)) batch.deleteProxiedAddress({ index, address })
+    for (const address of wanted) if (!present.has(address)) batch.addProxiedAddress({ index, address })
+    this.proxied.delete(device)
+    if (batch.requests.length > 0) links.apply(batch)
+    this.proxied.set(device, new Set(wanted))
+  }
+}
+
+/** The openings between endpoints of one network, from each endpoint to those it is linked to. */
+export function openingsBetween(bridge: string, endpoints: readonly Endpoint[]): LinkOpening[] {
+  return endpoints.flatMap((source) =>
+    (source.linkedTo ?? []).flatMap((ref) => {
+      const targets = endpoints.filter(
+        (one) => one !== source && (one.containerId === ref || one.containerName === ref || one.aliases.includes(ref)),
+      )
+      return targets.flatMap((target) =>
+        addressPairs(source, target).flatMap(([from, to]) =>
+          (target.exposedPorts ?? []).map(({ containerPort, protocol }) => ({
+            bridge,
+            protocol,
+            source: from,
+            target: to,
+            port: containerPort,
+          })),
+        ),
+      )
+    }),
+  )
+}
+
+/** Their addresses, in each family that both have. */
+function addressPairs(source: Endpoint, target: Endpoint): [source: string, target: string][] {
+  const both: [string, string][] = [
+    [source.ipv4Address, target.ipv4Address],
+    [source.ipv6Address, target.ipv6Address],
+  ]
+  return both.filter(([from, to]) => from !== '' && to !== '')
+}

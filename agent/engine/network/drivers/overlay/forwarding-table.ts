@@ -1,0 +1,191 @@
+import { LinkBatch } from '../../../kernel/link.js'
+import type { Links } from '../../../kernel/link.js'
+import type { Neighbour } from '../../../kernel/netlink-route.js'
+import { TimeSlice } from '../../../kernel/time-slice.js'
+import { change, wantedEntries } from './forwarding.js'
+import type { ForwardingDevices, Reachable } from './forwarding.js'
+
+/** The number of changes that are sent to the kernel at once: its answers must fit its buffer. */
+const requestsPerBatch = 100
+
+/**
+ * The reachable endpoints of one network, and the kernel's entries for them. Thousands of endpoints are loaded in
+ * pieces, so that the event loop is not blocked. Each piece uses the data as it is at its turn. This host's own
+ * endpoints are loaded at once.
+ */
+export class ForwardingTable {
+  /** By endpoint id, or by a port's own name for the host. */
+  private readonly locals = new Map<string, Reachable>()
+  private readonly localByMac = new Map<string, Reachable>()
+  private remotes: Map<string, Reachable>
+  /** The kernel's entries for each MAC address. */
+  private readonly programmed = new Map<string, Reachable>()
+  /** MAC addresses whose endpoints changed since. */
+  private readonly pending = new Set<string>()
+  /** Keys of entries from an earlier daemon that are not confirmed yet. */
+  private readonly stale: Set<string>
+  private work: Promise<void> | undefined
+  private closed = false
+
+  constructor(
+    private readonly links: Links,
+    private readonly devices: ForwardingDevices,
+    /** The entries that the kernel already has, by key. */
+    private readonly present: Map<string, Neighbour>,
+    remotes: Map<string, Reachable>,
+    /** Whether the managers have sent the remote endpoints. Until then, entries from an earlier daemon stay. */
+    private informed: boolean,
+  ) {
+    this.stale = new Set(present.keys())
+    this.remotes = remotes
+    for (const mac of remotes.keys()) this.pending.add(mac)
+  }
+
+  get localCount(): number {
+    return this.locals.size
+  }
+
+  /** Adds an endpoint on this host, which works when this returns. Throws the kernel's error. */
+  setLocal(key: string, place: Reachable): void {
+    if (this.locals.get(key)?.mac !== place.mac) this.deleteLocal(key)
+    this.locals.set(key, place)
+    this.localByMac.set(place.mac, place)
+    this.bring([place.mac])
+  }
+
+  /** False if the key is unknown. */
+  deleteLocal(key: string): boolean {
+    const place = this.locals.get(key)
+    if (!place) return false
+    this.locals.delete(key)
+    if (this.localByMac.get(place.mac) === place) this.localByMac.delete(place.mac)
+    this.bring([place.mac])
+    return true
+  }
+
+  /** Sets the map of all remote endpoints by MAC address. The caller may change the map and then call `touch`. */
+  setRemotes(remotes: Map<string, Reachable>): void {
+    for (const mac of this.remotes.keys()) if (!remotes.has(mac)) this.pending.add(mac)
+    for (const [mac, place] of remotes) if (!same(this.programmed.get(mac), place)) this.pending.add(mac)
+    this.remotes = remotes
+    this.informed = true
+  }
+
+  /** Marks these MAC addresses as changed in the map of remote endpoints. */
+  touch(macs: Iterable<string>): void {
+    for (const mac of macs) this.pending.add(mac)
+  }
+
+  /**
+   * Resolves when the kernel has everything. A few changes are applied before this returns. Rejects with the kernel's
+   * error.
+   */
+  settle(): Promise<void> {
+    this.work ??= this.settleAll().finally(() => (this.work = undefined))
+    return this.work
+  }
+
+  /** Stops all changes in the kernel. */
+  close(): void {
+    this.closed = true
+  }
+
+  private async settleAll(): Promise<void> {
+    const slice = new TimeSlice()
+    let failure: { thrown: unknown } | undefined
+    const attempt = (act: () => void): void => {
+      try {
+        act()
+      } catch (thrown) {
+        failure ??= { thrown }
+      }
+    }
+    const refused: string[] = []
+    while (!this.closed) {
+      const macs = this.take()
+      if (macs.length > 0) {
+        attempt(() => {
+          refused.push(...macs)
+          this.bring(macs)
+          refused.length -= macs.length
+        })
+      } else if (this.informed && this.stale.size > 0) attempt(() => this.sweep())
+      else break
+      const pause = slice.pause()
+      if (pause) await pause
+    }
+    // The next change tries again.
+    this.touch(refused)
+    if (failure) throw failure.thrown
+  }
+
+  private take(): string[] {
+    const macs: string[] = []
+    for (const mac of this.pending) {
+      macs.push(mac)
+      // An endpoint usually has three entries.
+      if (3 * macs.length >= requestsPerBatch) break
+    }
+    for (const mac of macs) this.pending.delete(mac)
+    return macs
+  }
+
+  private bring(macs: readonly string[]): void {
+    const batch = new LinkBatch()
+    const known = new Map<string, Neighbour | undefined>()
+    for (const mac of macs) {
+      // A task that moved here is on this host, even if the managers' last message is older.
+      const place = this.localByMac.get(mac) ?? this.remotes.get(mac)
+      const before = this.programmed.get(mac)
+      const gone = before ? wantedEntries([before], this.devices) : none
+      const come = place ? wantedEntries([place], this.devices) : none
+      for (const key of [...gone.keys(), ...come.keys()]) if (!known.has(key)) known.set(key, this.present.get(key))
+      change(batch, this.present, gone, come, this.stale)
+    }
+    try {
+      if (batch.requests.length > 0) this.links.apply(batch)
+    } catch (thrown) {
+      // Try all of it again: entries that the kernel already has do no harm.
+      for (const [key, entry] of known) {
+        if (entry) this.present.set(key, entry)
+        else this.present.delete(key)
+      }
+      throw thrown
+    }
+    for (const mac of macs) {
+      const place = this.localByMac.get(mac) ?? this.remotes.get(mac)
+      if (place) this.programmed.set(mac, place)
+      else this.programmed.delete(mac)
+    }
+  }
+
+  /**
+   * Keeps an earlier daemon's entries for a port that still exists: its user, such as the host itself, will confirm
+   * them soon, and until then its packets continue. The kernel removes its own entry with the port.
+   */
+  private sweep(): void {
+    const ports = new Set(this.links.list().map(({ index }) => index))
+    const atPort = new Set(
+      [...this.present.values()].flatMap(({ bridge, index, mac }) =>
+        bridge === 'master' && index !== this.devices.vxlan && ports.has(index) ? [mac] : [],
+      ),
+    )
+    const batch = new LinkBatch()
+    for (const key of this.stale) {
+      const entry = this.present.get(key)
+      this.stale.delete(key)
+      if (entry && atPort.has(entry.mac)) continue
+      if (entry) batch.deleteNeighbour(entry)
+      this.present.delete(key)
+      if (batch.requests.length >= requestsPerBatch) break
+    }
+    if (batch.requests.length > 0) this.links.apply(batch)
+  }
+}
+
+const none: ReadonlyMap<string, Neighbour> = new Map()
+
+function same(a: Reachable | undefined, b: Reachable): boolean {
+  if (!a || a.addresses.join() !== b.addresses.join()) return false
+  return 'node' in a.via ? 'node' in b.via && a.via.node === b.via.node : 'port' in b.via && a.via.port === b.via.port
+}

@@ -1,0 +1,340 @@
+import { mtuMax, mtuMin, mtuOption, vniOption } from '#model/network.js'
+import { join } from 'node:path'
+import { invalid, kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import { familyOf } from '../../../kernel/address-bytes.js'
+import { hasIpv6, LinkBatch } from '../../../kernel/link.js'
+import { listNetns, Netns } from '../../../kernel/netns.js'
+import { hostLinkPrefix } from '../bridge/bridge-driver.js'
+import type { NetworkDriver, OpenSandbox } from '../../driver.js'
+import { macOfHex } from '../../endpoint.js'
+import type { Endpoint, StoredNetwork } from '../../endpoint.js'
+import type { HostKernel } from '../../host-kernel.js'
+import { switchIpv6 } from '../../interface-ipv6.js'
+import type { NetworkSpec } from '../../types.js'
+import { isEncrypted } from '#model/encrypted-option.js'
+import type { Encryption } from '../wireguard/encryption.js'
+import { tunnelMtu } from '../wireguard/tunnel.js'
+import { encryptedOverlayMtu, hasAddress, ipv6MtuMin, overlayMtu } from './data-path.js'
+import type { DataPath } from './data-path.js'
+import type { Reachable } from './forwarding.js'
+import type { ForwardingTable } from './forwarding-table.js'
+import { removeSegment, Segment } from './segment.js'
+import { limitSegmentSize } from './segment-size.js'
+
+/** A network while it has devices on this host. */
+interface Active {
+  segment: Segment
+  table: ForwardingTable
+  network: StoredNetwork
+}
+
+/**
+ * Networks across hosts: each has a namespace with VXLAN to the other nodes, which is created for its first user here
+ * and removed after the last.
+ */
+export class OverlayDriver implements NetworkDriver {
+  readonly name = 'overlay'
+  readonly hasAddresses = true
+  private readonly active = new Map<string, Active>()
+  /** The managers' data about networks, including those without devices here. */
+  private readonly remotes = new Map<string, Map<string, Reachable>>()
+  private dataPath: DataPath | undefined
+
+  constructor(
+    private readonly kernel: HostKernel,
+    /** The folder of the networks' namespaces, which must be empty after a reboot. */
+    private readonly folder: string,
+    readonly encryption: Encryption,
+    private readonly log: Logger,
+  ) {}
+
+  validate(_spec: NetworkSpec): void {
+    throw unavailable(
+      'This node is not a swarm manager. Use "docker swarm init" or "docker swarm join" to connect this node to swarm and try again.',
+    )
+  }
+
+  setDataPath(dataPath: DataPath | undefined): void {
+    const moved = dataPath?.address !== this.dataPath?.address
+    this.dataPath = dataPath
+    if (moved) for (const { segment, network } of this.active.values()) this.updateSource(segment, network)
+  }
+
+  deviceNames(_network: StoredNetwork, endpointId: string): { containerPrefix: string; host: string } {
+    return { containerPrefix: 'eth', host: `${hostLinkPrefix}${endpointId.slice(0, 12)}` }
+  }
+
+  /** Nothing is created before the network has a user. */
+  createNetwork(): void {}
+
+  /** Rejects with `unsupported` and the reason if the network is encrypted and this host cannot encrypt. */
+  async prepare(network: StoredNetwork): Promise<void> {
+    if (!isEncrypted(network.options)) return
+    // Tunnels need no certain address, and must be adopted also by a daemon that has yet to learn of a new one.
+    const { address } = this.dataPath ?? this.ownDataPath(network)
+    try {
+      await this.encryption.use(tunnelMtu(this.kernel.underlayMtu(address), address))
+    } catch (thrown) {
+      throw new StatusError(
+        kindOf(thrown),
+        `network ${network.name} is encrypted, which this node cannot do: ${messageOf(thrown)}`,
+        { cause: thrown },
+      )
+    }
+  }
+
+  async removeNetwork(network: StoredNetwork): Promise<void> {
+    this.takeDown(network.id)
+  }
+
+  join(network: StoredNetwork, endpoint: Endpoint, sandbox: OpenSandbox): void {
+    const active = this.activate(network)
+    const { segment } = active
+    const port = segment.plug(endpoint.hostLink, macOfHex(endpoint.endpointId, '06:42'), {
+      links: sandbox.links,
+      netns: sandbox.netns,
+      name: endpoint.interfaceName,
+      mac: endpoint.macAddress,
+    })
+    const link = sandbox.links.find(endpoint.interfaceName)
+    if (!link)
+      throw new StatusError(
+        'internal',
+        `network ${network.name}: the interface ${endpoint.interfaceName} vanished from the container`,
+      )
+    const { index } = link
+    const batch = new LinkBatch()
+    // Every published port needs the ingress network, even on hosts without IPv6.
+    const ipv6Address = network.ingress && !hasIpv6() ? '' : endpoint.ipv6Address
+    switchIpv6(sandbox, endpoint.interfaceName, ipv6Address !== '')
+    const addresses: [string, number][] = [
+      [endpoint.ipv4Address, endpoint.ipv4PrefixLength],
+      [ipv6Address, endpoint.ipv6PrefixLength],
+    ]
+    for (const [address, prefixLength] of addresses)
+      if (address !== '') batch.addAddress({ index, address, prefixLength })
+    batch.setLink(index, { up: true })
+    // All subnets of the network share one segment.
+    for (const { subnet } of network.ipam.config) {
+      const family = familyOf(subnet)
+      if ((family === 4 ? endpoint.ipv4Address : ipv6Address) !== '')
+        batch.setRoute({ family, destination: subnet, index })
+    }
+    sandbox.links.apply(batch)
+    if (network.enableIpv6 && segment.mtu === ipv6MtuMin) {
+      const fitting = this.fittingMtu(network)
+      if (fitting < segment.mtu) limitSegmentSize(sandbox, endpoint.interfaceName, fitting)
+    }
+    const place: Reachable = {
+      mac: endpoint.macAddress,
+      addresses: addresses.map(([address]) => address).filter((one) => one !== ''),
+      via: { port },
+    }
+    active.table.setLocal(endpoint.endpointId, place)
+    this.settle(network.id, active)
+  }
+
+  /** Resolves when all endpoints of the network can be reached from here. */
+  async joined(network: StoredNetwork): Promise<void> {
+    await this.active.get(network.id)?.table.settle()
+  }
+
+  async leave(network: StoredNetwork, endpoint: Endpoint): Promise<void> {
+    this.active.get(network.id)?.segment.unplug(endpoint.hostLink)
+    this.forgot(network, endpoint)
+  }
+
+  /** The endpoint's namespace is gone. The network's devices are removed with its last endpoint. */
+  forgot(network: StoredNetwork, endpoint: Endpoint): void {
+    this.unplugged(network.id, endpoint.endpointId)
+  }
+
+  /** Adds a port for the host itself, under its own name. May be repeated, also with other addresses. */
+  plugHost(
+    network: StoredNetwork,
+    port: { name: string; mac: string; bridgeEnd: string; addresses: readonly string[] },
+  ): void {
+    const active = this.activate(network)
+    using netns = this.kernel.run(() => Netns.current())
+    const index = active.segment.plug(port.bridgeEnd, macOfHex('00000001', '06:42'), {
+      links: this.kernel.links,
+      netns,
+      name: port.name,
+      mac: port.mac,
+    })
+    active.table.setLocal(port.bridgeEnd, { mac: port.mac, addresses: port.addresses, via: { port: index } })
+    this.settle(network.id, active)
+  }
+
+  unplugHost(networkId: string, bridgeEnd: string): void {
+    const active = this.active.get(networkId)
+    if (!active) return
+    active.segment.unplug(bridgeEnd)
+    this.unplugged(networkId, bridgeEnd)
+  }
+
+  /** Sets the remote endpoints. Resolves when they can be reached. Rejects with the kernel's error. */
+  async setRemotes(networkId: string, places: readonly Reachable[]): Promise<void> {
+    const remotes = new Map(places.map((place) => [place.mac, place]))
+    this.remotes.set(networkId, remotes)
+    const active = this.active.get(networkId)
+    active?.table.setRemotes(remotes)
+    await active?.table.settle()
+  }
+
+  /** Some remote endpoints changed. */
+  async changeRemotes(networkId: string, gone: readonly Reachable[], come: readonly Reachable[]): Promise<void> {
+    const remotes = this.remotes.get(networkId)
+    if (!remotes) return this.setRemotes(networkId, come)
+    for (const { mac } of gone) remotes.delete(mac)
+    for (const place of come) remotes.set(place.mac, place)
+    const active = this.active.get(networkId)
+    active?.table.touch([...gone, ...come].map(({ mac }) => mac))
+    await active?.table.settle()
+  }
+
+  forgetRemotes(networkId: string): void {
+    this.remotes.delete(networkId)
+  }
+
+  /** Removes networks of an earlier daemon without users. The host itself may use those in `keep`. */
+  removeLeftovers(keep: ReadonlySet<string>): void {
+    for (const id of listNetns(this.folder))
+      if (!this.active.has(id) && !keep.has(id)) removeSegment(join(this.folder, id))
+  }
+
+  /** Ends encryption, unless a network here, or one that the host itself may use, needs it. */
+  async removeEncryptionLeftovers(kept: readonly StoredNetwork[]): Promise<void> {
+    if (!kept.some(({ id, options }) => isEncrypted(options) && listNetns(this.folder).includes(id)))
+      await this.encryption.removeLeftovers()
+  }
+
+  /** Closes sockets. The devices stay. */
+  close(): void {
+    for (const active of this.active.values()) closeActive(active)
+    this.active.clear()
+  }
+
+  private unplugged(networkId: string, key: string): void {
+    const active = this.active.get(networkId)
+    if (active?.table.deleteLocal(key) && active.table.localCount === 0) this.takeDown(networkId)
+  }
+
+  private takeDown(networkId: string): void {
+    const active = this.active.get(networkId)
+    if (active) closeActive(active)
+    this.active.delete(networkId)
+    removeSegment(join(this.folder, networkId))
+    this.encryption.letGo(networkId)
+  }
+
+  private activate(network: StoredNetwork): Active {
+    const present = this.active.get(network.id)
+    if (present) return present
+    const path = join(this.folder, network.id)
+    const known = this.remotes.get(network.id)
+    const segment = this.adoptSegment(path, network) ?? this.createSegment(path, network)
+    const active: Active = {
+      segment,
+      network,
+      table: segment.forwarding(known ?? new Map<string, Reachable>(), known !== undefined),
+    }
+    this.active.set(network.id, active)
+    if (isEncrypted(network.options)) {
+      this.encryption.hold(network.id)
+      this.enableGro(segment, network)
+    }
+    return active
+  }
+
+  /** Decrypted packets arrive one by one, which is slower without GRO. */
+  private enableGro(segment: Segment, network: StoredNetwork): void {
+    try {
+      segment.enableGro()
+    } catch (err) {
+      this.log.debug('cannot enable GRO on an encrypted network', { network: network.name, err })
+    }
+  }
+
+  private ownDataPath(network: StoredNetwork): DataPath {
+    const { dataPath } = this
+    if (!dataPath)
+      throw unavailable(`network ${network.name} cannot be used here yet: this node is waiting for the managers`)
+    if (!hasAddress(this.kernel.links, this.kernel.localAddress(dataPath.address))) {
+      throw new StatusError(
+        'unavailable',
+        `network ${network.name} cannot be used on this node: its data path address ${dataPath.address} is none of this host's; run "swarm join" there again, without a token and with --data-path-addr`,
+      )
+    }
+    return dataPath
+  }
+
+  private adoptSegment(path: string, network: StoredNetwork): Segment | undefined {
+    const segment = Segment.adopt(path, network.id)
+    if (!segment) return undefined
+    // Release 0.1.0 made devices that were too small for IPv6, so that no container could join them.
+    if (segment.mtu < mtuMinOf(network)) return void segment.close()
+    this.updateSource(segment, network)
+    return segment
+  }
+
+  /** Devices outlast the address that the host had when they were made. Inside of tunnels, the route decides. */
+  private updateSource(segment: Segment, network: StoredNetwork): void {
+    if (!this.dataPath || isEncrypted(network.options)) return
+    try {
+      segment.sendFrom(this.kernel.localAddress(this.dataPath.address))
+    } catch (err) {
+      this.log.error('a network keeps the old address of this host until its containers here have stopped', {
+        network: network.name,
+        err,
+      })
+    }
+  }
+
+  /** The MTU that the user asked for, or else the largest one whose outer packets fit the host's device. */
+  private fittingMtu(network: StoredNetwork): number {
+    const asked = network.options[mtuOption]
+    if (asked !== undefined && asked !== '' && asked !== '0') return Number(asked)
+    if (isEncrypted(network.options)) return encryptedOverlayMtu(this.encryption.inside().mtu)
+    const address = this.dataPath?.address ?? ''
+    return overlayMtu(this.kernel.underlayMtu(address), address)
+  }
+
+  private createSegment(path: string, network: StoredNetwork): Segment {
+    const { address, port } = this.ownDataPath(network)
+    const inside = isEncrypted(network.options) ? this.encryption.inside() : undefined
+    const vni = Number(network.options[vniOption])
+    if (!Number.isInteger(vni) || vni < 1) throw invalid(`network ${network.name} has no VXLAN network identifier`)
+    const fitting = this.fittingMtu(network)
+    if (!Number.isInteger(fitting) || fitting < mtuMin || fitting > mtuMax)
+      throw invalid(`invalid ${mtuOption}: "${String(network.options[mtuOption])}"`)
+    const mtu = Math.max(fitting, mtuMinOf(network))
+    this.log.debug('making the devices of a network', { network: network.name, vni, mtu })
+    const outer = inside?.space.links ?? this.kernel.links
+    const local = inside ? '::' : this.kernel.localAddress(address)
+    return Segment.create(path, network.id, { vni, port, local, mtu, outer })
+  }
+
+  /**
+   * Updates the entries of remote endpoints in the background. Callers that wait for them get the error; otherwise it
+   * is logged.
+   */
+  private settle(networkId: string, { table }: Active): void {
+    table
+      .settle()
+      .catch((err: unknown) =>
+        this.log.warn('cannot reach some endpoints of a network yet', { network: networkId, err }),
+      )
+  }
+}
+
+/** A link that cannot carry IPv6's smallest MTU has to send such packets in fragments (RFC 8200, section 5). */
+function mtuMinOf({ enableIpv6 }: StoredNetwork): number {
+  return enableIpv6 && hasIpv6() ? ipv6MtuMin : mtuMin
+}
+
+function closeActive({ segment, table }: Active): void {
+  table.close()
+  segment.close()
+}

@@ -1,0 +1,102 @@
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Clock } from '#base/clock.js'
+import type { HostKernel } from '../../host-kernel.js'
+import type { Slot, StoredKey } from './key-store.js'
+import { choosePort, interfaceName, isFree, removeInterface, Tunnel, type OpenTunnel } from './tunnel.js'
+import { removeTunnelSpace, TunnelSpace } from './tunnel-space.js'
+
+/** Creates tunnels. */
+export interface Tunnels {
+  /** The namespace inside the tunnels, from the first `open` to `end`. */
+  readonly space: TunnelSpace | undefined
+  /** A free UDP port that is not in this list. Throws `unsupported` if there is none. */
+  choosePort(taken: readonly number[]): number
+  /** Whether a key's interface exists, or its port is free for it. */
+  hasRoomFor(key: StoredKey): boolean
+  /** Adopts or creates an interface. Rejects with `unsupported` and the reason if this host cannot. */
+  open(key: StoredKey, mtu: number): Promise<OpenTunnel>
+  /** Routes packets for another node's key through a tunnel. */
+  route(destination: string, tunnel: OpenTunnel): void
+  unroute(destination: string): void
+  /** The routed destinations, including those of an earlier daemon. */
+  routed(): string[]
+  remove(slot: Slot): Promise<void>
+  /** Removes everything, including what an earlier daemon left. */
+  end(): Promise<void>
+  /** Closes sockets. */
+  close(): void
+}
+
+export interface HostTunnelsGiven {
+  kernel: HostKernel
+  clock: Clock
+  /** A folder that is empty after a reboot. */
+  folder: string
+  /** The path of wireguard-go. Undefined if it is not installed. */
+  program: () => Promise<string | undefined>
+}
+
+/** The tunnels of this host. */
+export class HostTunnels implements Tunnels {
+  private opened: TunnelSpace | undefined
+
+  constructor(private readonly given: HostTunnelsGiven) {}
+
+  get space(): TunnelSpace | undefined {
+    return this.opened
+  }
+
+  choosePort(taken: readonly number[]): number {
+    return choosePort(this.given.kernel, taken)
+  }
+
+  hasRoomFor({ slot, port }: StoredKey): boolean {
+    return (
+      this.need().links.find(interfaceName(this.given.folder, slot)) !== undefined || isFree(this.given.kernel, port)
+    )
+  }
+
+  open(key: StoredKey, mtu: number): Promise<OpenTunnel> {
+    return Tunnel.open(key, mtu, { ...this.given, space: this.need() })
+  }
+
+  route(destination: string, { name, address }: OpenTunnel): void {
+    this.opened?.route(destination, name, address)
+  }
+
+  unroute(destination: string): void {
+    this.opened?.unroute(destination)
+  }
+
+  routed(): string[] {
+    return this.opened?.routed() ?? []
+  }
+
+  remove(slot: Slot): Promise<void> {
+    return removeInterface(interfaceName(this.given.folder, slot), {
+      ...this.given,
+      ...(this.opened && { space: this.opened }),
+    })
+  }
+
+  async end(): Promise<void> {
+    for (const slot of ['a', 'b'] as const) await this.remove(slot)
+    this.close()
+    removeTunnelSpace(this.path)
+  }
+
+  close(): void {
+    this.opened?.close()
+    this.opened = undefined
+  }
+
+  private get path(): string {
+    return join(this.given.folder, 'netns')
+  }
+
+  private need(): TunnelSpace {
+    mkdirSync(this.given.folder, { recursive: true, mode: 0o700 })
+    return (this.opened ??= TunnelSpace.open(this.path))
+  }
+}

@@ -1,0 +1,125 @@
+import type { Clock, Timer } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import { bootId, readSysctl, writeSysctl } from '../../kernel/sysctl.js'
+import type { HostKernel } from '../host-kernel.js'
+import type { NetworkStore } from '../store.js'
+import type { Family } from '../types.js'
+
+const parameters = { 4: 'net/ipv4/ip_forward', 6: 'net/ipv6/conf/all/forwarding' } as const
+
+/**
+ * The stored state: the families whose forwarding this daemon turned on, and the boot in which it did. A reboot turns
+ * it off.
+ */
+interface TurnedOn {
+  boot: string
+  families: Family[]
+}
+
+const storeKey = 'host/forwarding'
+
+/**
+ * How often to check that forwarding is still on. The kernel's notifications would come with those of all settings of
+ * every interface.
+ */
+const roundMs = 5_000
+
+export interface ForwardingGiven {
+  kernel: HostKernel
+  clock: Clock
+  store: NetworkStore
+  log: Logger
+  /** Whether this daemon turns forwarding on. Otherwise the administrator does. */
+  turnsOn: boolean
+  /** Whether the host may become a router, so that nothing is closed. */
+  leaveOpen: boolean
+  /** Closes the host for `closed`, in its rules. */
+  close: () => void
+}
+
+/**
+ * The host's packet forwarding, which containers need to reach the outside. The kernel has one switch for all
+ * interfaces, so turning it on would make the host a router between its other networks. Therefore the host's rules
+ * first drop what does not belong to containers. If forwarding was already on, nothing is closed.
+ */
+export class Forwarding implements Disposable {
+  private turnedOn: TurnedOn
+  private timer: Timer | undefined
+  /** Whether the log says that the administrator left it off. */
+  private isReported = false
+
+  constructor(private readonly given: ForwardingGiven) {
+    const boot = readSysctl(bootId) ?? ''
+    const stored = given.store.get(storeKey) as TurnedOn | undefined
+    this.turnedOn = stored?.boot === boot ? stored : { boot, families: [] }
+  }
+
+  /** The families in which this host forwards only packets of containers, and those that other programs translate. */
+  get closed(): readonly Family[] {
+    return this.given.leaveOpen ? [] : this.turnedOn.families
+  }
+
+  /** Turns forwarding on for these families. Rejects with the kernel's error. */
+  async allow(families: readonly Family[]): Promise<void> {
+    const { kernel, store, log } = this.given
+    const off = families.filter((family) => kernel.run(() => readSysctl(parameters[family])) === '0')
+    if (off.length === 0) return
+    if (!this.given.turnsOn) {
+      if (!this.isReported) log.warn('IP forwarding is off: containers do not reach the outside', { families: off })
+      this.isReported = true
+      return
+    }
+    const turnedOn = { ...this.turnedOn, families: [...new Set([...this.turnedOn.families, ...off])].sort() }
+    // Save it first, so that a start after a crash knows it too.
+    await store.put(storeKey, turnedOn)
+    this.turnedOn = turnedOn
+    if (this.closed.length > 0) this.given.close()
+    kernel.run(() => {
+      if (off.includes(6)) this.keepAdvertisedRoutes()
+      for (const family of off) writeSysctl(parameters[family], '1')
+    })
+    if (this.closed.length > 0) {
+      log.info(
+        'IP forwarding is on for containers alone: for a host that is a router too, set it in /etc/sysctl.d or start with --ip-forward-no-drop',
+        { families: off },
+      )
+    }
+  }
+
+  /** Turns forwarding on again when another program turns it off, for example by reloading sysctl.conf. */
+  keepOn(needed: () => readonly Family[]): void {
+    if (!this.given.turnsOn) return
+    const { clock, log } = this.given
+    this.timer = clock.setTimer(roundMs, () => {
+      const round = this.timer
+      void this.restore(needed)
+        .catch((err: unknown) => log.error('IP forwarding is off: containers do not reach the outside', { err }))
+        .then(() => {
+          if (this.timer === round) this.keepOn(needed)
+        })
+    })
+  }
+
+  [Symbol.dispose](): void {
+    this.timer?.cancel()
+    this.timer = undefined
+  }
+
+  private async restore(needed: () => readonly Family[]): Promise<void> {
+    const off = needed().filter((family) => this.given.kernel.run(() => readSysctl(parameters[family])) === '0')
+    if (off.length === 0) return
+    this.given.log.warn('IP forwarding was turned off, which containers need: turning it on again', { families: off })
+    await this.allow(off)
+  }
+
+  /**
+   * With forwarding on, the kernel ignores router advertisements, and the host would lose its default route, unless
+   * this is "2".
+   */
+  private keepAdvertisedRoutes(): void {
+    for (const { name } of this.given.kernel.links.list()) {
+      const parameter = `net/ipv6/conf/${name}/accept_ra`
+      if (readSysctl(parameter) === '1') writeSysctl(parameter, '2')
+    }
+  }
+}

@@ -1,0 +1,359 @@
+import { withTimeout, type Clock, TimeLimit } from '#base/clock.js'
+import { messageOf, unavailable } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import { Sequencer } from '#base/sequencer.js'
+import { isPluginDriver, type Network } from '#model/network.js'
+import type { NetworkEndpoint } from '#model/network-table.js'
+import { TimeSlice } from '#engine/kernel/time-slice.js'
+import type { NetworkController } from '#engine/network/controller.js'
+import { macOfIpv4 } from '#engine/network/endpoint.js'
+import { isEncrypted } from '#model/encrypted-option.js'
+import { entryAddressOf } from './ingress/node-address.js'
+import { IngressRouter } from './ingress/ingress-router.js'
+import { VipBalancer } from './vip/vip-balancer.js'
+import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
+import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
+import type { TableRow, Touched } from '#engine/network/cluster/cluster-tables.js'
+import { Repairs, type Part } from './repairs.js'
+import { isNodeLocal, nodeLocalSpec, storedNetwork } from '#engine/network/cluster/stored-network.js'
+
+export interface ClusterNetworkingGiven {
+  controller: NetworkController
+  clock: Clock
+  log: Logger
+  /** Called when this node's own data has changed and the managers need it. */
+  announce?: () => void
+}
+
+/** How long to wait for the managers' tables of a network. They arrive with the task, or just after it. */
+const tableWaitMs = 10_000
+/** How long to wait for a removed network's tasks to end. Most tasks take less. */
+const nameWaitMs = 60_000
+
+/**
+ * This node's part of the cluster's networks: applies the managers' tables to forwarding entries, virtual IPs,
+ * published ports and names. If the kernel refuses something for one network, only that network is retried.
+ */
+export class ClusterNetworking implements Disposable {
+  private readonly balancer: VipBalancer
+  private readonly ingress: IngressRouter
+  private readonly awaited = new Map<string, Set<() => void>>()
+  private readonly repairs: Repairs
+  /** Runs updates and repairs one after another. */
+  private readonly work = new Sequencer()
+  /** Why published ports do not answer here. Undefined while they do. */
+  private noIngress: string | undefined
+
+  constructor(private readonly given: ClusterNetworkingGiven) {
+    const { controller, log } = given
+    const { tables } = controller
+    this.balancer = new VipBalancer(tables, () => controller.dataPath?.nodeId ?? '', log)
+    this.ingress = new IngressRouter(controller, { clock: given.clock, rng: controller.rng, log })
+    this.repairs = new Repairs({
+      clock: given.clock,
+      rng: controller.rng,
+      log,
+      exclusively: (act) => this.work.run(act),
+    })
+    controller.tables.troubles = () => this.repairs.troubles
+    controller.watch(this.balancer)
+    controller.watch(this.ingress)
+    controller.encryption.listen({ announce: () => given.announce?.(), moved: () => this.forwardEncrypted() })
+  }
+
+  /** Sets this node's addresses on the data path, as in `DataPath`. Called again when they change. */
+  async begin(nodeId: string, address: string, publicAddress?: string): Promise<void> {
+    const { controller } = this.given
+    const port = controller.dataPath?.port ?? 0
+    await controller.setDataPath({ nodeId, address, port, ...(publicAddress !== undefined && { publicAddress }) })
+    this.ingress.followAddress()
+  }
+
+  /** Removes all networks, after the node left its swarm and its tasks are gone. */
+  async end(): Promise<void> {
+    const { controller } = this.given
+    const { tables } = controller
+    await this.ingress.end()
+    tables.lose(new Set())
+    const touched = tables.apply('complete', [])
+    await this.balancer.update(touched.services)
+    for (const id of touched.gone) {
+      this.repairs.settle(`network ${id}`)
+      controller.networks.overlayDriver.forgetRemotes(id)
+    }
+    for (const { id, scope } of controller.networks.all())
+      if (scope === 'swarm') await controller.networks.forgetCluster(id)
+    await controller.encryption.end()
+    await controller.setDataPath(undefined)
+  }
+
+  /**
+   * Applies an update of the tables. `port` is the data path's UDP port. When this resolves, everything is applied
+   * except for what `incomplete` then lists.
+   */
+  async apply(kind: 'complete' | 'incremental', rows: readonly TableRow[], port: number): Promise<void> {
+    await this.work.run(async () => {
+      const { controller } = this.given
+      const { tables } = controller
+      const dataPath = controller.dataPath
+      if (dataPath && port > 0 && dataPath.port !== port) await controller.setDataPath({ ...dataPath, port })
+      const slice = new TimeSlice()
+      const touched = tables.apply(kind, rows)
+      await slice.pause()
+      // Add routes first, so that flows go to a backend only when it can be reached.
+      if (touched.peers) await this.attempt(this.encryptionPart, () => this.tellEncryption())
+      for (const id of touched.networks) {
+        const moves = touched.moves.filter(({ networkId }) => networkId === id)
+        await this.attempt(this.waysOf(id), () => (touched.whole.has(id) ? this.forward(id) : this.move(id, moves)))
+      }
+      if (touched.peers)
+        for (const [id, { network }] of tables.networks)
+          if (network.spec.ingress && !touched.whole.has(id)) await this.attempt(this.waysOf(id))
+      await this.lead(touched)
+      await this.forgetNetworks(touched)
+      for (const id of touched.networks) this.arrived(id)
+    })
+  }
+
+  /**
+   * Sets the nodes that do not answer on the data path. New flows go to tasks on other nodes if there are any; existing
+   * flows stay.
+   */
+  async lose(nodeIds: ReadonlySet<string>): Promise<void> {
+    await this.work.run(() => this.lead(this.given.controller.tables.lose(nodeIds)))
+  }
+
+  /** Resolves when this node balances new flows by the tables, or has failed to for so long that nobody should wait. */
+  led(): Promise<void> {
+    return this.repairs.led()
+  }
+
+  /** The parts of this node's networks that could not be updated, and are retried. */
+  get incomplete(): string[] {
+    return this.repairs.incomplete
+  }
+
+  /**
+   * Adds a network to this host and returns its name. Waits for the managers' tables, and for the removal of an earlier
+   * network of that name.
+   * Throws `unavailable` if one of them does not happen in time, `conflict` if the host has another network of that
+   * name, and `unsupported` with the reason if the network is encrypted and this host cannot encrypt.
+   */
+  async ensure(network: Network): Promise<string> {
+    const { controller } = this.given
+    const { tables } = controller
+    if (isNodeLocal(network)) {
+      await controller.networks.ensureOnNode(nodeLocalSpec(network), {
+        id: network.id,
+        createdMs: network.meta.createdAtMs,
+      })
+      return network.spec.name
+    }
+    if (!tables.networks.has(network.id)) await this.arrival(network)
+    const stored = storedNetwork(network)
+    using limit = new TimeLimit(this.given.clock, nameWaitMs, () =>
+      unavailable(`waiting for the tasks of an earlier network ${stored.name} on this node to end`),
+    )
+    await controller.networks.nameLeft(stored, limit.signal)
+    if (isPluginDriver(stored.driver)) {
+      await controller.networks.ensureByPlugin(stored)
+      return network.spec.name
+    }
+    await controller.networks.overlayDriver.prepare(stored)
+    // Other nodes accept packets from this node only after they know its key.
+    if (isEncrypted(stored.options)) await controller.encryption.untilAnnounced()
+    await controller.networks.ensureCluster(stored)
+    return network.spec.name
+  }
+
+  /** No task of this node uses the network any more. The managers' tables tell when others are removed. */
+  async release(network: Network): Promise<void> {
+    if (isNodeLocal(network)) await this.given.controller.networks.forgetCluster(network.id)
+  }
+
+  /** Closes sockets. The kernel's state stays. */
+  [Symbol.dispose](): void {
+    this.repairs[Symbol.dispose]()
+    this.balancer[Symbol.dispose]()
+    this.ingress[Symbol.dispose]()
+  }
+
+  private attempt(part: Part, act = part.again): Promise<void> {
+    return this.repairs.attempt(part, act)
+  }
+
+  /** Updates the virtual IPs and published ports of these services. */
+  private async lead(touched: Touched): Promise<void> {
+    await this.attempt(
+      {
+        key: 'virtual IPs',
+        trouble: 'virtual IPs of containers could not be set',
+        leads: true,
+        again: () => this.balancer.again(),
+      },
+      () => this.balancer.update(touched.services),
+    )
+    await this.attempt(
+      {
+        key: 'published ports',
+        trouble: 'cannot reconcile published ports',
+        leads: true,
+        again: () => this.bringIngress(),
+      },
+      () => this.bringIngress(touched),
+    )
+  }
+
+  /** Without an update, applies everything. */
+  private async bringIngress(touched?: Touched): Promise<void> {
+    if (await this.canIngress()) await (touched ? this.ingress.update(touched) : this.ingress.again())
+  }
+
+  /** Updates the routes to remote endpoints of a network. */
+  private waysOf(id: string): Part {
+    const name = this.given.controller.tables.networks.get(id)?.network.spec.name ?? id
+    return {
+      key: `network ${id}`,
+      network: name,
+      networkId: id,
+      trouble: 'not everything on a network can be reached',
+      leads: false,
+      again: () => this.forward(id),
+    }
+  }
+
+  private get encryptionPart(): Part {
+    return {
+      key: 'encryption',
+      trouble: 'cannot reconcile encrypted networks',
+      leads: false,
+      again: () => this.tellEncryption(),
+    }
+  }
+
+  private async arrival({ id, spec }: Network): Promise<void> {
+    const waiting = this.awaited.get(id) ?? new Set()
+    let arrived = (): void => undefined
+    const arrival = new Promise<void>((resolve) => (arrived = resolve))
+    this.awaited.set(id, waiting.add(arrived))
+    try {
+      await withTimeout(this.given.clock, tableWaitMs, arrival, () =>
+        unavailable(`waiting for the managers to tell who is on network ${spec.name}`),
+      )
+    } finally {
+      waiting.delete(arrived)
+      if (waiting.size === 0 && this.awaited.get(id) === waiting) this.awaited.delete(id)
+    }
+  }
+
+  private arrived(networkId: string): void {
+    if (!this.given.controller.tables.networks.has(networkId)) return
+    for (const resolve of this.awaited.get(networkId) ?? []) resolve()
+    this.awaited.delete(networkId)
+  }
+
+  private async forward(networkId: string): Promise<void> {
+    const { controller } = this.given
+    const { tables } = controller
+    const table = tables.networks.get(networkId)
+    // Plugins find the other nodes themselves.
+    if (!table || isPluginDriver(table.network.spec.driver.name)) return
+    const own = controller.dataPath?.nodeId
+    const slice = new TimeSlice()
+    const places: Reachable[] = []
+    for (const endpoint of table.endpoints.values()) {
+      places.push(...this.placeOf(endpoint))
+      const pause = slice.pause()
+      if (pause) await pause
+    }
+    if (table.network.spec.ingress) {
+      for (const { nodeId, address } of tables.peers.values()) {
+        if (nodeId !== own && address !== '')
+          places.push({
+            mac: macOfNode(address),
+            addresses: [...new Set([address, entryAddressOf(address)])],
+            via: { node: this.wayTo(table.network, nodeId, address) },
+          })
+      }
+    }
+    await slice.pause()
+    await controller.networks.overlayDriver.setRemotes(networkId, places)
+  }
+
+  /** Only a few endpoints changed: skip the others. */
+  private async move(networkId: string, moves: Touched['moves']): Promise<void> {
+    if (isPluginDriver(this.given.controller.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
+    const gone = moves.flatMap(({ before }) => (before ? this.placeOf(before) : []))
+    const come = moves.flatMap(({ after }) => (after ? this.placeOf(after) : []))
+    await this.given.controller.networks.overlayDriver.changeRemotes(networkId, gone, come)
+  }
+
+  /** How to reach an endpoint on another node. */
+  private placeOf({ networkId, nodeId, nodeAddress, addresses, macAddress }: NetworkEndpoint): Reachable[] {
+    const ipv4 = addresses.find((address) => !address.includes(':'))
+    if (nodeId === this.given.controller.dataPath?.nodeId || ipv4 === undefined) return []
+    const network = this.given.controller.tables.networks.get(networkId)?.network
+    return [
+      {
+        mac: macAddress ?? macOfIpv4(ipv4),
+        addresses,
+        via: { node: network ? this.wayTo(network, nodeId, nodeAddress) : nodeAddress },
+      },
+    ]
+  }
+
+  /**
+   * Where to send a network's packets for a node. Empty if they cannot be encrypted: they are never sent in the clear.
+   */
+  private wayTo({ spec }: Network, nodeId: string, address: string): string {
+    return isEncrypted(spec.driver.options) ? (this.given.controller.encryption.addressOf(nodeId) ?? '') : address
+  }
+
+  /** False if the ingress network is encrypted, has published ports, and this host cannot encrypt. */
+  private async canIngress(): Promise<boolean> {
+    const { networks, tables } = this.given.controller
+    const table = [...tables.networks.values()].find(
+      ({ network: { spec } }) => spec.ingress && isEncrypted(spec.driver.options),
+    )
+    if (
+      !table ||
+      ![...table.services.values()].some(({ ports }) => ports.some(({ publishMode }) => publishMode === 'ingress'))
+    )
+      return true
+    try {
+      await networks.overlayDriver.prepare(storedNetwork(table.network))
+      this.noIngress = undefined
+      return true
+    } catch (thrown) {
+      const reason = messageOf(thrown)
+      if (this.noIngress !== reason) this.given.log.error(`published ports do not answer on this node: ${reason}`)
+      this.noIngress = reason
+      return false
+    }
+  }
+
+  private async forwardEncrypted(): Promise<void> {
+    for (const [id, { network }] of this.given.controller.tables.networks)
+      if (isEncrypted(network.spec.driver.options)) await this.attempt(this.waysOf(id))
+  }
+
+  /** The rows of the nodes tell who is on encrypted networks. */
+  private async tellEncryption(): Promise<void> {
+    const { encryption, tables, dataPath } = this.given.controller
+    const nodes = [...tables.peers.values()].flatMap(({ nodeId, address, encryption: offered }) =>
+      offered ? [{ nodeId, address, keys: offered.keys }] : [],
+    )
+    await encryption.setNodes(nodes, dataPath?.nodeId ?? '')
+  }
+
+  private async forgetNetworks({ gone }: Touched): Promise<void> {
+    const { networks } = this.given.controller
+    for (const id of gone) {
+      this.repairs.settle(`network ${id}`)
+      networks.overlayDriver.forgetRemotes(id)
+      await networks
+        .forgetCluster(id)
+        .catch((err: unknown) => this.given.log.warn('cannot remove a network', { network: id, err }))
+    }
+  }
+}

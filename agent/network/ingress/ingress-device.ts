@@ -1,0 +1,124 @@
+import { familyOf } from '#engine/kernel/address-bytes.js'
+import { LinkBatch } from '#engine/kernel/link.js'
+import type { Address } from '#engine/kernel/netlink-route.js'
+import { readSysctl, writeSysctl, writeSysctlIfPresent } from '#engine/kernel/sysctl.js'
+import { loopbackAnswers } from '#engine/network/drivers/bridge/bridge-driver.js'
+import type { StoredNetwork } from '#engine/network/endpoint.js'
+import type { Family } from '#engine/network/types.js'
+import type { HostKernel } from '#engine/network/host-kernel.js'
+import { hostAddresses, macOfNode, type DataPath } from '#engine/network/drivers/overlay/data-path.js'
+import type { OverlayDriver } from '#engine/network/drivers/overlay/overlay-driver.js'
+import { entryAddressOf } from './node-address.js'
+import { ingressDevice, ingressMark } from '#engine/network/firewall/ingress-marks.js'
+
+/** RT_TABLE_DEFAULT, which is used after the main table. */
+const defaultTable = 253
+const families = [4, 6] as const
+const ruleOf = (family: 4 | 6) =>
+  ({ family, mark: ingressMark, mask: ingressMark, table: ingressMark, priority: 90 }) as const
+/** The end of the host's veth pair on the ingress network's bridge. */
+const bridgeEnd = 'host'
+
+/** The host's own device on the ingress network. Packets leave by it with the client's address. */
+export class IngressDevice {
+  private plugged: { networkId: string; mac: string; ipv4: string | undefined } | undefined
+
+  constructor(
+    private readonly kernel: HostKernel,
+    private readonly driver: OverlayDriver,
+  ) {}
+
+  isPluggedInto(networkId: string): boolean {
+    return this.plugged?.networkId === networkId
+  }
+
+  /** The device's IPv4 address. Without one it would accept no packets, so it has a copy of one of the host's. */
+  get ipv4(): string | undefined {
+    return this.plugged?.ipv4
+  }
+
+  /** Creates the device, or updates an existing one. Returns the families that the host must now forward. */
+  plug(network: StoredNetwork, dataPath: DataPath): Family[] {
+    const { kernel } = this
+    const address = dataPath.publicAddress ?? dataPath.address
+    const [mac, entry, ipv4] = [macOfNode(address), entryAddressOf(address), this.chooseIpv4(dataPath)]
+    this.driver.plugHost(network, { name: ingressDevice, mac, bridgeEnd, addresses: [...new Set([address, entry])] })
+    this.plugged = { networkId: network.id, mac, ipv4 }
+    const device = kernel.links.find(ingressDevice)
+    const index = device?.index ?? 0
+    const ipv6 = kernel.run(() => {
+      // Answers to connections from 127.0.0.1 come back by this device.
+      writeSysctl(`net/ipv4/conf/${ingressDevice}/route_localnet`, '1')
+      writeSysctl(`net/ipv4/conf/${ingressDevice}/rp_filter`, '2')
+      writeSysctlIfPresent(`net/ipv6/conf/${ingressDevice}/accept_ra`, '0')
+      // Without IPv6 on the host, the rest is not needed.
+      return network.enableIpv6 && readSysctl(`net/ipv6/conf/${ingressDevice}/disable_ipv6`) === '0'
+    })
+    const batch = new LinkBatch().setLink(index, { linkLocalIpv6: false })
+    if (device?.mac !== mac) batch.setLink(index, { mac })
+    for (const old of this.addresses()) if (old.address !== ipv4 && old.address !== entry) batch.deleteAddress(old)
+    if (ipv4 !== undefined) batch.addAddress({ index, address: ipv4, prefixLength: 32 })
+    if (ipv6) batch.addAddress({ index, address: entry, prefixLength: 64 })
+    batch.setLink(index, { up: true })
+    if (ipv6) batch.setRoute(loopbackAnswers(index))
+    for (const { subnet } of network.ipam.config) {
+      const family = familyOf(subnet)
+      if (family === 6 && !ipv6) continue
+      const route = {
+        family,
+        destination: subnet,
+        index,
+        ...(family === 4 && ipv4 !== undefined && { source: ipv4 }),
+      } as const
+      batch.setRoute({ ...route, table: ingressMark })
+      // A route of last resort: without another one to the subnet, reverse path filtering would drop answers.
+      batch.setRoute({ ...route, table: defaultTable })
+    }
+    for (const family of families) if (family === 4 || ipv6) batch.addRule(ruleOf(family))
+    kernel.links.apply(batch)
+    return ipv6 ? [4, 6] : [4]
+  }
+
+  /** Whether the device was plugged for other addresses than the host has now. */
+  isOutdated(dataPath: DataPath): boolean {
+    const { plugged } = this
+    if (!plugged) return false
+    return (
+      plugged.mac !== macOfNode(dataPath.publicAddress ?? dataPath.address) ||
+      plugged.ipv4 !== this.chooseIpv4(dataPath)
+    )
+  }
+
+  /** Removes the copy of an address that the host has lost, or the host would answer ARP for another machine. */
+  dropLostAddress(dataPath: DataPath): void {
+    const copies = this.addresses().filter(({ address }) => !address.includes(':'))
+    if (copies.length === 0) return
+    const wanted = this.chooseIpv4(dataPath)
+    for (const copy of copies) if (copy.address !== wanted) this.kernel.links.apply(new LinkBatch().deleteAddress(copy))
+  }
+
+  private addresses(): Address[] {
+    const index = this.kernel.links.find(ingressDevice)?.index
+    return index === undefined ? [] : this.kernel.links.addresses().filter((one) => one.index === index)
+  }
+
+  /** The data path's address, else an IPv4 address of its device, else of any other except loopback. */
+  private chooseIpv4({ address }: DataPath): string | undefined {
+    const addresses = hostAddresses(this.kernel.links)
+    const isOwn = this.kernel.isOutside(address) || addresses.some((one) => one.address === address)
+    if (isOwn && !address.includes(':')) return address
+    const device = addresses.find((one) => one.address === address)?.index
+    const ipv4 = addresses.filter((one) => !one.address.includes(':') && !one.address.startsWith('127.'))
+    return (ipv4.find(({ index }) => index === device) ?? ipv4[0])?.address
+  }
+
+  unplug(): void {
+    const batch = new LinkBatch()
+    for (const family of families)
+      if (family === 4 || this.kernel.run(() => readSysctl('net/ipv6/conf/all/forwarding')) !== undefined)
+        batch.deleteRule(ruleOf(family))
+    this.kernel.links.apply(batch)
+    if (this.plugged) this.driver.unplugHost(this.plugged.networkId, bridgeEnd)
+    this.plugged = undefined
+  }
+}

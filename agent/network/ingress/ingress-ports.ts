@@ -1,0 +1,150 @@
+import { errnoOf, messageOf } from '#base/errors.js'
+import type { Clock } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import type { Rng } from '#base/rng.js'
+import { anyAddress, familyOf } from '#engine/kernel/address-bytes.js'
+import { openSocket } from '#engine/kernel/socket.js'
+import type { HostKernel } from '#engine/network/host-kernel.js'
+import type { HeldPort } from '#engine/network/ports/port-allocator.js'
+import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
+import type { IngressPort } from './ingress-ruleset.js'
+import { TcpProxy } from '#engine/network/ports/tcp-proxy.js'
+
+/** A published port of the ingress network, and how to serve it. */
+export interface MeshPort extends IngressPort {
+  /** Whether connections go through the daemon, which adds a PROXY protocol header. */
+  proxied: boolean
+}
+
+/** Whether the kernel or this host has no IPv6. */
+const noFamily = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EPROTONOSUPPORT', 'ESOCKTNOSUPPORT'])
+const backlog = 511
+
+interface Taken {
+  proxied: boolean
+  /** The families in which the port was free. */
+  families: ReadonlySet<4 | 6>
+  sockets: HeldPort[]
+  proxy?: TcpProxy
+  port: MeshPort
+}
+
+/**
+ * Reserves published ports on the host with sockets, so that other programs cannot take them. Ports that other programs
+ * already have stay theirs.
+ */
+export class IngressPorts {
+  private readonly taken = new Map<string, Taken>()
+  private readonly refused = new Set<string>()
+
+  constructor(private readonly given: { kernel: HostKernel; clock: Clock; rng: Rng; log: Logger }) {}
+
+  /** Whether some ports could not be reserved, so that a retry is useful. */
+  get incomplete(): boolean {
+    return this.refused.size > 0
+  }
+
+  /** Reserves these ports and releases all others. Returns those that rules should redirect, where they were free. */
+  hold(wanted: ReadonlyMap<string, MeshPort>): Map<string, IngressPort> {
+    for (const [key, one] of this.taken) {
+      const port = wanted.get(key)
+      if (port?.proxied === one.proxied) one.port = port
+      else this.release(key, one)
+    }
+    const refused = new Set<string>()
+    const ours = new Map<string, IngressPort>()
+    for (const [key, port] of wanted) {
+      const present = this.taken.get(key)
+      // Another program may have released a family's port.
+      if (present && !this.refused.has(key)) {
+        if (!port.proxied) ours.set(key, ofFamilies(port, present.families))
+        continue
+      }
+      const taken = this.take(key, port, present, refused)
+      if (taken.families.size > 0) this.taken.set(key, taken)
+      if (taken.families.size > 0 && !port.proxied) ours.set(key, ofFamilies(port, taken.families))
+    }
+    this.refused.clear()
+    for (const key of refused) this.refused.add(key)
+    return ours
+  }
+
+  /** Releases all ports. Connections through the daemon end only with `now`. */
+  end(now = false): void {
+    for (const [key, one] of this.taken) {
+      this.release(key, one)
+      if (now) one.proxy?.[Symbol.dispose]()
+    }
+    this.refused.clear()
+  }
+
+  private release(key: string, { sockets, proxy }: Taken): void {
+    for (const socket of sockets) socket.close()
+    proxy?.stop()
+    this.taken.delete(key)
+  }
+
+  private take(key: string, port: MeshPort, present: Taken | undefined, refused: Set<string>): Taken {
+    const families = new Set(present?.families)
+    const taken: Taken = {
+      proxied: port.proxied,
+      families,
+      sockets: present?.sockets ?? [],
+      port,
+      ...(present?.proxy && { proxy: present.proxy }),
+    }
+    if (port.proxied) taken.proxy ??= this.proxyOf(taken)
+    for (const family of [4, 6] as const) {
+      if (families.has(family)) continue
+      try {
+        if (taken.proxy) {
+          taken.proxy.listen(
+            this.given.kernel.run(() =>
+              openSocket({
+                protocol: 'tcp',
+                family,
+                bind: { address: anyAddress[family], port: port.port, reuseAddress: true },
+                backlog,
+              }),
+            ),
+          )
+          const exposed = family === 4 && this.given.kernel.expose('tcp', anyAddress[family], port.port)
+          if (exposed) taken.sockets.push(exposed)
+        } else taken.sockets.push(this.given.kernel.holdPort(port.protocol, anyAddress[family], port.port))
+        families.add(family)
+      } catch (thrown) {
+        const absent = noFamily.has(errnoOf(thrown) ?? '')
+        // SCTP sockets need a kernel module that some hosts lack. The rules do not.
+        if (absent && port.protocol === 'sctp') families.add(family)
+        else if (!absent || family === 4) {
+          refused.add(key)
+          const how = family === 6 ? ' over IPv6' : ''
+          if (!this.refused.has(key))
+            this.given.log.warn(
+              `published port ${key} does not lead to its service on this node${how}: ${messageOf(thrown)}`,
+            )
+        }
+      }
+    }
+    return taken
+  }
+
+  private proxyOf(taken: Taken): TcpProxy {
+    const { kernel, clock, rng, log } = this.given
+    return new TcpProxy({
+      // The mark routes it into the ingress network, even if the host has another route to the subnet.
+      open: ({ address }) =>
+        kernel.run(() => openSocket({ protocol: 'tcp', family: familyOf(address), mark: ingressMark })),
+      // Every task has an IPv4 address there. The header contains the client's family.
+      targets: () => taken.port.backends.filter(({ address }) => !address.includes(':')),
+      header: true,
+      clock,
+      rng,
+      log,
+    })
+  }
+}
+
+function ofFamilies({ protocol, port, backends }: IngressPort, families: ReadonlySet<4 | 6>): IngressPort {
+  return { protocol, port, backends: backends.filter(({ address }) => families.has(familyOf(address))) }
+}

@@ -1,0 +1,279 @@
+import type { Clock, Timer } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import type { Rng } from '#base/rng.js'
+import { Sequencer } from '#base/sequencer.js'
+import { TrackedFlows } from '#engine/kernel/conntrack.js'
+import type { ClusterNetwork, Touched } from '#engine/network/cluster/cluster-tables.js'
+import { storedNetwork } from '#engine/network/cluster/stored-network.js'
+import type { NetworkController } from '#engine/network/controller.js'
+import type { SandboxWatcher } from '#engine/network/sandbox-watchers.js'
+import { gatewayEndpoint } from '#engine/network/endpoint.js'
+import type { Endpoint } from '#engine/network/endpoint.js'
+import { backendsOf } from '../vip/backends.js'
+import { EntryRoutes } from './return-routes.js'
+import type { DatagramPort } from './return-routes.js'
+import { IngressCallers } from './ingress-callers.js'
+import { IngressDevice } from './ingress-device.js'
+import { IngressPorts } from './ingress-ports.js'
+import type { MeshPort } from './ingress-ports.js'
+import { ingressTables } from './ingress-ruleset.js'
+import type { IngressPort } from './ingress-ruleset.js'
+import { IngressTable } from './ingress-table.js'
+import { NearRoutes } from './local-routes.js'
+import { StaleFlows } from '../vip/stale-flows.js'
+
+/** How often to check that the host still has the address of its device on the ingress network. */
+const addressCheckMs = 3_000
+
+/**
+ * The routing mesh on this node: published ports of services lead to their tasks on any node. Packets enter the ingress
+ * network unchanged, so tasks see the client's own address.
+ */
+export class IngressRouter implements SandboxWatcher, Disposable {
+  /** The current contents of the rules. */
+  private readonly ports = new Map<string, IngressPort>()
+  private readonly held: IngressPorts
+  private readonly tasks: EntryRoutes
+  private readonly near: NearRoutes
+  private readonly stale: StaleFlows<'host'>
+  private readonly callers: IngressCallers
+  private readonly device: IngressDevice
+  private readonly table: IngressTable
+  private loaded = false
+  private addressCheck: Timer | undefined
+  /** Runs changes one after another. */
+  private readonly work = new Sequencer()
+  private datagrams: { table: ClusterNetwork; version: number; byAddress: Map<string, DatagramPort[]> } | undefined
+
+  constructor(
+    private readonly controller: NetworkController,
+    private readonly given: { clock: Clock; rng: Rng; log: Logger },
+  ) {
+    const { kernel, tables, networks } = controller
+    this.held = new IngressPorts({ kernel, ...given })
+    this.device = new IngressDevice(kernel, networks.overlayDriver)
+    this.callers = new IngressCallers((id) => networks.get(id))
+    this.table = new IngressTable(kernel)
+    this.near = new NearRoutes(kernel, given.log)
+    this.stale = new StaleFlows({
+      open: () => kernel.run(() => new TrackedFlows()),
+      target: ({ destinationPort }) => `${destinationPort}`,
+      log: given.log,
+    })
+    for (const name of ingressTables) controller.firewall.guard.add(name, () => this.restore())
+    this.tasks = new EntryRoutes({
+      nodes: () => [...tables.peers.values()].map(({ address }) => address).filter((one) => one !== ''),
+      datagramPorts: (address) => this.datagramPorts(address),
+      log: given.log,
+    })
+  }
+
+  changed(containerId: string, path: string, endpoints: readonly Endpoint[]): void {
+    const ingress = endpoints.find(({ networkId }) => this.controller.networks.get(networkId)?.ingress)
+    const gateway = gatewayEndpoint(endpoints, 4)
+    const near = gateway && this.controller.networks.get(gateway.networkId)?.driver === 'bridge' ? gateway : undefined
+    if (ingress) this.tasks.set(containerId, path, ingress, endpoints, near)
+    else this.tasks.delete(containerId)
+    if (ingress && near && ingress.ipv4Address !== '') this.near.set(containerId, ingress.ipv4Address, near)
+    else this.near.delete(containerId)
+    // Prepare answers first: they need their route as soon as a flow arrives.
+    if (this.loaded) this.near.bring()
+    this.callers.set(containerId, endpoints)
+    this.bringCallers()
+  }
+
+  removed(containerId: string): void {
+    this.tasks.delete(containerId)
+    if (this.near.delete(containerId) && this.loaded) this.near.bring()
+    this.callers.delete(containerId)
+    this.bringCallers()
+  }
+
+  /** Applies the tables to ports and entries. Rejects with the kernel's error. */
+  update(touched: Touched): Promise<void> {
+    if (touched.peers) this.tasks.update()
+    return this.bringNow(
+      (table) =>
+        touched.networks.has(table.network.id) || touched.services.has(table.network.id) || this.held.incomplete,
+    )
+  }
+
+  /** Applies everything, after a failure. Rejects with the kernel's error. */
+  again(): Promise<void> {
+    this.tasks.update()
+    return this.bringNow(() => true)
+  }
+
+  /** Restores the device and the rules, after another program changed them or the host's address. */
+  restore(): void {
+    this.work
+      .run(async () => {
+        const table = this.ingressNetwork()
+        if (!this.loaded || !table) return
+        this.loaded = false
+        await this.bring(table)
+      })
+      .catch((err: unknown) => this.given.log.error('cannot restore the rules of published ports', { err }))
+  }
+
+  /** Follows the host's addresses, now and from now on, also while no manager sends tables. */
+  followAddress(): void {
+    const { dataPath } = this.controller
+    this.addressCheck?.cancel()
+    if (!dataPath) return
+    this.addressCheck = this.given.clock.setTimer(addressCheckMs, () => this.followAddress())
+    try {
+      this.device.dropLostAddress(dataPath)
+      if (this.device.isOutdated(dataPath)) this.restore()
+    } catch (err) {
+      this.given.log.warn('cannot check the address of the device for published ports', { err })
+    }
+  }
+
+  /** Stops publishing all ports on this node. */
+  end(): Promise<void> {
+    return this.work.run(() => this.takeDown())
+  }
+
+  private bringNow(concerns: (table: ClusterNetwork) => boolean): Promise<void> {
+    return this.work.run(async () => {
+      const table = this.ingressNetwork()
+      if (!table) {
+        if (this.loaded) this.takeDown()
+      } else if (!this.loaded || concerns(table)) {
+        await this.bring(table)
+        this.tasks.updatePorts()
+      }
+    })
+  }
+
+  private takeDown(): void {
+    this.table.remove()
+    this.near.end()
+    this.held.end()
+    this.device.unplug()
+    this.loaded = false
+    this.ports.clear()
+  }
+
+  /** Closes sockets. The rules stay. */
+  [Symbol.dispose](): void {
+    this.addressCheck?.cancel()
+    this.held.end(true)
+    this.table[Symbol.dispose]()
+  }
+
+  private ingressNetwork(): ClusterNetwork | undefined {
+    return [...this.controller.tables.networks.values()].find(({ network }) => network.spec.ingress)
+  }
+
+  private async bring(table: ClusterNetwork): Promise<void> {
+    const { dataPath } = this.controller
+    const published = this.portsOf(table)
+    if (!dataPath || dataPath.port === 0) return
+    // Nothing is created before the first published port. Then it stays for later ones.
+    if (published.size === 0 && !this.loaded) return
+    if (!this.loaded || !this.device.isPluggedInto(table.network.id)) await this.plug(table)
+    const wanted = this.held.hold(published)
+    const fresh = !this.loaded
+    if (fresh) {
+      await this.table.load([...wanted.values()], this.device.ipv4, (name) => this.callers.changes(name, true))
+    } else {
+      const gone = [...this.ports].flatMap(([key, port]) => (sameText(port, wanted.get(key)) ? [] : [port]))
+      const come = [...wanted].flatMap(([key, port]) => (sameText(port, this.ports.get(key)) ? [] : [port]))
+      // If this fails, the next change loads everything.
+      this.loaded = false
+      this.table.change(gone, come)
+    }
+    this.loaded = true
+    if (fresh) this.near.bring()
+    this.forgetFlows(wanted)
+    this.ports.clear()
+    for (const [key, port] of wanted) this.ports.set(key, port)
+  }
+
+  private async plug({ network }: ClusterNetwork): Promise<void> {
+    const { controller } = this
+    const { dataPath } = controller
+    if (!dataPath) return
+    const stored = storedNetwork(network)
+    await controller.firewall.forwarding.allow(this.device.plug(stored, dataPath))
+    // Store it, so that the next daemon keeps the devices.
+    if (!controller.networks.get(stored.id)) {
+      controller.networks
+        .ensureCluster(stored)
+        .catch((err: unknown) => this.given.log.error('cannot store the ingress network', { err }))
+    }
+  }
+
+  private bringCallers(): void {
+    if (!this.loaded) return
+    try {
+      this.table.changeElements((name) => this.callers.changes(name, false))
+    } catch (err) {
+      this.given.log.warn('another program changed the table of published ports: loading it again', { err })
+      this.restore()
+    }
+  }
+
+  private portsOf(table: ClusterNetwork): Map<string, MeshPort> {
+    const ports = new Map<string, MeshPort>()
+    for (const { serviceId, ports: published, preferLocal, proxyProtocolPorts } of table.services.values()) {
+      const { tables, dataPath } = this.controller
+      const serving = tables.backends(table.network.id, serviceId)
+      const choice = { preferredNode: preferLocal ? dataPath?.nodeId : undefined, lost: tables.lost }
+      const addresses = ([4, 6] as const).flatMap((family) => backendsOf(serving, choice, family))
+      for (const { protocol, publishedPort, targetPort, publishMode } of published) {
+        if (publishMode !== 'ingress' || publishedPort === 0) continue
+        const backends = addresses.map((address) => ({ address, port: targetPort }))
+        ports.set(`${protocol}/${publishedPort}`, {
+          protocol,
+          port: publishedPort,
+          backends,
+          proxied: protocol === 'tcp' && proxyProtocolPorts.includes(publishedPort),
+        })
+      }
+    }
+    return ports
+  }
+
+  /** The UDP and SCTP ports of the service whose task has this address. */
+  private datagramPorts(address: string): DatagramPort[] {
+    const table = this.ingressNetwork()
+    if (!table) return []
+    if (this.datagrams?.table !== table || this.datagrams.version !== table.version) {
+      const byAddress = new Map<string, DatagramPort[]>()
+      for (const { serviceId, ports } of table.services.values()) {
+        const served = ports
+          .filter(({ protocol, publishMode }) => protocol !== 'tcp' && publishMode === 'ingress')
+          .map(({ protocol, targetPort }) => ({ protocol, port: targetPort }))
+        if (served.length === 0) continue
+        for (const { addresses } of table.byService.get(serviceId) ?? [])
+          for (const one of addresses) byAddress.set(one, served)
+      }
+      this.datagrams = { table, version: table.version, byAddress }
+    }
+    return this.datagrams.byAddress.get(address) ?? []
+  }
+
+  /** UDP flows get a new backend if theirs is gone, or if they began before the port was published. */
+  private forgetFlows(wanted: ReadonlyMap<string, IngressPort>): void {
+    const left = new Map<string, ReadonlySet<string>>()
+    for (const [key, port] of wanted) {
+      const before = this.ports.get(key)
+      if (port.protocol !== 'udp' || sameText(port, before)) continue
+      left.set(`${port.port}`, new Set(port.backends.map(({ address }) => address)))
+    }
+    for (const [key, port] of this.ports)
+      if (port.protocol === 'udp' && !wanted.has(key)) left.set(`${port.port}`, new Set())
+    this.stale.forget('host', left)
+  }
+}
+
+function sameText(one: IngressPort, other: IngressPort | undefined): boolean {
+  return other !== undefined && textOf(one) === textOf(other)
+}
+
+function textOf({ backends }: IngressPort): string {
+  return backends.map(({ address, port }) => `${address}:${port}`).join()
+}

@@ -1,0 +1,126 @@
+import type { Logger } from '#base/log.js'
+import { LinkBatch } from '#engine/kernel/link.js'
+import { writeSysctl } from '#engine/kernel/sysctl.js'
+import type { Endpoint } from '#engine/network/endpoint.js'
+import type { HostKernel } from '#engine/network/host-kernel.js'
+import { nearMark } from './ingress-ruleset.js'
+import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
+
+/** Before the rule that routes into the ingress network. Packets without a route here continue there. */
+const rule = {
+  family: 4,
+  mark: ingressMark | nearMark,
+  mask: ingressMark | nearMark,
+  table: nearMark,
+  priority: 89,
+} as const
+
+interface Place {
+  via: string
+  index: number
+}
+
+interface Task {
+  address: string
+  gateway: Endpoint
+  /** Read from the kernel once, because a task's bridge does not change. */
+  place: Place | undefined
+}
+
+/**
+ * A shorter route from this host to its own tasks: through the bridge of the task's default route instead of the
+ * ingress network's devices. There is one route for each task's address on the ingress network. Packets stay unchanged.
+ */
+export class NearRoutes {
+  private readonly tasks = new Map<string, Task>()
+  /** The kernel's routes by address. Undefined before they were read. */
+  private present: Map<string, Place | undefined> | undefined
+
+  constructor(
+    private readonly kernel: HostKernel,
+    private readonly log: Logger,
+  ) {}
+
+  /** `address` is the task's on the ingress network, `gateway` its endpoint on a bridge of this host. */
+  set(containerId: string, address: string, gateway: Endpoint): void {
+    this.tasks.set(containerId, { address, gateway, place: undefined })
+  }
+
+  /** False if there was none. */
+  delete(containerId: string): boolean {
+    return this.tasks.delete(containerId)
+  }
+
+  /**
+   * Updates the routes to the current tasks. A failure is only logged, because packets then use the ingress network.
+   */
+  bring(): void {
+    try {
+      const present = (this.present ??= this.begin())
+      const wanted = new Map(
+        [...this.tasks.values()].flatMap((task): [string, Place][] => {
+          task.place ??= this.placeOf(task.gateway)
+          return task.place ? [[task.address, task.place]] : []
+        }),
+      )
+      for (const [address, before] of present) {
+        if (wanted.has(address)) continue
+        this.kernel.links.apply(new LinkBatch().deleteRoute(routeTo(address, before)))
+        present.delete(address)
+      }
+      for (const [address, place] of wanted) {
+        const before = present.get(address)
+        if (before?.via === place.via && before.index === place.index) continue
+        // Answers come in by the bridge, from an address that this host routes to another device.
+        this.letAnswersIn(place.index)
+        this.kernel.links.apply(new LinkBatch().setRoute(routeTo(address, place)))
+        present.set(address, place)
+      }
+    } catch (err) {
+      this.present = undefined
+      this.log.warn('tasks of this host are reached by the ingress network alone', { err })
+    }
+  }
+
+  /** Removes everything from the kernel. */
+  end(): void {
+    const batch = new LinkBatch().deleteRule(rule)
+    for (const address of this.listed().keys()) batch.deleteRoute(routeTo(address, undefined))
+    this.kernel.links.apply(batch)
+    this.present = undefined
+  }
+
+  private begin(): Map<string, Place | undefined> {
+    this.kernel.links.apply(new LinkBatch().addRule(rule))
+    // Those of an earlier daemon are set again, or removed.
+    return this.listed()
+  }
+
+  private listed(): Map<string, undefined> {
+    return new Map(
+      this.kernel.links
+        .routes()
+        .filter(({ table }) => table === nearMark)
+        .map(({ destination }) => [destination.replace(/\/32$/, ''), undefined]),
+    )
+  }
+
+  private placeOf({ hostLink, ipv4Address }: Endpoint): Place | undefined {
+    const index = this.kernel.links.find(hostLink)?.master
+    return index === undefined ? undefined : { via: ipv4Address, index }
+  }
+
+  private letAnswersIn(index: number): void {
+    const name = this.kernel.links.findIndex(index)?.name
+    if (name !== undefined) this.kernel.run(() => writeSysctl(`net/ipv4/conf/${name}/rp_filter`, '2'))
+  }
+}
+
+function routeTo(address: string, place: Place | undefined) {
+  return {
+    family: 4,
+    destination: `${address}/32`,
+    table: nearMark,
+    ...(place && { gateway: place.via, index: place.index }),
+  } as const
+}

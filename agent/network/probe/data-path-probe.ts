@@ -1,0 +1,385 @@
+import { createSocket, type RemoteInfo, type Socket } from 'node:dgram'
+import { onAbort } from '#base/abort.js'
+import type { Clock, Timer } from '#base/clock.js'
+import { errnoOf } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import type { Rng } from '#base/rng.js'
+import type { NetworkPeer } from '#model/network-table.js'
+import { familyOf } from '#engine/kernel/address-bytes.js'
+import { openSocket } from '#engine/kernel/socket.js'
+import { PeerReach } from './peer-reach.js'
+
+/**
+ * The format of requests and answers: the magic number, one byte for the kind, a number that the answer repeats, and an
+ * id: that of the requested node in a request, that of the answering node in an answer. All have the same length, so
+ * that an answer is never longer than its request.
+ */
+const magic = Buffer.from('skep-dp1')
+const nodeIdBytes = 40
+const messageBytes = magic.length + 1 + 8 + nodeIdBytes
+const question = 1
+const answer = 2
+/** A manager tells the requested node that it listens at the sender's address. The number starts with its port. */
+const managerCallKind = 3
+
+/** The port of Swarm's gossip, which users' firewalls already allow. Another port if it is taken. */
+const probePortUsual = 7946
+/**
+ * How often each node is probed: the first while services have tasks on other nodes, and for new nodes; else the
+ * second.
+ */
+const busyPeriodMs = 2_000
+const idlePeriodMs = 10_000
+/** The most probes in a period. In larger clusters, each node is probed less often. */
+const askedPerPeriod = 40
+const firstPeriodMs = 1_000
+/** A node that does not answer in this time is probed again. */
+const attemptMs = 500
+/** How long a node must be silent before users are warned. */
+const tellAfterMs = 10_000
+/** The most answers in a second, which bounds the cost of a flood. */
+const answersPerSecond = 500
+
+/** The results by node id. */
+export interface ProbeResult {
+  /** Nodes that have not answered for some time, or never. */
+  silent: string[]
+  /** The number of nodes that answer. */
+  answering: number
+}
+
+export interface DataPathProbeGiven {
+  nodeId: string
+  /** This node's own data path address. */
+  address: string
+  /** Runs an action in the host's namespace. */
+  onHost: <T>(act: () => T) => T
+  /** The nodes of the cluster that this one knows. */
+  peers: () => Iterable<NetworkPeer>
+  /** The number of all nodes, if there may be more. */
+  nodeCount?: () => number
+  /** Whether services have tasks on other nodes, so that results are needed soon. */
+  isBusy: () => boolean
+  /** Called with the results when they change. */
+  onResult: (result: ProbeResult) => void
+  /** Called with the nodes that stopped answering, when that set changes. */
+  onLost: (nodeIds: ReadonlySet<string>) => void
+  /** Called when a datagram announces a manager at this address. The sender is not authenticated. */
+  onManagerCall?: (host: string, port: number) => void
+  clock: Clock
+  rng: Rng
+  log: Logger
+}
+
+/** A probe without an answer yet. */
+interface Asked {
+  number: string
+  atMs: number
+  /** A socket of its own, for a node that may be lost. */
+  socket: Socket | undefined
+}
+
+interface Peer {
+  place: NetworkPeer
+  reach: PeerReach
+  /** The period of the last probe. */
+  period: number
+  asked: Asked | undefined
+}
+
+/**
+ * Checks whether other nodes can be reached at their data path addresses. It sends UDP probes, at a rate that does not
+ * grow with the cluster, and answers those of others. A node that misses an answer is probed again soon, and is lost
+ * after a few more. A lost node is back with its next answer, unless it was lost a moment ago.
+ */
+export class DataPathProbe implements Disposable {
+  private readonly peers = new Map<string, Peer>()
+  private timer: Timer | undefined
+  private periods = 0
+  private lastPeriodMs = -Infinity
+  private nextLookMs: number
+  private answersLeft = answersPerSecond
+  private answersFrom = 0
+  private reported = ''
+  private reportedLost = ''
+  private closed = false
+
+  private constructor(
+    private readonly given: DataPathProbeGiven,
+    private readonly socket: Socket,
+    /** The address where this node answers. */
+    readonly port: number,
+    /** The socket's descriptor, for a process that answers in this one's place. */
+    readonly descriptor: number,
+  ) {
+    this.nextLookMs = given.clock.monotonicMs() + firstPeriodMs
+  }
+
+  /** Resolves when this node answers others. Throws EADDRNOTAVAIL if this host does not have the address. */
+  static async open(given: DataPathProbeGiven): Promise<DataPathProbe> {
+    let fd: number
+    try {
+      fd = openAt(given, probePortUsual)
+    } catch (thrown) {
+      if (errnoOf(thrown) !== 'EADDRINUSE') throw thrown
+      fd = openAt(given, 0)
+    }
+    return DataPathProbe.onSocket(fd, given)
+  }
+
+  /** Sends and answers probes on a UDP socket that is already bound. */
+  static async onSocket(fd: number, given: DataPathProbeGiven): Promise<DataPathProbe> {
+    const socket = createSocket(socketType(given))
+    socket.on('error', (err) => given.log.debug('the data path probe had an error', { err }))
+    await new Promise<void>((resolve) => socket.bind({ fd }, resolve))
+    const probe = new DataPathProbe(given, socket, socket.address().port, fd)
+    socket.on('message', (message, from) => probe.hear(message, from))
+    probe.schedule()
+    return probe
+  }
+
+  get result(): ProbeResult {
+    const nowMs = this.given.clock.monotonicMs()
+    const silent: string[] = []
+    let answering = 0
+    for (const [id, { reach }] of this.peers) {
+      if (reach.silentSinceMs === undefined) answering += reach.hasAnswered ? 1 : 0
+      else if (nowMs - reach.silentSinceMs >= tellAfterMs) silent.push(id)
+    }
+    return { silent: silent.sort(), answering }
+  }
+
+  /** The nodes that answered earlier but do not now. */
+  get lost(): ReadonlySet<string> {
+    return new Set(
+      [...this.peers]
+        .filter(([, { reach }]) => reach.hasAnswered && reach.silentSinceMs !== undefined)
+        .map(([id]) => id),
+    )
+  }
+
+  [Symbol.dispose](): void {
+    if (this.closed) return
+    this.closed = true
+    this.timer?.cancel()
+    for (const peer of this.peers.values()) this.settle(peer)
+    this.socket.close()
+  }
+
+  /** Wakes up for the next timeout, or else for the next probe. */
+  private schedule(): void {
+    if (this.closed) return
+    this.timer?.cancel()
+    const open = [...this.peers.values()].some(({ asked, reach }) => asked !== undefined || reach.isDoubtful)
+    const untilLookMs = Math.max(0, this.nextLookMs - this.given.clock.monotonicMs())
+    const waitMs = open ? Math.min(attemptMs, untilLookMs) : untilLookMs
+    const dueMs = this.given.clock.monotonicMs() + waitMs
+    this.timer = this.given.clock.setTimer(waitMs, () => this.turn(this.given.clock.monotonicMs() - dueMs))
+  }
+
+  private turn(lateMs: number): void {
+    const nowMs = this.given.clock.monotonicMs()
+    for (const peer of this.peers.values()) {
+      const { asked, reach } = peer
+      if (asked ? nowMs - asked.atMs < attemptMs / 2 : !reach.isDoubtful) continue
+      // On an overloaded host, answers may still be in the socket's buffer: that does not make the node silent.
+      const late = lateMs >= attemptMs / 2
+      if (asked && !late) reach.missed(nowMs)
+      this.settle(peer)
+      if (late || reach.isDoubtful) this.ask(peer)
+    }
+    if (nowMs >= this.nextLookMs) this.look(nowMs)
+    this.report()
+    this.schedule()
+  }
+
+  private look(nowMs: number): void {
+    this.nextLookMs = nowMs + busyPeriodMs
+    this.know()
+    // A node that never answered may have a closed port. Report it early, before it is needed.
+    const isNew = [...this.peers.values()].some(({ period }) => period === 0)
+    if (isNew || this.given.isBusy() || nowMs - this.lastPeriodMs >= idlePeriodMs) this.beginPeriod(nowMs)
+  }
+
+  /** Probes the nodes that have waited the longest, new nodes first. */
+  private beginPeriod(nowMs: number): void {
+    this.periods++
+    this.lastPeriodMs = nowMs
+    const waiting = [...this.peers.values()].filter(({ asked }) => !asked).sort((a, b) => a.period - b.period)
+    // A node that thousands of others know must not get all of their probes.
+    const share = Math.min(1, (this.peers.size + 1) / (this.given.nodeCount?.() || 1))
+    for (const peer of waiting.slice(0, Math.ceil(askedPerPeriod * share))) this.ask(peer)
+  }
+
+  /** Updates the nodes from the managers' list. */
+  private know(): void {
+    const present = new Map([...this.given.peers()].map((place) => [place.nodeId as string, place]))
+    for (const [id, peer] of this.peers) if (!isAskable(present.get(id), this.given.nodeId)) this.forget(id, peer)
+    for (const [id, place] of present) {
+      if (!isAskable(place, this.given.nodeId)) continue
+      const peer = this.peers.get(id)
+      if (peer) peer.place = place
+      else this.peers.set(id, { place, reach: new PeerReach(), period: 0, asked: undefined })
+    }
+  }
+
+  private ask(peer: Peer): void {
+    const { nodeId, address, probePort = 0 } = peer.place
+    const bytes = createProbeNumber(this.given.rng)
+    const number = bytes.toString('hex')
+    peer.period = this.periods
+    peer.asked = { number, atMs: this.given.clock.monotonicMs(), socket: undefined }
+    const asked = message(question, bytes, nodeId)
+    if (peer.reach.isDoubtful && peer.reach.hasAnswered) this.askAlone(peer, peer.asked, asked)
+    // An unreachable node counts as a silent one.
+    else this.socket.send(asked, probePort, address, () => undefined)
+  }
+
+  /**
+   * Uses a connected socket, which hears refusals: if only the daemon has ended, the node's containers can still be
+   * reached. This is done only for nodes that answered there, because the address could otherwise be another host's.
+   */
+  private askAlone(peer: Peer, asked: Asked, bytes: Buffer): void {
+    const { address, probePort = 0, nodeId } = peer.place
+    const socket = (asked.socket = createSocket(socketType(this.given)))
+    socket.on('message', (answered, from) => this.hear(answered, from))
+    socket.on('error', (thrown) => {
+      if (errnoOf(thrown) === 'ECONNREFUSED') this.answered(peer, asked.number)
+    })
+    // There may be no route to it.
+    const connected = (failure?: Error): void => {
+      if (!failure && peer.asked === asked) socket.send(bytes, () => undefined)
+    }
+    try {
+      socket.bind({ fd: openAt(this.given, 0) }, () => {
+        if (peer.asked === asked) socket.connect(probePort, address, connected)
+      })
+    } catch (err) {
+      this.given.log.debug('cannot probe a node on the data path', { node: nodeId, err })
+    }
+  }
+
+  private answered(peer: Peer, number: string): void {
+    if (peer.asked?.number !== number) return
+    this.settle(peer)
+    const before = peer.reach.silentSinceMs
+    if (!peer.reach.hasAnswered) this.given.log.debug('a node answers on the data path', { node: peer.place.nodeId })
+    peer.reach.answered(this.given.clock.monotonicMs())
+    if (before !== undefined) this.report()
+    this.schedule()
+  }
+
+  /** Ends the probe. */
+  private settle(peer: Peer): void {
+    peer.asked?.socket?.close()
+    peer.asked = undefined
+  }
+
+  private hear(bytes: Buffer, from: RemoteInfo): void {
+    if (this.closed || bytes.length !== messageBytes || !bytes.subarray(0, magic.length).equals(magic)) return
+    const number = bytes.subarray(magic.length + 1, magic.length + 9)
+    const nodeId = bytes
+      .subarray(magic.length + 9)
+      .toString('latin1')
+      .replace(/\0+$/, '')
+    if (bytes[magic.length] === question) {
+      // A probe for another node means that the sender has a wrong address. Do not answer, so that this is noticed.
+      if (nodeId === this.given.nodeId && this.mayAnswer())
+        this.socket.send(message(answer, number, nodeId), from.port, from.address, () => undefined)
+      return this.heardFrom(from.address)
+    }
+    if (bytes[magic.length] === managerCallKind && nodeId === this.given.nodeId)
+      return this.given.onManagerCall?.(from.address, number.readUInt16BE())
+    const peer = this.peers.get(nodeId)
+    if (bytes[magic.length] === answer && peer) this.answered(peer, number.toString('hex'))
+  }
+
+  /** A node that sends a probe can be reached again: if it was lost, probe it at once. */
+  private heardFrom(address: string): void {
+    for (const peer of this.peers.values()) {
+      if (peer.asked || peer.reach.silentSinceMs === undefined || peer.place.address !== address) continue
+      this.ask(peer)
+      this.schedule()
+    }
+  }
+
+  private mayAnswer(): boolean {
+    const nowMs = this.given.clock.monotonicMs()
+    if (nowMs - this.answersFrom >= 1_000) {
+      this.answersFrom = nowMs
+      this.answersLeft = answersPerSecond
+    }
+    return this.answersLeft-- > 0
+  }
+
+  private forget(nodeId: string, peer: Peer): void {
+    this.settle(peer)
+    this.peers.delete(nodeId)
+  }
+
+  private report(): void {
+    const { lost } = this
+    const lostText = [...lost].sort().join()
+    if (lostText !== this.reportedLost) {
+      this.reportedLost = lostText
+      this.given.onLost(lost)
+    }
+    const { result } = this
+    const text = `${result.silent.join()} ${Math.min(result.answering, 1)}`
+    if (text === this.reported) return
+    this.reported = text
+    this.given.onResult(result)
+  }
+}
+
+/** Sends one probe to a node. False if it has not answered when the signal is aborted. */
+export async function probeOnce(peer: NetworkPeer, rng: Rng, signal: AbortSignal): Promise<boolean> {
+  const { nodeId, address, probePort } = peer
+  if (address === '' || probePort === undefined) return false
+  const number = createProbeNumber(rng)
+  const socket = createSocket(`udp${familyOf(address)}`)
+  let settle = (_answered: boolean): void => undefined
+  const answered = new Promise<boolean>((resolve) => (settle = resolve))
+  using _listener = onAbort(signal, () => settle(false))
+  try {
+    socket.on('error', () => settle(false))
+    socket.on('message', (bytes) => bytes.equals(message(answer, number, nodeId)) && settle(true))
+    socket.send(message(question, number, nodeId), probePort, address)
+    return await answered
+  } finally {
+    socket.close()
+  }
+}
+
+/** The datagram by which a manager that listens on `port` calls a node. Nodes before 0.2.0 ignore it. */
+export function managerCall(nodeId: string, port: number): Buffer {
+  return message(managerCallKind, Uint8Array.of(port >> 8, port & 0xff), nodeId)
+}
+
+function createProbeNumber(rng: Rng): Buffer {
+  const bytes = Buffer.alloc(8)
+  bytes.writeUInt32BE(rng.below(0x1_0000_0000), 0)
+  bytes.writeUInt32BE(rng.below(0x1_0000_0000), 4)
+  return bytes
+}
+
+function isAskable(place: NetworkPeer | undefined, ownId: string): boolean {
+  return place !== undefined && place.nodeId !== ownId && place.address !== '' && place.probePort !== undefined
+}
+
+function openAt({ address, onHost }: DataPathProbeGiven, port: number): number {
+  return onHost(() => openSocket({ protocol: 'udp', family: familyOf(address), bind: { address, port } }))
+}
+
+function socketType({ address }: DataPathProbeGiven): 'udp4' | 'udp6' {
+  return `udp${familyOf(address)}`
+}
+
+function message(kind: number, number: Uint8Array, nodeId: string): Buffer {
+  const bytes = Buffer.alloc(messageBytes)
+  bytes.set(magic, 0)
+  bytes[magic.length] = kind
+  bytes.set(number, magic.length + 1)
+  bytes.write(nodeId.slice(0, nodeIdBytes), magic.length + 9, 'latin1')
+  return bytes
+}

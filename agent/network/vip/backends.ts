@@ -1,0 +1,28 @@
+import type { NetworkEndpoint } from '#model/network-table.js'
+import { familyOf } from '#engine/kernel/address-bytes.js'
+import { reachable } from '#engine/network/cluster/cluster-tables.js'
+
+/** Rules for these numbers of backends exist from the start, so that a change only touches set elements. */
+export const usualSizes = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
+
+/** The facts on which the choice among the serving tasks depends. */
+export interface Choice {
+  /** Use only the tasks on this node while there are some. */
+  preferredNode: string | undefined
+  /** Nodes whose tasks are used only without others. */
+  lost: ReadonlySet<string>
+}
+
+/** The addresses of one family that get new flows, sorted. */
+export function backendsOf(
+  endpoints: readonly NetworkEndpoint[],
+  { preferredNode, lost }: Choice,
+  family: 4 | 6,
+): string[] {
+  const having = endpoints.flatMap(({ nodeId, addresses }) => {
+    const address = addresses.find((one) => familyOf(one) === family)
+    return address === undefined ? [] : [{ nodeId, address }]
+  })
+  const near = having.filter(({ nodeId }) => nodeId === preferredNode)
+  return (near.length > 0 ? near : reachable(having, lost)).map(({ address }) => address).sort()
+}
