@@ -11,6 +11,8 @@ const containerParts = [
   'agent/engine/kernel',
 ]
 
+const networkBase = [...foundations, 'agent/engine/kernel', 'agent/engine/network']
+
 /** The layers that each layer may import besides itself. A file belongs to the layer with the longest matching path. */
 const layers: Record<string, readonly string[]> = {
   'src/base': [],
@@ -97,6 +99,13 @@ const layers: Record<string, readonly string[]> = {
     'agent/engine/volume',
   ],
 
+  // The swarm's networking on a node, on top of the engine's networks.
+  'agent/network': [...networkBase, 'agent/engine/network/*', 'agent/engine/plugin-protocol', 'agent/network/*'],
+  'agent/network/ingress': [...networkBase, 'agent/engine/network/*', 'agent/network/vip'],
+  'agent/network/vip': [...networkBase, 'agent/engine/network/firewall'],
+  'agent/network/trace': networkBase,
+  'agent/network/probe': [...foundations, 'agent/engine/kernel'],
+
   // The container engine knows nothing of swarms: containers > {runtime, image, snapshot, network, volume} > kernel.
   'agent/engine/containers': [
     ...foundations,
@@ -115,7 +124,10 @@ const layers: Record<string, readonly string[]> = {
   'agent/engine/runtime': [...foundations, 'agent/engine/kernel'],
   'agent/engine/image': [...foundations, 'agent/engine/kernel', 'agent/engine/snapshot'],
   'agent/engine/snapshot': [...foundations, 'agent/engine/kernel'],
-  'agent/engine/network': [...foundations, 'agent/engine/kernel', 'agent/engine/plugin-protocol'],
+  'agent/engine/network': [...networkBase, 'agent/engine/plugin-protocol', 'agent/engine/network/*'],
+  'agent/engine/network/drivers': [...networkBase, 'agent/engine/plugin-protocol', 'agent/engine/network/firewall'],
+  'agent/engine/network/ports': [...networkBase, 'agent/engine/network/firewall'],
+  'agent/engine/network/firewall': networkBase,
   'agent/engine/volume': [...foundations, 'agent/engine/kernel', 'agent/engine/plugin-protocol'],
   'agent/engine/log-drivers': [...foundations, 'agent/engine/kernel', 'agent/engine/plugin-protocol'],
   'agent/engine/kernel': foundations,
@@ -203,6 +215,15 @@ describe('the layers', () => {
       }
     }
     assert.deepEqual(wrong, [])
+  })
+
+  it("keep the swarm's networking out of the engine", () => {
+    const importsIt = (file: string): boolean =>
+      importsOf(file).some((target) => pathOf(file, target)?.startsWith('agent/network/'))
+    assert.deepEqual(
+      files.filter((file) => file.startsWith('agent/engine/') && importsIt(file)),
+      [],
+    )
   })
 
   it('start programs only in src/sys/exec.ts and agent/engine/kernel', () => {
