@@ -7,7 +7,7 @@ import { textOf, type ByteString } from '../snapshot/paths.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { layerLimits, TarReader } from '../snapshot/tar/reader.js'
 import { SharedTree } from '../snapshot/tree-paths.js'
-import { TreeWriter, WhiteoutMode } from '../snapshot/tree-writer.js'
+import { isRootEntry, TreeWriter, WhiteoutMode } from '../snapshot/tree-writer.js'
 import { decompressedArchive } from './compression.js'
 
 const readBytes = 256 * 1024
@@ -52,6 +52,8 @@ export async function unpackArchive(
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
       signal.throwIfAborted()
       if (keepKinds) refuseOtherKind(writer.present(entry.name), entry)
+      // As in Docker, the entry `./` leaves the directory's owner and mode alone.
+      if (isRootEntry(entry)) continue
       if (owner) Object.assign(entry, owner)
       await writer.add(users ? entryOnHost(entry, users) : entry, read)
       const pause = slice.pause()

@@ -382,6 +382,11 @@ export class TreeWriter {
   }
 }
 
+/** Whether an entry is that of the archive's own root, such as `./`. Throws `TarError` if it leads above the root. */
+export function isRootEntry({ name }: TarEntry): boolean {
+  return components(name).length === 0
+}
+
 /** For anything but a link, which `chmod` would follow. */
 function chmodLeaf(path: string | Buffer, mode: number): void {
   const fd = openSync(path, openPathOnly | constants.O_NOFOLLOW)

@@ -17,6 +17,7 @@ import { groupPath } from '../../runtime/cgroup/cgroup.js'
 import { removeFolder } from '../../runtime/remove-folder.js'
 import type { VolumeFolder } from '../../volume/volume-folder.js'
 import { completeRoot } from '../files/complete-root.js'
+import { withImageMode } from '../files/tmpfs-mode.js'
 import type { Container } from '../container.js'
 import type { MountRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
@@ -108,7 +109,9 @@ const mounts: SetUpStep = {
   up: async (context, container, draft) => {
     for (const mount of container.record.mounts) {
       if (mount.type === 'tmpfs') {
-        draft.mounts.push({ kind: 'tmpfs', target: mount.destination, options: mount.tmpfsOptions ?? [] })
+        const lowers = context.rootfs.writable(container.id)?.lowers ?? []
+        const options = withImageMode(mount, container.record.mounts, { merged: draft.rootfs, lowers })
+        draft.mounts.push({ kind: 'tmpfs', target: mount.destination, options })
         continue
       }
       let folder: VolumeFolder = { root: mount.source, path: '' }
