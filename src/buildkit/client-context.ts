@@ -5,7 +5,8 @@ import type { BuildOptions } from '#model/engine-api/build.js'
 import type { BuildKitBackend, ClientSession } from './backend.js'
 import { ArchiveWriter } from './context-archive.js'
 import { FileSync, type SyncEntry, type SyncFilter } from './file-sync.js'
-import { ignorePatterns, requireSyntax, type FrontendPlan } from './frontend.js'
+import { ignoreLines } from '#base/path-pattern.js'
+import { requireSyntax, type FrontendPlan } from './frontend.js'
 import { buildkit } from './gen/buildkit.js'
 import { definitionStep, type BuildProgress } from './progress.js'
 import { SessionStream } from './session-stream.js'
@@ -88,11 +89,11 @@ export async function clientContext(
     await writer.file(`${dockerfile}.dockerignore`, Buffer.alloc(0))
     if (plan.question !== undefined) return
     await job.tell(job.progress.begin('[internal] load build context'))
-    let bytes = await main.write(writer, '', ignorePatterns(appliedIgnore))
+    let bytes = await main.write(writer, '', ignoreLines(appliedIgnore))
     for (const [name, localName] of namedFolders) {
       const named = folder(localName)
       const ignored = (await named.texts(['.dockerignore'])).get('.dockerignore')
-      bytes += await named.write(writer, `${prefix}/${name}/`, ignorePatterns(ignored?.toString() ?? ''))
+      bytes += await named.write(writer, `${prefix}/${name}/`, ignoreLines(ignored?.toString() ?? ''))
     }
     await job.tell(
       job.progress.translate({

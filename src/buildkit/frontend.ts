@@ -117,30 +117,6 @@ export function readFrontend(
   }
 }
 
-/** The patterns of a `.dockerignore` in the format of clients. */
-export function ignorePatterns(rules: string): string[] {
-  return rules
-    .replace(/^\ufeff/, '')
-    .split(/\r?\n/)
-    .flatMap((line) => {
-      if (line.startsWith('#')) return []
-      const pattern = line.trim()
-      const negated = pattern.startsWith('!')
-      const parts = pattern
-        .slice(negated ? 1 : 0)
-        .trim()
-        .split('/')
-      const path: string[] = []
-      for (const part of parts) {
-        if (part === '' || part === '.') continue
-        if (part === '..' && path.length > 0 && path.at(-1) !== '..') path.pop()
-        else path.push(part)
-      }
-      if (path.length === 0) return []
-      return [`${negated ? '!' : ''}${path.join('/')}`]
-    })
-}
-
 /** Throws `unsupported` if a Dockerfile needs another frontend: `# syntax=` in its first lines. */
 export function requireSyntax(dockerfile: string): void {
   for (const line of dockerfile.replace(/^\ufeff?(#!.*\r?\n)?/, '').split(/\r?\n/)) {

@@ -15,7 +15,7 @@ import { NotCachedError } from './build-options.js'
 import { ContextIndex } from './context-index.js'
 import { contextLimits, removeBelow, type BuildFiles } from './file-work.js'
 import type { ContextContents } from './known-contexts.js'
-import { ignoreLines, IgnoreRules } from './path-pattern.js'
+import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
 
 const archiveName = 'context.tar'
 const dockerfileBytesMax = 4 * 1024 * 1024

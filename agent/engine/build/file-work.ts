@@ -14,7 +14,7 @@ import { unpackTar } from '../snapshot/unpack.js'
 import { nodeOf, type EntryList } from './entry-list.js'
 import { copyToLayer, type LayerSources, type LayerTarget } from './layer-copy.js'
 import { mergeLayer } from './merge-layer.js'
-import { IgnoreRules } from './path-pattern.js'
+import { IgnoreRules } from '#base/path-pattern.js'
 import { copySources, findSources, hashSources, type CopyOptions, type Skip } from './sources.js'
 
 /** Enough for large projects, but not for archives that are made to fill a disk. */
@@ -138,8 +138,10 @@ export const filesHere: BuildFiles = {
 
 /** Combines a digest with words that affect the result. Without words, it stays unchanged. */
 export function keyed(digest: string, words: readonly string[]): string {
-  const text = words.filter((word) => word !== '').join('\0')
-  return text === '' ? digest : createHash('sha256').update(`${digest}\0${text}`).digest('hex')
+  if (words.length === 0) return digest
+  return createHash('sha256')
+    .update(JSON.stringify([digest, words]))
+    .digest('hex')
 }
 
 /** The words for exclusions, for `keyed`. */

@@ -1,9 +1,14 @@
 import { invalid } from '#base/errors.js'
-import { PathPattern } from './path-pattern.js'
+import { PathPattern } from '#base/path-pattern.js'
 
 /** Whether a name contains wildcards. */
 export function isPattern(text: string): boolean {
   return /[*?[\\]/.test(text)
+}
+
+/** The pattern that matches only this path. */
+export function literalPattern(path: string): string {
+  return path.replace(/[*?[\\]/g, '\\$&')
 }
 
 /** Whether a pattern without a match is accepted. Escaped wildcards are ordinary characters. */

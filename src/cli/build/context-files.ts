@@ -1,6 +1,6 @@
-import dockerignore from '@balena/dockerignore'
 import { lstatSync, readdirSync, readlinkSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
+import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
 import { TarType } from '#base/tar/header.js'
 
 /** A local folder that is part of the context. */
@@ -36,30 +36,21 @@ export function* contextFiles(parts: readonly ContextPart[]): Generator<Files, v
   for (const part of parts) yield* new Walk(part).folder('')
 }
 
-/** The lines of a `.dockerignore` without comments and empty lines. */
-function rulesOf(text: string): string[] {
-  return text
-    .replace(/^\uFEFF/, '')
-    .split(/\r?\n/)
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'))
-}
-
 const mayBeGone = { throwIfNoEntry: false } as const
 
 /** Calls are synchronous, because another thread for each of ten thousand files would take longer. */
 class Walk {
   /** Undefined if everything is sent. */
-  private readonly ignored: { ignores(path: string): boolean } | undefined
+  private readonly ignored: IgnoreRules | undefined
   /** Ignored folders may contain files that are not ignored. */
   private readonly exceptions: boolean
   /** The first names of files that have several. */
   private readonly linked = new Map<string, string>()
 
   constructor(private readonly part: ContextPart) {
-    const rules = rulesOf(part.ignore)
+    const rules = ignoreLines(part.ignore)
     this.exceptions = rules.some((rule) => rule.startsWith('!'))
-    this.ignored = rules.length > 0 ? dockerignore.default().add([...rules]) : undefined
+    this.ignored = rules.length > 0 ? new IgnoreRules(rules) : undefined
   }
 
   *folder(path: string): Generator<Files, void, undefined> {

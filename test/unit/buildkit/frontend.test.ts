@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { ignorePatterns, readFrontend, requireSyntax } from '#buildkit/frontend.js'
+import { readFrontend, requireSyntax } from '#buildkit/frontend.js'
 
 describe('the attributes of the Dockerfile frontend', () => {
   it('are converted to the options of a build', () => {
@@ -115,16 +115,7 @@ describe('the attributes of the Dockerfile frontend', () => {
   })
 })
 
-describe('a .dockerignore file', () => {
-  it('is converted to the patterns that clients expect', () => {
-    assert.deepEqual(ignorePatterns('\ufeff# comment\n\n /a/b/ \r\n!  ./c/../d\n**/*.log\n.\n #x\n'), [
-      'a/b',
-      '!d',
-      '**/*.log',
-      '#x',
-    ])
-  })
-
+describe('a client of the frontend', () => {
   it('can ask a question instead of a build', () => {
     // buildx asks for this capability with each question.
     const caps = { 'frontend.caps': 'moby.buildkit.frontend.subrequests+forward' }

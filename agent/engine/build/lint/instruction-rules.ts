@@ -5,7 +5,7 @@ import { argWords, type BuildArgs } from '../build-args.js'
 import type { Instruction } from '../dockerfile.js'
 import { isHeredocMark } from '../logical-lines.js'
 import { parseRunMount } from '../mount-options.js'
-import { ignoreLines, IgnoreRules } from '../path-pattern.js'
+import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
 import { similarWordHint } from '../similar-word.js'
 import type { Linter } from './linter.js'
 import {

@@ -1,7 +1,7 @@
-import dockerignore from '@balena/dockerignore'
 import { readFileSync } from 'node:fs'
 import { basename, join, relative } from 'node:path'
 import { errnoOf, invalid } from '#base/errors.js'
+import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 
@@ -118,7 +118,7 @@ function patterns(folder: string, all: readonly string[]): (file: string) => boo
   // As in docker compose, a `*` for everything does not count.
   const lines = all.includes('*') ? all.filter((line) => line.startsWith('!')) : all
   if (lines.length === 0) return () => false
-  const rules = dockerignore.default().add(lines.map((line) => line.replace(/^(!?)\.\//, '$1')))
+  const rules = new IgnoreRules(lines)
   return (file) => {
     const inside = relative(folder, file)
     return inside !== '' && !inside.startsWith('..') && rules.ignores(inside)
@@ -129,11 +129,7 @@ function patterns(folder: string, all: readonly string[]): (file: string) => boo
 function ignoreFile(context: string, dockerfile = 'Dockerfile'): string[] {
   for (const name of [`${dockerfile}.dockerignore`, '.dockerignore'])
     try {
-      return readFileSync(join(context, name), 'utf8')
-        .replace(/^\uFEFF/, '')
-        .split(/\r?\n/)
-        .map((line) => line.trim())
-        .filter((line) => line !== '' && !line.startsWith('#'))
+      return ignoreLines(readFileSync(join(context, name), 'utf8'))
     } catch (thrown) {
       if (errnoOf(thrown) === undefined) throw thrown
     }

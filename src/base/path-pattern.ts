@@ -1,4 +1,4 @@
-import { invalid } from '#base/errors.js'
+import { invalid } from './errors.js'
 
 /** One step of a pattern: if the character (a code point, as in Go) matches, the next or the same step follows. */
 interface Step {
@@ -10,21 +10,31 @@ interface Step {
   skippable: boolean
   /** The character that must precede the next step: the slash at the end of `**`. */
   until?: '/'
+  /** Set if it matches only this character. */
+  literal?: string
 }
 
 const anyCharacter = (): boolean => true
 const notSlash = (char: string): boolean => char !== '/'
 
 /**
- * A pattern as in Go's `filepath.Match` and, with `**` for any folders, in Docker's `.dockerignore`. All alternatives
- * are followed at once, so the time depends only on the lengths, whatever a user's pattern contains.
+ * A pattern as in Go's `filepath.Match` and, with `**` for any folders, in Docker's `.dockerignore`
+ * (github.com/moby/patternmatcher). All alternatives are followed at once, so the time depends only on the lengths,
+ * whatever a user's pattern contains.
  */
 export class PathPattern {
   private readonly steps: readonly Step[]
+  /** Text that every match contains, which rules out most paths quickly. */
+  private readonly required: string
 
   /** With `folders`, two stars match any number of folders. Throws `invalid` for an unclosed class. */
   constructor(pattern: string, folders: boolean) {
     this.steps = stepsOf(pattern, folders)
+    const runs = this.steps
+      .map(({ literal }) => literal ?? '\0')
+      .join('')
+      .split('\0')
+    this.required = runs.reduce((longest, run) => (run.length > longest.length ? run : longest))
   }
 
   fits(path: string): boolean {
@@ -37,32 +47,32 @@ export class PathPattern {
   }
 
   private follow(path: string, orAbove: boolean): boolean {
+    if (!path.includes(this.required)) return false
     const { steps } = this
-    let here = new Set<number>()
-    this.enter(here, 0)
+    let here = this.withSkipped(new Set([0]))
     let first = true
     for (const char of path) {
       if (orAbove && char === '/' && !first && here.has(steps.length)) return true
       const next = new Set<number>()
+      const staying: number[] = []
       for (const index of here) {
         const step = steps[index]
         if (!step?.takes(char)) continue
-        if (step.again) next.add(index)
-        if (step.until === undefined || step.until === char) this.enter(next, index + 1)
+        if (step.again) staying.push(index)
+        if (step.until === undefined || step.until === char) next.add(index + 1)
       }
-      if (next.size === 0) return false
-      here = next
+      here = this.withSkipped(next)
+      for (const index of staying) here.add(index)
+      if (here.size === 0) return false
       first = false
     }
     return here.has(steps.length)
   }
 
-  /** Adds a step, and those after it that can match nothing. */
-  private enter(places: Set<number>, index: number): void {
-    for (let at = index; ; at++) {
-      places.add(at)
-      if (!this.steps[at]?.skippable) return
-    }
+  /** Adds the steps that follow those which can match nothing. A set's iterator visits what is added, each once. */
+  private withSkipped(places: Set<number>): Set<number> {
+    for (const index of places) if (this.steps[index]?.skippable) places.add(index + 1)
+    return places
   }
 }
 
@@ -72,22 +82,24 @@ function stepsOf(text: string, folders: boolean): Step[] {
   for (let i = 0; i < pattern.length; i++) {
     const char = pattern[i]
     if (char === '*') {
-      const double = folders && pattern[i + 1] === '*'
-      while (pattern[i + 1] === '*') i++
-      if (!double) steps.push({ takes: notSlash, again: true, skippable: true })
-      else if (i === pattern.length - 1) steps.push({ takes: anyCharacter, again: true, skippable: true })
-      else {
-        if (pattern[i + 1] === '/') i++
-        steps.push({ takes: anyCharacter, again: true, skippable: true, until: '/' })
+      if (!folders || pattern[i + 1] !== '*') {
+        steps.push({ takes: notSlash, again: true, skippable: true })
+        continue
       }
+      // At the start and before plain text, `**` is any text: `**.pem` matches `key.pem`, but `**.p?m` does not.
+      const isSuffix = i === 0 && /^\*\*[^/*?[\]\\][^*?[\]\\]*$/.test(text)
+      i += pattern[i + 2] === '/' ? 2 : 1
+      const isAnyText = isSuffix || i === pattern.length - 1
+      steps.push({ takes: anyCharacter, again: true, skippable: true, ...(!isAnyText && { until: '/' }) })
     } else if (char === '?') steps.push({ takes: notSlash, again: false, skippable: false })
     else if (char === '[') {
       const end = classEnd(pattern, i)
       steps.push({ takes: classOf(pattern.slice(i + 1, end), pattern), again: false, skippable: false })
       i = end
     } else {
-      const literal = char === '\\' && i + 1 < pattern.length ? pattern[++i] : char
-      steps.push({ takes: (one) => one === literal, again: false, skippable: false })
+      const literal = char === '\\' && (folders || i + 1 < pattern.length) ? pattern[++i] : char
+      if (literal === undefined) throw wrong(pattern)
+      steps.push({ takes: (one) => one === literal, again: false, skippable: false, literal })
     }
   }
   return steps
@@ -126,19 +138,24 @@ function classOf(inside: readonly string[], pattern: readonly string[]): (char: 
     if (to !== undefined && to < from) throw wrong(pattern)
     ranges.push([from, to ?? from])
   }
-  return (char) => char !== '/' && ranges.some(([from, to]) => from <= codeOf(char) && codeOf(char) <= to) !== negated
+  return (char) => ranges.some(([from, to]) => from <= codeOf(char) && codeOf(char) <= to) !== negated
 }
 
 function codeOf(char = ''): number {
   return char.codePointAt(0) ?? 0
 }
 
-/** The rules in the text of a `.dockerignore`: its lines without comments and empty ones. */
+/**
+ * The rules in the text of a `.dockerignore`, with clean relative paths (github.com/moby/patternmatcher, ignorefile). Only a
+ * `#` in the first column begins a comment.
+ */
 export function ignoreLines(text: string): string[] {
   return text
-    .split(/\r?\n/)
-    .map((line) => line.trim())
-    .filter((line) => line !== '' && !line.startsWith('#'))
+    .replace(/^\uFEFF/, '')
+    .split('\n')
+    .filter((line) => !line.startsWith('#'))
+    .map(cleanRule)
+    .filter((rule) => !/^!?\.$|^$/.test(rule))
 }
 
 /** The rules of a `.dockerignore`. The last one that matches a path or a parent folder counts. */
@@ -148,10 +165,10 @@ export class IgnoreRules {
   /** Parses the lines, without comments and empty ones. Throws `invalid`. */
   constructor(lines: readonly string[]) {
     this.rules = lines.map((line) => {
-      const kept = line.startsWith('!')
-      const text = cleaned((kept ? line.slice(1) : line).trim())
-      if (kept && text === '') throw invalid(`illegal exclusion pattern: ${JSON.stringify(line)}`)
-      return { pattern: new PathPattern(text, true), ignores: !kept }
+      const rule = cleanRule(line)
+      if (rule === '!') throw invalid('illegal exclusion pattern: "!"')
+      const kept = rule.startsWith('!')
+      return { pattern: new PathPattern(kept ? rule.slice(1) : rule, true), ignores: !kept }
     })
   }
 
@@ -161,13 +178,18 @@ export class IgnoreRules {
   }
 }
 
-/** Like Go's `filepath.Clean`, without a leading slash. */
-function cleaned(text: string): string {
+/** Cleans a rule's path like Go's `filepath.Clean`, and removes a leading slash. The root becomes `.`. */
+function cleanRule(line: string): string {
+  const rule = line.trim()
+  const mark = rule.startsWith('!') ? '!' : ''
+  const path = rule.slice(mark.length).trim()
+  if (path === '') return mark
   const parts: string[] = []
-  for (const part of text.split('/')) {
+  for (const part of path.split('/')) {
     if (part === '' || part === '.') continue
-    if (part === '..' && parts.length > 0 && parts.at(-1) !== '..') parts.pop()
-    else parts.push(part)
+    if (part !== '..') parts.push(part)
+    else if (parts.length > 0 && parts.at(-1) !== '..') parts.pop()
+    else if (!path.startsWith('/')) parts.push(part)
   }
-  return parts.join('/')
+  return `${mark}${parts.join('/') || '.'}`
 }

@@ -1,7 +1,6 @@
 import { strict as assert } from 'node:assert'
-import dockerignore from '@balena/dockerignore'
 import fc from 'fast-check'
-import { IgnoreRules, PathPattern } from '#engine/build/path-pattern.js'
+import { ignoreLines, IgnoreRules, PathPattern } from '#base/path-pattern.js'
 
 describe('file name patterns', () => {
   it('match as in Go', () => {
@@ -66,14 +65,39 @@ describe('file name patterns', () => {
       [['d', '!d/k*', 'd/k2'], 'd/k2', true],
       [['d', '!d/k*', 'd/k2'], 'd/k1', false],
       [['dir'], 'directory', false],
+      [['log'], 'Log/Writer.php', false],
+      [['c++'], 'c++/a', true],
+      [['**.pem'], 'key.pem', true],
+      [['**.pem'], 'a/b/key.pem', true],
+      [['**.p?m'], 'key.pem', false],
+      [['***.pem'], 'a/key.pem', true],
+      [['a**/'], 'ab/c', true],
+      [['a[^b]c'], 'a/c', true],
+      [['/../a'], 'a', true],
+      [['*', '!/', '!.'], 'a', true],
     ]
     for (const [lines, path, expected] of ignored)
       assert.equal(new IgnoreRules(lines).ignores(path), expected, `${lines.join(' ')}: ${path}`)
-    assert.throws(() => new IgnoreRules(['!']), { kind: 'invalid' })
+    for (const bad of ['!', 'secrets\\']) assert.throws(() => new IgnoreRules([bad]), { kind: 'invalid' })
   })
 
-  it('match the same files in a .dockerignore as the package that the command line uses', () => {
-    const word = fc.constantFrom('a', 'b', 'ab', 'a*', '*b', '?', '**', 'a*b')
+  it('are read from the lines of a .dockerignore', () => {
+    const text = '\ufeff# comment\n\n /a/b/ \r\n!  ./c/../d\n**/*.log\n.\n #x\n'
+    assert.deepEqual(ignoreLines(text), ['a/b', '!d', '**/*.log', '#x'])
+  })
+
+  /** Docker's meaning of a pattern without classes and escapes, as a regular expression. */
+  function expressionOf(pattern: string): RegExp {
+    if (/^\*\*[^/*?][^*?]*$/.test(pattern)) return new RegExp(`${pattern.slice(2)}(/|$)`)
+    const source = pattern.replace(/\*\*\/?|[*?]/g, (wildcard, at: number) => {
+      if (wildcard.length === 1) return wildcard === '*' ? '[^/]*' : '[^/]'
+      return at + wildcard.length === pattern.length ? '.*' : '(.*/)?'
+    })
+    return new RegExp(`^${source}(/|$)`)
+  }
+
+  it('match the same files in a .dockerignore as regular expressions with the same meaning', () => {
+    const word = fc.constantFrom('a', 'b', 'ab', 'A', 'a*', '*b', '?', '**', 'a*b', '**b', 'a**', 'a**b', '***')
     const pattern = fc
       .tuple(fc.boolean(), fc.array(word, { minLength: 1, maxLength: 3 }))
       .map(([kept, words]) => `${kept ? '!' : ''}${words.join('/')}`)
@@ -82,21 +106,16 @@ describe('file name patterns', () => {
       .map((parts) => parts.join('/'))
     fc.assert(
       fc.property(fc.array(pattern, { minLength: 1, maxLength: 3 }), path, (lines, name) => {
-        assert.equal(
-          new IgnoreRules(lines).ignores(name),
-          dockerignore
-            .default()
-            .add([...lines])
-            .ignores(name),
-        )
+        const last = lines.findLast((line) => expressionOf(line.replace(/^!/, '')).test(name))
+        assert.equal(new IgnoreRules(lines).ignores(name), last !== undefined && !last.startsWith('!'))
       }),
       { numRuns: 2000 },
     )
   })
 
   it('match quickly where a regular expression would take years', () => {
-    const stars = `${'*a'.repeat(40)}b`
-    assert.equal(new PathPattern(stars, false).fits('a'.repeat(255)), false)
-    assert.equal(new IgnoreRules([`${'**/a/'.repeat(40)}b`]).ignores('a/'.repeat(1000)), false)
+    const stars = `${'*a'.repeat(40)}*b`
+    assert.equal(new PathPattern(stars, false).fits(`b${'a'.repeat(255)}`), false)
+    assert.equal(new IgnoreRules([`${'**/a/'.repeat(40)}b`]).ignores(`${'a/'.repeat(1000)}bc`), false)
   })
 })
