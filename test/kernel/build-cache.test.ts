@@ -9,7 +9,8 @@ import { openBlobCache, openRegistryCache } from '#engine/build/cache-import.js'
 import { clampTimes } from '#engine/build/image-variant.js'
 import { pruneParts } from '#engine/build/cache-prune.js'
 import { RemoteCaches, type RemoteCache } from '#engine/build/remote-caches.js'
-import { StepCache, type Step } from '#engine/build/step-cache.js'
+import { StepCache } from '#engine/build/step-cache.js'
+import { historyEntry, type Step } from '#engine/build/step-line.js'
 import { StepImages } from '#engine/build/step-images.js'
 import { digestOf } from '#engine/image/descriptor.js'
 import { makeImage } from '#engine/image/image-make.js'
@@ -28,6 +29,11 @@ const platform = { os: 'linux', architecture: 'amd64' }
 const form: CacheOptions = { ociMediaTypes: true, imageManifest: true, uncompressed: false }
 const never = new AbortController().signal
 
+function stepOf(parent: ImageRecord | undefined, createdBy: string): Step {
+  const line = { classic: createdBy, words: createdBy, inputs: {} }
+  return { parent, line, buildKit: false, config: { Env: ['A=b'] }, author: undefined, platform }
+}
+
 /** The image of a step, with a file if it has content. */
 function makeStep(
   host: RegistryHost,
@@ -42,7 +48,7 @@ function makeStep(
       ...(content !== undefined && { layer: Readable.from([tarOf({ name: 'file', content })]) }),
       config: { Env: ['A=b'] },
       platform,
-      step: { created_by: createdBy },
+      step: historyEntry(stepOf(parent, createdBy)),
       names: [],
     },
     never,
@@ -77,15 +83,7 @@ describe('caches of other builds', () => {
     const cache = new StepCache(other.store, undefined, [], undefined, remote)
     const images: ImageRecord[] = []
     for (const createdBy of lines) {
-      const wanted: Step = {
-        parent: images.at(-1),
-        line: { key: createdBy, words: createdBy },
-        buildKit: false,
-        config: { Env: ['A=b'] },
-        author: undefined,
-        platform,
-      }
-      const found = await cache.find(wanted, never)
+      const found = await cache.find(stepOf(images.at(-1), createdBy), never)
       if (!found) break
       images.push(found)
     }

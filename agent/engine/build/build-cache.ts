@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { chmodSync, chownSync, existsSync, mkdirSync, renameSync } from 'node:fs'
+import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, renameSync } from 'node:fs'
 import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { rfc3339, type Clock } from '#base/clock.js'
@@ -19,6 +19,8 @@ interface CacheRecord {
   createdMs: number
   lastUsedMs: number
   usageCount: number
+  /** How often a cache mount was emptied. Each time it gets another directory, because a RUN may still use the last. */
+  generation?: number
   /** Present for downloads. */
   download?: { url: string; digest: string; bytes: number; etag?: string; lastModified?: string; fileName?: string }
 }
@@ -90,19 +92,30 @@ export class BuildCache {
       unlock?.()
     })
     try {
-      const path = join(this.folder, id, 'files')
+      const name = `files${this.records.get(id)?.generation ?? ''}`
+      const path = join(this.folder, id, name)
       const fresh = !existsSync(path)
       if (fresh) {
         mkdirSync(path, { recursive: true, mode: 0o755 })
         chownSync(path, owner.uid, owner.gid)
         chmodSync(path, owner.mode)
       }
-      await this.touch(id, 'exec.cachemount', `cached mount ${key}`)
+      const unusedNames =
+        this.users.get(id) === 1 ? readdirSync(join(this.folder, id)).filter((one) => one !== name) : []
+      await this.touch(id, 'exec.cachemount', mountDescription(key))
+      for (const one of unusedNames) await removeTree(join(this.folder, id, one))
       return { path, fresh, release }
     } catch (thrown) {
       release()
       throw thrown
     }
+  }
+
+  /** Makes a cache mount and its private copies empty for their next users. Current users keep their files. */
+  async emptyMount(key: string): Promise<void> {
+    const records = [...this.records.values()].filter(({ description }) => description === mountDescription(key))
+    for (const record of records) record.generation = (record.generation ?? 0) + 1
+    await Promise.all(records.map((record) => this.bucket.put(record.id, record)))
   }
 
   /** The last download from a URL. */
@@ -197,6 +210,7 @@ export class BuildCache {
       createdMs: known?.createdMs ?? nowMs,
       lastUsedMs: nowMs,
       usageCount: (known?.usageCount ?? 0) + 1,
+      ...(known?.generation !== undefined && { generation: known.generation }),
       ...(download && { download }),
     }
     this.records.set(id, record)
@@ -240,6 +254,10 @@ export class BuildCache {
   temporary(): string {
     return join(this.folder, `moving-${this.ids.hexId().slice(0, 16)}`)
   }
+}
+
+function mountDescription(key: string): string {
+  return `cached mount ${key}`
 }
 
 function idOf(key: string): string {

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { digestOf, isDigest, MediaType, type Descriptor, type Digest, type Platform } from '../image/descriptor.js'
+import { digestOf, isDigest, MediaType, type Descriptor, type Digest } from '../image/descriptor.js'
 import type { ImageLayer, ImageRecord } from '../image/image-record.js'
 import { topChain } from '../image/image-store.js'
 import { isIndex, isObject, parseIndex, parseManifest, parseObject } from '../image/manifest.js'
@@ -37,18 +37,9 @@ export interface CacheManifest {
   layers: readonly Descriptor[]
 }
 
-/**
- * Identifies a step on any host: by the files that it starts with, the settings that a command can see, and the line of
- * its history, which has the digests of copied files.
- */
-export function stepKey(
-  parent: Pick<ImageRecord, 'config'> | undefined,
-  createdBy: string,
-  { os, architecture }: Platform,
-): Digest {
-  const { Env = [], User = '', WorkingDir = '' } = parent?.config.config ?? {}
-  const below = parent && topChain(parent as ImageRecord)
-  return digestOf(JSON.stringify(['skep.step.v1', os, architecture, below ?? '', Env, User, WorkingDir, createdBy]))
+/** Identifies a step in an exported cache: by the files that it starts with, and its `stepKey`. */
+export function recordKey(parent: ImageRecord | undefined, key: string): Digest {
+  return digestOf(JSON.stringify([(parent && topChain(parent)) ?? '', key]))
 }
 
 /**

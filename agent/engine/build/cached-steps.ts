@@ -2,7 +2,7 @@ import type { ImageRecord } from '../image/image-record.js'
 import type { ImageStore } from '../image/image-store.js'
 import { documentBytesMax } from '../image/manifest.js'
 import { addVariant } from './image-variant.js'
-import { stepKey, withInlineSteps, type CachedStep } from './cache-config.js'
+import { recordKey, withInlineSteps, type CachedStep } from './cache-config.js'
 import { lastStepKey } from './step-line.js'
 
 /** The steps that led to these images on this host, the first ones first. */
@@ -16,7 +16,7 @@ export function cachedSteps(store: Pick<ImageStore, 'byId'>, images: readonly Im
       const key = lastStepKey(at, parent)
       // An image without a parent was pulled, or its only step began from nothing.
       if (key !== undefined && at.layers.length > 0 && (parent || (at.parent === undefined && history.length === 1)))
-        own.unshift({ key: stepKey(parent, key, at.config), layers: at.layers, createdAt: created })
+        own.unshift({ key: recordKey(parent, key), layers: at.layers, createdAt: created })
       at = parent
     }
     for (const step of own) steps.set(step.key, step)

@@ -178,9 +178,14 @@ export class ContextIndex {
       if (!found) continue
       const todo: { node: Node; name: ByteString }[] = [{ node: found.node, name: '' }]
       // A folder's own name does not matter, because its content is copied.
-      if (!found.node.children) hash.update(`${path.split('/').at(-1) ?? ''}\0`, 'latin1')
+      if (!found.node.children)
+        hash.update(`${path.split('/').findLast((part) => part !== '' && part !== '.')}\0`, 'latin1')
+      /** The first names of files with several. */
+      const linked = new Map<Node, ByteString>()
       for (let at = todo.pop(); at; at = todo.pop()) {
-        hash.update(`${at.name}\0${at.node.key}\0`, 'latin1')
+        const first = linked.get(at.node)
+        if (at.node.linked && first === undefined) linked.set(at.node, at.name)
+        hash.update(`${at.name}\0${first === undefined ? at.node.key : `link to ${first}`}\0`, 'latin1')
         for (const name of [...(at.node.children?.keys() ?? [])].sort().reverse()) {
           const below = at.name === '' ? name : `${at.name}/${name}`
           if (!skip?.(below)) todo.push({ node: at.node.children?.get(name) as Node, name: below })
@@ -301,7 +306,7 @@ function isDevice({ type }: TarEntry): boolean {
 function keyOf(entry: TarEntry, contentDigest: string): string {
   const xattrs = [...entry.xattrs].map(([name, value]) => `${name}=${value.toString('base64')}`).sort()
   const device = isDevice(entry) ? `${entry.device.major}:${entry.device.minor}` : ''
-  return [entry.type, entry.mode.toString(8), entry.linkName, device, contentDigest, ...xattrs].join('|')
+  return JSON.stringify([entry.type, entry.mode, entry.linkName, device, contentDigest, ...xattrs])
 }
 
 /** As where files are unpacked: the root is that of the context, also for absolute names. */

@@ -70,23 +70,14 @@ async function copy(stage: StageBuilder, instruction: Instruction): Promise<void
   const described = []
   for (const { source, patterns } of items)
     described.push(await source.describe(patterns, { keepParents, excludes: excluded }))
-  const only = described.length === 1 ? described[0] : undefined
-  const shownFlags = [...flags]
-    .filter(([name]) => name === 'chown' || name === 'chmod')
-    .map(([name, value]) => `--${name}=${value} `)
-    .join('')
-  const digests = only
-    ? `${only.kind}:${only.digest}`
-    : described.map(({ kind, digest }) => `${kind}:${digest}`).join(' ')
-  const unpack = flags.get('unpack')
-  const unpackKey = unpack === undefined ? '' : unpack === 'true' ? ' (unpacked)' : ' (not unpacked)'
+  const shownFlags = [...(chown === '' ? [] : [`--chown=${chown}`]), ...(chmod === '' ? [] : [`--chmod=${chmod}`])]
+  const digests = described.map(({ kind, digest }) => `${kind}:${digest}`)
   // BuildKit lists here-documents after the files.
   const isDocument = (word: string): boolean => isHeredocMark(word) && instruction.heredocs.length > 0
   const words = [
     keyword,
     ...(keepParents ? ['--parents'] : []),
-    ...(chown === '' ? [] : [`--chown=${chown}`]),
-    ...(chmod === '' ? [] : [`--chmod=${chmod}`]),
+    ...shownFlags,
     ...expanded.filter((word) => !isDocument(word)),
     ...(expanded.some(isDocument) ? instruction.heredocs.map(({ name }) => `<<${name}`) : []),
     targetWord,
@@ -94,10 +85,12 @@ async function copy(stage: StageBuilder, instruction: Instruction): Promise<void
   // As in BuildKit, a linked layer is made without the files below, and replaces links and files that are in its way.
   // Names of owners and modes such as `u+x` need these files.
   const linked = flags.get('link') === 'true' && chmod === '' && /^\d*(:\d*)?$/.test(chown)
-  const linkKey = linked ? ' (linked)' : ''
+  const several = expanded.length > 1
+  const sources = items.map(({ source, unpack }) => ({ unpack, keepsOwners: source.keepsOwners }))
   const line = {
-    key: `/bin/sh -c #(nop) ${keyword} ${shownFlags}${digests} in ${target} ${unpackKey}${linkKey}`,
+    classic: `/bin/sh -c #(nop) ${[keyword, ...shownFlags, ...digests].join(' ')} in ${target} `,
     words: `${words.join(' ')} # buildkit`,
+    inputs: { digests, sources, target, chown, chmod, keepParents, excluded, several, linked },
   }
   if (await stage.useCached(line)) return
   await stage.withFiles({ linked }, async (root, upper, key) => {
@@ -117,7 +110,7 @@ async function copy(stage: StageBuilder, instruction: Instruction): Promise<void
         owner,
         unpack,
         excludes: excluded,
-        several: expanded.length > 1,
+        several,
         ownerGiven: chown !== '',
         keepOwners: chown === '' && source.keepsOwners,
         ...(chmod !== '' && { chmod }),
@@ -206,13 +199,10 @@ async function itemsOf(
       )
       if (checksum !== undefined && !commit.startsWith(stage.expand(checksum)))
         throw invalid(`digest mismatch: ${word} is at commit ${commit}, expected ${checksum}`)
+      // The directory `.git` has the address of the repository and the name of the branch.
+      const content = [commit, git.submodules !== false, keepGitDir && word]
       items.push({
-        source: new FolderSource(
-          folder,
-          around.deps.files,
-          around.signal,
-          `${commit}${keepGitDir ? ' with .git' : ''}${git.submodules === false ? ' without submodules' : ''}`,
-        ),
+        source: new FolderSource(folder, around.deps.files, around.signal, JSON.stringify(content)),
         patterns: [git.folder === '' ? '/' : git.folder],
         unpack: false,
       })

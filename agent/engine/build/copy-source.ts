@@ -1,4 +1,3 @@
-import { basename } from 'node:path'
 import { invalid } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { ImageRecord } from '../image/image-record.js'
@@ -184,7 +183,7 @@ export class FolderSource implements CopySource {
     private readonly folder: string,
     private readonly files: BuildFiles,
     private readonly signal: AbortSignal,
-    /** The digest, if the content has a known one, such as a commit. */
+    /** Identifies the content if that is known, as by a commit. */
     private readonly digest?: string,
   ) {}
 
@@ -196,7 +195,7 @@ export class FolderSource implements CopySource {
       return this.files.describe({ from: this.folder, patterns, keepParents, excludes }, this.signal)
     return {
       kind: 'dir',
-      digest: keyed(this.digest, [...wordsOf(excludes), ...patterns.map((pattern) => basename(pattern))]),
+      digest: keyed(this.digest, [JSON.stringify({ patterns, excludes, keepParents })]),
     }
   }
 

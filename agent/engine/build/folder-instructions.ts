@@ -11,11 +11,12 @@ export async function workingFolderInstruction(stage: StageBuilder, given: strin
   // BuildKit keeps an absolute path as it is written.
   const written = stage.isBuildKit && given.startsWith('/') ? given : folder
   stage.config.WorkingDir = written
-  const line = { key: `/bin/sh -c #(nop) WORKDIR ${folder}`, words: `WORKDIR ${written}` }
-  if (written === '/') return stage.commit(line)
-  if (await stage.useCached(line)) return
   const { User: user = '' } = stage.config
   const { epochMs } = stage.around.args
+  const inputs = { folder, user, epochMs }
+  const line = { classic: `/bin/sh -c #(nop) WORKDIR ${folder}`, words: `WORKDIR ${written}`, inputs }
+  if (written === '/') return stage.commit(line)
+  if (await stage.useCached(line)) return
   await stage.commitChanged(line, (root) => {
     const made = makeFolder(resolveInRoot(root, folder), ownerIn(root, user), epochMs)
     if (!made) throw invalid(`Cannot mkdir: ${folder} is not a directory`)

@@ -3,6 +3,7 @@ import { StringDecoder } from 'node:string_decoder'
 import type { Engine } from '../containers/engine.js'
 import type { Emit } from './build-options.js'
 import { stepEvent } from './stage-steps.js'
+import type { HostConfig } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 
 /**
@@ -45,4 +46,11 @@ export async function runToEnd(engine: Engine, containerId: string, emit: Emit, 
 export function createRequest({ Cmd, ...given }: CreateRequest): CreateRequest {
   const command = Cmd && Cmd.length > 0 ? { Cmd, Entrypoint: [''] } : {}
   return { ...given, ...command, Healthcheck: { Test: ['NONE'] } }
+}
+
+/** The options of a build that decide what a command finds, for its key. Limits of CPU and memory do not count. */
+export function hostInputs({ NetworkMode, ExtraHosts, Ulimits, ShmSize, SecurityOpt }: HostConfig): object {
+  const network = NetworkMode === 'default' ? undefined : NetworkMode
+  const ulimits = Ulimits?.map(({ Name, Soft, Hard }) => [Name, Soft, Hard])
+  return { network, ulimits, ExtraHosts, ShmSize, SecurityOpt }
 }

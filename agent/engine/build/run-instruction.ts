@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { invalid } from '#base/errors.js'
 import { BuildCommandError } from '#model/dockerfile-error.js'
 import { mountPoints } from '../containers/files/mount-points.js'
@@ -9,8 +8,8 @@ import type { Instruction } from './dockerfile.js'
 import { parseRunMount } from './mount-options.js'
 import { makeFoldersAbove, missingPlaces, removeEmptyPlaces } from './mount-places.js'
 import { devicesFor, parseRunDevice, type RunDevice } from './run-devices.js'
-import { createRequest, runToEnd } from './run-command.js'
-import { mountsKey, RunMounts } from './run-mounts.js'
+import { createRequest, hostInputs, runToEnd } from './run-command.js'
+import { mountInputs, RunMounts } from './run-mounts.js'
 import type { StageBuilder } from './stage-builder.js'
 import type { StepLine } from './step-line.js'
 
@@ -45,18 +44,22 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
   const proxyEnv = proxies
     .filter(([name]) => !stage.config.Env?.some((one) => one.startsWith(`${name}=`)))
     .map(([name, value]) => `${name}=${value}`)
-  const key = await mountsKey(mounts, (from) => around.sourceOf(from))
-  const notes = [
-    ...(key === '' ? [] : [`mounts=${key}`]),
-    ...(network === undefined || network === 'default' ? [] : [`network=${network}`]),
-    ...devices.map(({ name }) => `device=${name}`),
-    ...scripts.map(({ content }) => `script=${createHash('sha256').update(content).digest('hex').slice(0, 12)}`),
-  ]
+  const networkMode = network !== undefined && network !== 'default' && { NetworkMode: network }
+  const { Entrypoint, Cmd } = image.config.config ?? {}
+  const inputs = {
+    // Without words, the image's own command runs.
+    command: words.length > 0 ? words : { Entrypoint, Cmd },
+    args: prefix,
+    scripts: scripts.map(({ name, content }) => [name, content]),
+    mounts: await mountInputs(mounts, (from) => around.sourceOf(from)),
+    devices,
+    host: hostInputs({ ...options.hostConfig, ...networkMode }),
+  }
   const withArgs = (args: readonly string[]): string =>
     [...(args.length > 0 ? [`|${args.length}`, ...args] : []), ...words].join(' ')
-  const command = withArgs(prefix)
   const line = {
-    key: notes.length > 0 ? `${command} # ${notes.join(' ')}` : command,
+    classic: withArgs(prefix),
+    inputs,
     words: `RUN ${withArgs(stage.args.names().map((name) => `${name}=${stage.lookUp(name) ?? ''}`))} # buildkit`,
   }
   if (await stage.useCached(line)) return
@@ -69,6 +72,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
     sourceOf: (from: string | undefined) => around.sourceOf(from),
     session: around.session,
     users,
+    emptiedMounts: options.noCache ? around.shared.emptiedMounts : undefined,
     signal,
   }
   const prepared = await RunMounts.prepare(mounts, scripts, surroundings)
@@ -78,7 +82,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
   const hostConfig = {
     ...options.hostConfig,
     ...(found.length > 0 && { DeviceRequests: [{ Driver: 'cdi', DeviceIDs: found }] }),
-    ...(network !== undefined && network !== 'default' && { NetworkMode: network }),
+    ...networkMode,
     ...(prepared.mounts.length > 0 && { Mounts: prepared.mounts }),
   }
   // Its record may have been pruned, but its content is still there.
@@ -128,7 +132,7 @@ export async function leaveContainer({ around, image, config }: StageBuilder, li
   if (!image) return
   const { engine } = around.deps
   const { Labels = {}, Env = [] } = config
-  const Cmd = ['/bin/sh', '-c', line.key.replace('/bin/sh -c ', '')]
+  const Cmd = ['/bin/sh', '-c', line.classic.replace('/bin/sh -c ', '')]
   const request = createRequest({ Image: image.id, Cmd, Labels, Env, HostConfig: around.options.hostConfig })
   const { Id: id = '' } = await engine.create(undefined, request, undefined, {
     temporary: true,

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { chmodSync, chownSync, existsSync, mkdirSync, rmdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
@@ -12,6 +11,7 @@ import { serveAgent } from './agent-socket.js'
 import type { BuildCache, CacheFolder } from './build-cache.js'
 import type { CopySource } from './copy-source.js'
 import { mountDiscarding } from './discarded-changes.js'
+import { literalPattern } from './glob.js'
 import type { Heredoc } from './logical-lines.js'
 import { sshTarget, type RunMount } from './mount-options.js'
 import type { BuildSession } from './session.js'
@@ -31,23 +31,29 @@ export interface MountSurroundings {
   session: (() => Promise<BuildSession>) | undefined
   /** The users of the container on the host, unless they are the same. The caller disposes of them. */
   users: FileUsers | undefined
+  /** Set for a RUN that ignores the cache: the cache mounts that its build has emptied, which happens once to each. */
+  emptiedMounts?: Set<string> | undefined
   signal: AbortSignal
 }
 
-/**
- * The words that distinguish RUNs with mounts in the cache: what is mounted, but never a secret's content. '' without
- * mounts.
- */
-export async function mountsKey(mounts: readonly RunMount[], sourceOf: MountSurroundings['sourceOf']): Promise<string> {
-  if (mounts.length === 0) return ''
-  const hash = createHash('sha256')
-  for (const one of mounts) {
-    const { type, target, id, sharing, readOnly, uid, gid, mode, env, sizeBytes } = one
-    hash.update(JSON.stringify([type, target, id, sharing, readOnly, uid, gid, mode, env, sizeBytes, one.source]))
-    if (type === 'bind')
-      hash.update((await (await sourceOf(one.from)).describe([one.source === '' ? '/' : one.source])).digest)
-  }
-  return hash.digest('hex').slice(0, 12)
+/** What the mounts add to the key of a RUN: their options and their sources' files, but never a secret's content. */
+export async function mountInputs(
+  mounts: readonly RunMount[],
+  sourceOf: MountSurroundings['sourceOf'],
+): Promise<object[]> {
+  const inputs = []
+  // The name of a stage does not matter.
+  for (const one of mounts) inputs.push({ ...one, from: await sourceDigest(one, sourceOf) })
+  return inputs
+}
+
+/** The digest of the files that a mount shows or that a cache mount starts with. Undefined if there are none. */
+async function sourceDigest(
+  { type, from, source }: RunMount,
+  sourceOf: MountSurroundings['sourceOf'],
+): Promise<string | undefined> {
+  if (type !== 'bind' && (type !== 'cache' || from === undefined)) return undefined
+  return (await (await sourceOf(from)).describe([literalPattern(source || '/')])).digest
 }
 
 /** The mounts of one RUN, until disposed. */
@@ -58,7 +64,7 @@ export class RunMounts implements AsyncDisposable {
   /** Variables that are not secret. */
   readonly env: string[] = []
   private readonly undo: (() => unknown)[] = []
-  private readonly folders = new Map<string, CacheFolder>()
+  private readonly folders = new Map<RunMount, CacheFolder>()
   private secretsFolder: string | undefined
   private secretBytes = 0
   private count = 0
@@ -110,23 +116,32 @@ export class RunMounts implements AsyncDisposable {
 
   /** Each folder once, in a fixed order, so that two RUNs with the same locks never wait for each other. */
   private async takeFolders(mounts: readonly RunMount[]): Promise<void> {
-    const wanted = new Map(mounts.filter(({ type }) => type === 'cache').map((one) => [cacheKey(one), one]))
-    for (const [key, one] of [...wanted].sort(([a], [b]) => (a < b ? -1 : 1))) {
-      const folder = await this.around.cache.acquire(key, one.sharing, ownerOf(one), this.around.signal)
+    const { cache, sourceOf, emptiedMounts, signal } = this.around
+    const wanted: { key: string; one: RunMount }[] = []
+    for (const one of mounts)
+      if (one.type === 'cache') wanted.push({ key: cacheKey(one, await sourceDigest(one, sourceOf)), one })
+    const taken = new Map<string, CacheFolder>()
+    for (const { key, one } of wanted.sort((a, b) => (a.key < b.key ? -1 : 1))) {
+      if (emptiedMounts && !emptiedMounts.has(key)) {
+        emptiedMounts.add(key)
+        await cache.emptyMount(key)
+      }
+      const folder = taken.get(key) ?? (await cache.acquire(key, one.sharing, ownerOf(one), signal))
       this.undo.push(() => folder.release())
-      this.folders.set(key, folder)
+      taken.set(key, folder)
+      this.folders.set(one, folder)
     }
   }
 
   private async cache(wanted: RunMount): Promise<void> {
     const { signal } = this.around
-    const folder = must(this.folders.get(cacheKey(wanted)), 'cache folders are taken first')
+    const folder = must(this.folders.get(wanted), 'cache folders are taken first')
     if (folder.fresh && wanted.from !== undefined) {
       const source = await this.around.sourceOf(wanted.from)
       await using held = await source.hold()
       const { uid, gid } = wanted
       using root = HeldFolder.open(held.root)
-      const sources = findSources({ root, covers: new Map() }, [wanted.source === '' ? '/' : wanted.source])
+      const sources = findSources({ root, covers: new Map() }, [literalPattern(wanted.source || '/')])
       try {
         await copySources(
           folder.path,
@@ -230,10 +245,14 @@ export class RunMounts implements AsyncDisposable {
   }
 }
 
-/** As in BuildKit, caches with the same id and different owners or modes are separate: each user can write to its own. */
-function cacheKey(wanted: RunMount): string {
+/**
+ * As in BuildKit, caches with the same id are separate if their owners or modes differ, so that each user can write to
+ * its own, or if they start with other files.
+ */
+function cacheKey(wanted: RunMount, filesDigest: string | undefined): string {
   const { uid, gid, mode } = ownerOf(wanted)
-  return uid === 0 && gid === 0 && mode === 0o755 ? wanted.id : `${wanted.id} ${uid}:${gid} ${mode.toString(8)}`
+  const owner = uid === 0 && gid === 0 && mode === 0o755 ? '' : ` ${uid}:${gid} ${mode.toString(8)}`
+  return `${wanted.id}${owner}${filesDigest === undefined ? '' : ` from ${filesDigest}`}`
 }
 
 function ownerOf({ uid, gid, mode = 0o755 }: RunMount): { uid: number; gid: number; mode: number } {

@@ -14,6 +14,9 @@ export interface StepClaim {
 export class SharedSteps {
   private readonly steps = new Map<string, Promise<ImageRecord | undefined>>()
 
+  /** `emptiedMounts` has the keys of the cache mounts that the build has emptied. */
+  constructor(readonly emptiedMounts: Set<string> = new Set()) {}
+
   /** Waits while another stage is at the step. Returns its image, or a claim for the caller to carry it out. */
   async begin(key: string): Promise<ImageRecord | StepClaim> {
     for (let step = this.steps.get(key); step; step = this.steps.get(key)) {

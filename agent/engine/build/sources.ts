@@ -10,7 +10,7 @@ import { TarReader } from '../snapshot/tar/reader.js'
 import { tarEntry } from '#base/tar/writer.js'
 import { TimeSlice } from '../kernel/time-slice.js'
 import { SharedTree } from '../snapshot/tree-paths.js'
-import { TreeWriter, WhiteoutMode } from '../snapshot/tree-writer.js'
+import { isRootEntry, TreeWriter, WhiteoutMode } from '../snapshot/tree-writer.js'
 import { copyAttributes, copyTarget, lookUp, parentMode } from './copy-target.js'
 import { isPattern, matchingPaths, mayMatchNothing } from './glob.js'
 import type { Owner } from './owner.js'
@@ -129,7 +129,10 @@ export async function hashSources(
   for (const { tree, place, name, parents } of sources) {
     const reader = new TarReader(packPlace(tree, place, place.folder ? '' : name, skip))
     const shown = parents?.map(({ name: folder, mode, uid, gid }) => [folder, mode, ...(owners ? [uid, gid] : [])])
-    hash.update(JSON.stringify(shown ?? ''))
+    // The archive lacks the directory itself, which `--parents` copies and a mount shows.
+    const { mode: ownMode, uid: ownUid, gid: ownGid } = place.stat
+    const own = [ownMode, ...(owners ? [ownUid, ownGid] : [])].map(Number)
+    hash.update(JSON.stringify({ own, parents: shown && [...shown, name] }))
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
       signal.throwIfAborted()
       const xattrs = [...entry.xattrs].map(([key, value]) => [key, value.toString('base64')])
@@ -272,9 +275,11 @@ async function addAll(
   try {
     for (let entry = first; entry; entry = await reader.next()) {
       signal.throwIfAborted()
+      // As in Docker, the entry `./` of an archive leaves the target's owner and mode alone.
+      if (isRootEntry(entry)) continue
       entry.name = inside(entry.name)
       if (entry.type === TarType.link) entry.linkName = inside(entry.linkName)
-      if (entry.name !== '') await writer.add(change(entry), read)
+      await writer.add(change(entry), read)
     }
   } catch (thrown) {
     if (thrown instanceof TarError) throw invalid(thrown.message, thrown)

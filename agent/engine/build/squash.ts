@@ -3,6 +3,7 @@ import { makeImage } from '../image/image-make.js'
 import type { ImageRecord } from '../image/image-record.js'
 import { topChain } from '../image/image-store.js'
 import { packChanges } from '../image/layer-packer.js'
+import type { HistoryEntry } from '../image/manifest.js'
 import type { BuildDeps } from './build-options.js'
 
 /**
@@ -33,7 +34,9 @@ export async function squash(
       signal,
     )
     const known = base?.config.history?.length ?? 0
-    const history = (image.config.history ?? []).map((one, n) => (n < known ? one : { ...one, empty_layer: true }))
+    // Without their layers, the steps must not count as cached for `--cache-from`.
+    const merged = ({ 'skep.step': _key, ...entry }: HistoryEntry): HistoryEntry => ({ ...entry, empty_layer: true })
+    const history = (image.config.history ?? []).map((one, n) => (n < known ? one : merged(one)))
     const parent: ImageRecord = {
       ...(base ?? image),
       layers: image.layers.slice(0, below),

@@ -26,7 +26,7 @@ import type { BuildSession } from './session.js'
 import type { SharedSteps, StepClaim } from './shared-steps.js'
 import { stepEvent } from './stage-steps.js'
 import type { StepCache } from './step-cache.js'
-import { healthWords, historyLine, settingStep, type StepLine } from './step-line.js'
+import { healthWords, historyEntry, settingStep, type Step, type StepLine } from './step-line.js'
 import { addUnpackedLayer, lacksArchives } from './unpacked-steps.js'
 import { resetFields, unsetSettings } from './unset-settings.js'
 import { expand, parsePairs, splitWords, type LookUp } from '../image/words.js'
@@ -338,11 +338,10 @@ export class StageBuilder {
     }
   }
 
-  /** Continues with the image of this step that another stage has made, or that is cached. */
-  async useCached(line: StepLine): Promise<boolean> {
-    const { options, emit, cache, shared, platform, signal } = this.around
-    const { architecture, os, variant } = this.image?.config ?? platform
-    const step = {
+  /** The step that this line is on top of the current image. */
+  stepOf(line: StepLine): Step {
+    const { architecture, os, variant } = this.image?.config ?? this.around.platform
+    return {
       parent: this.image,
       line,
       buildKit: this.isBuildKit,
@@ -350,6 +349,12 @@ export class StageBuilder {
       author: this.author,
       platform: { architecture, os, ...(variant !== undefined && { variant }) },
     }
+  }
+
+  /** Continues with the image of this step that another stage has made, or that is cached. */
+  async useCached(line: StepLine): Promise<boolean> {
+    const { options, emit, cache, shared, signal } = this.around
+    const step = this.stepOf(line)
     const key = JSON.stringify({ ...step, parent: step.parent?.id })
     let found: ImageRecord | undefined
     if (this.claim?.key !== key) {
@@ -381,7 +386,7 @@ export class StageBuilder {
         keepsEmptyLayer: this.isBuildKit,
         config: structuredClone(this.config),
         platform: this.image?.config ?? platform,
-        step: historyLine(line, this.isBuildKit),
+        step: historyEntry(this.stepOf(line)),
         names: [],
         saveLater: true,
         ...(this.author !== undefined && { author: this.author }),

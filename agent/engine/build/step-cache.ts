@@ -1,27 +1,15 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { ImageConfig } from '#model/engine-api/image.js'
-import type { Digest, Platform } from '../image/descriptor.js'
+import type { Digest } from '../image/descriptor.js'
 import { makeImage } from '../image/image-make.js'
 import type { ImageLayer, ImageRecord } from '../image/image-record.js'
 import { topChain, type ImageStore } from '../image/image-store.js'
 import type { HistoryEntry } from '../image/manifest.js'
 import type { BuildArgs } from './build-args.js'
-import { stepKey } from './cache-config.js'
+import { recordKey } from './cache-config.js'
 import type { RemoteCaches } from './remote-caches.js'
-import { historyLine, keyOf, type StepLine } from './step-line.js'
+import { buildKitComment, historyEntry, keyOf, stepKey, type Step } from './step-line.js'
 import { lacksArchives } from './unpacked-steps.js'
-
-/** A step on top of an image. */
-export interface Step {
-  parent: ImageRecord | undefined
-  line: StepLine
-  /** Whether the history has BuildKit's words. */
-  buildKit: boolean
-  /** The configuration after the step. */
-  config: ImageConfig
-  author: string | undefined
-  platform: Platform
-}
 
 /** A step's image is added right after its time was taken. */
 const stepMsMax = 60_000
@@ -67,21 +55,22 @@ export class StepCache {
   }
 
   /** Newest first. */
-  private local({ parent, line, buildKit, config, author }: Step): ImageRecord[] {
+  private local(step: Step): ImageRecord[] {
+    const { parent, config, author } = step
     const { store } = this
     const depth = (parent?.config.history?.length ?? 0) + 1
     const candidates = parent
       ? store.childrenOf(parent.id)
       : store.list().filter((record) => record.parent === undefined)
     const wanted = plain(config)
-    const { created_by: words, comment } = historyLine(line, buildKit)
+    const { created_by: words, comment, 'skep.step': key } = historyEntry(step)
     return candidates
       .filter((one) => {
         const last = one.config.history?.at(-1)
         return (
           one.config.history?.length === depth &&
           last !== undefined &&
-          keyOf(last) === line.key &&
+          keyOf(last) === key &&
           last.created_by === words &&
           last.comment === comment &&
           one.config.author === author
@@ -100,12 +89,14 @@ export class StepCache {
   }
 
   /** Images of the same step whose history has the words of the other builder. */
-  private inOtherWords({ parent, line, buildKit }: Step): ImageRecord[] {
+  private inOtherWords(step: Step): ImageRecord[] {
+    const { parent, buildKit } = step
+    const key = stepKey(step)
     const depth = (parent?.config.history?.length ?? 0) + 1
     return this.store.list().filter((image) => {
       const { history } = image.config
       const last = history?.length === depth && !lacksArchives(image) ? history.at(-1) : undefined
-      return last !== undefined && (last['skep.step'] !== undefined) !== buildKit && keyOf(last) === line.key
+      return keyOf(last) === key && (last?.comment === buildKitComment) !== buildKit
     })
   }
 
@@ -115,17 +106,20 @@ export class StepCache {
     sources: readonly ImageRecord[],
     signal: AbortSignal,
   ): Promise<ImageRecord | undefined> {
-    const { parent, line: wanted } = step
+    const { parent } = step
+    const key = stepKey(step)
     const history = parent?.config.history ?? []
     const below = parent?.layers ?? []
     for (const source of sources) {
       const lines = source.config.history ?? []
       const line = lines[history.length]
-      if (!line || keyOf(line) !== wanted.key) continue
+      if (!line || keyOf(line) !== key) continue
       if (!history.every((one, n) => sameStep(one, lines[n]))) continue
       if (!below.every((layer, n) => layer.diffId === source.layers[n]?.diffId)) continue
+      // A base image may have layers without a line, so the step's layer is counted from the top.
+      const layersFromHere = lines.slice(history.length).filter((one) => !one.empty_layer).length
+      if (below.length + layersFromHere !== source.layers.length) continue
       const layer = line.empty_layer ? undefined : source.layers[below.length]
-      if (!line.empty_layer && !layer) continue
       const layers = below.length + (layer ? 1 : 0)
       const present = this.local(step).find(
         (one) =>
@@ -140,19 +134,19 @@ export class StepCache {
   }
 
   private async downloaded(step: Step, signal: AbortSignal): Promise<ImageRecord | undefined> {
-    const { parent, line, platform } = step
-    using found = await this.remote?.restore(parent, () => stepKey(parent, line.key, platform), signal)
+    const { parent } = step
+    using found = await this.remote?.restore(parent, () => recordKey(parent, stepKey(step)), signal)
     return found && this.make(step, found.layer, signal)
   }
 
   /** Creates the image of a step from a layer that exists. */
   private make(step: Step, layer: ImageLayer | undefined, signal: AbortSignal): Promise<ImageRecord> {
-    const { parent, line, buildKit, config, author, platform } = step
+    const { parent, config, author, platform } = step
     const { epochMs } = this.args
     const image = {
       config: structuredClone(config),
       platform,
-      step: historyLine(line, buildKit),
+      step: historyEntry(step),
       names: [],
       saveLater: true,
       ...(parent && { parent }),

@@ -29,7 +29,9 @@ export function createdMs(record: ImageRecord): number {
 
 /** Whether BuildKit's users know this step of a build only as cache. The classic builder lists its steps as images. */
 export function isBuildKitStep({ config }: ImageRecord): boolean {
-  return config.history?.at(-1)?.['skep.step'] !== undefined
+  const last = config.history?.at(-1)
+  // The classic builder's lines have no comment.
+  return last?.['skep.step'] !== undefined && last.comment !== undefined
 }
 
 /** The size of the files in all layers of these images. */

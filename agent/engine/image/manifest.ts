@@ -43,10 +43,7 @@ export interface HistoryEntry {
   author?: string
   comment?: string
   empty_layer?: boolean
-  /**
-   * Identifies a build step whose line does not: the line of Docker's classic builder, with the digests of copied files.
-   * Other hosts find cached steps by it.
-   */
+  /** The key of a build step in the cache (`stepKey`). Other hosts find cached steps by it. */
   'skep.step'?: string
 }
 

@@ -45,6 +45,7 @@ export async function commandStep(
   using users = idMapping && (await createUserNamespace(idMapping, engine.context.paths.execRoot))
   await using prepared = await RunMounts.prepare(mounts, [], {
     ...{ cache: deps.cache, folder: around.newFolder(), session: around.session, users, signal },
+    emptiedMounts: options.noCache ? around.shared.emptiedMounts : undefined,
     sourceOf: (from) => around.sourceOf(from),
   })
   const keys = new Map<ResultMount, string>()
@@ -125,7 +126,7 @@ export async function commandStep(
 
 /** Several results of one command are separate steps in the cache. */
 export function resultLine(line: StepLine, index: number): StepLine {
-  return index === 0 ? line : { ...line, key: `${line.key} result ${index}` }
+  return { ...line, inputs: { ...line.inputs, result: index } }
 }
 
 const secretMount: GraphMount = {

@@ -16,6 +16,7 @@ import { removeTree } from '#sys/remove-tree.js'
 import { HeldFolder } from '../../snapshot/held-folder.js'
 import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
 import type { BuildFiles } from '../file-work.js'
+import { literalPattern } from '../glob.js'
 import type { Owner } from '../owner.js'
 import { findSources } from '../sources.js'
 
@@ -152,7 +153,7 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
     else
       await files.copy(
         {
-          ...{ ...options, patterns: [literal(one)], keepParents: false },
+          ...{ ...options, patterns: [literalPattern(one)], keepParents: false },
           target: found.isDirectory() && place !== '/' ? `${place}/` : place,
         },
         signal,
@@ -166,9 +167,4 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
 function asPattern(text: string): string {
   const pattern = text.replace(/^\/+/, '')
   return /[*?[]/.test(pattern) ? pattern : pattern.replace(/.$/su, (last) => (last === '\\' ? last : `[${last}]`))
-}
-
-/** A path whose characters mean themselves. */
-function literal(path: string): string {
-  return path.replace(/[*?[\\]/g, '\\$&')
 }

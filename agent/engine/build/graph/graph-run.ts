@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import { lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
@@ -14,11 +13,12 @@ import type { BuildDeps, Emit, RunOptions } from '../build-options.js'
 import { ImageSource, type CopySource } from '../copy-source.js'
 import { ownerIn, type Owner } from '../owner.js'
 import { HeldImages } from '../held-images.js'
+import { hostInputs } from '../run-command.js'
 import { SharedSteps } from '../shared-steps.js'
 import { StageBuilder } from '../stage-builder.js'
 import { laneOutput, stepEvent } from '../stage-steps.js'
 import { StepCache } from '../step-cache.js'
-import { historyLine, type StepLine } from '../step-line.js'
+import { historyEntry, type StepLine } from '../step-line.js'
 import { commandStep, resultLine, type ResultMount } from './command-step.js'
 import { applyChange } from './file-changes.js'
 
@@ -33,6 +33,7 @@ const graphBytesMax = 16 * 1024 * 1024
 export class GraphRun {
   private readonly done = new Map<number, Promise<Files[]>>()
   private readonly args: BuildArgs
+  private readonly emptiedMounts = new Set<string>()
   private folders = 0
   readonly held: HeldImages
 
@@ -195,7 +196,7 @@ export class GraphRun {
         at = action.input
       }
       const stage = this.stage(step, at < 0 ? undefined : inputs[at], inputs, emit)
-      const own = { ...line, key: `${line.key} ${last}` }
+      const own = { ...line, inputs: { ...line.inputs, action: last } }
       if (await stage.useCached(own)) return stage.image
       const others = await Promise.all(
         chain.map(async ({ secondaryInput: other }) => (other < 0 ? undefined : await filesAt(other))),
@@ -237,14 +238,14 @@ export class GraphRun {
     let image = below
     for (const { digest } of from?.layers.slice(first) ?? []) {
       const stage = this.stageOn(image, this.emit)
-      const own = { ...line, key: `${line.key} ${digest}` }
+      const own = { ...line, inputs: { ...line.inputs, layer: digest } }
       if (!(await stage.useCached(own))) {
         const made = await makeImage(
           store,
           {
             ...(image && { parent: image }),
             ...{ layer: store.content.read(digest), config: {}, names: [], platform: from?.config ?? hostPlatform() },
-            step: historyLine(own, true),
+            step: historyEntry(stage.stepOf(own)),
           },
           this.signal,
         )
@@ -278,9 +279,9 @@ export class GraphRun {
     return platform ? parsePlatform(platform) : hostPlatform()
   }
 
-  private lineOf({ digest, name }: GraphStep, inputs: readonly Files[]): StepLine {
-    const hash = createHash('sha256').update(inputs.map((one) => one?.id ?? '').join(' '))
-    return { key: `llb ${digest} on ${hash.digest('hex')}`, words: name }
+  private lineOf({ digest, name, operation }: GraphStep, inputs: readonly Files[]): StepLine {
+    const host = operation.kind === 'command' ? hostInputs(this.options.hostConfig) : undefined
+    return { classic: `llb ${digest}`, words: name, inputs: { images: inputs.map((one) => one?.id ?? ''), host } }
   }
 
   private stage(step: GraphStep, image: Files, inputs: readonly Files[], emit: Emit): StageBuilder {
@@ -294,7 +295,7 @@ export class GraphRun {
       {
         ...{ deps, args, emit, signal, parentArgs: undefined, escape: '\\', platform: this.platform },
         // Each step of a graph runs only once, so there is nothing to share.
-        shared: new SharedSteps(),
+        shared: new SharedSteps(this.emptiedMounts),
         saveSteps: () => undefined,
         options: { ...options, noCache: options.noCache || ignoreCache },
         cache: new StepCache(deps.store, undefined, [], args),

@@ -26,6 +26,31 @@ describe('the build cache', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
+  it('empties a mount and its private copies for good, and leaves their current users the files', async () => {
+    const users = [
+      await cache.acquire('key', 'private', owner, signal),
+      await cache.acquire('key', 'private', owner, signal),
+    ]
+    for (const { path } of users) writeFileSync(join(path, 'broken'), '')
+    await cache.emptyMount('key')
+    const next = await cache.acquire('key', 'shared', owner, signal)
+    assert.deepEqual(
+      [next, ...users].map(({ path }) => readdirSync(path)),
+      [[], ['broken'], ['broken']],
+    )
+    writeFileSync(join(next.path, 'good'), '')
+    cache = await open()
+    const later = [
+      await cache.acquire('key', 'private', owner, signal),
+      await cache.acquire('key', 'private', owner, signal),
+    ]
+    assert.deepEqual(
+      later.map(({ path }) => readdirSync(path)),
+      [['good'], []],
+    )
+    for (const { path } of users) assert.equal(existsSync(path), false)
+  })
+
   it('keeps a mount while a step uses it, and creates a new one for a step that starts during its removal', async () => {
     const first = await cache.acquire('key', 'shared', owner, signal)
     writeFileSync(join(first.path, 'kept'), 'x')

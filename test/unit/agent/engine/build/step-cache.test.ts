@@ -7,7 +7,7 @@ import { seededRng } from '#base/rng.js'
 import { addToManifests } from '#engine/build/attestations.js'
 import { StepCache } from '#engine/build/step-cache.js'
 import { StepImages } from '#engine/build/step-images.js'
-import { historyLine, settingStep, type StepLine } from '#engine/build/step-line.js'
+import { buildKitComment, historyEntry, settingStep, type StepLine } from '#engine/build/step-line.js'
 import { ContentStore } from '#engine/image/content-store.js'
 import { digestOf, MediaType } from '#engine/image/descriptor.js'
 import { makeImage } from '#engine/image/image-make.js'
@@ -40,7 +40,8 @@ describe('the cache of steps', () => {
       store,
       {
         ...(parent && { parent }),
-        ...{ config: {}, platform, step: historyLine(line, buildKit), names: [] },
+        ...{ config: {}, platform, names: [] },
+        step: historyEntry({ parent, line, buildKit, config: {}, author: undefined, platform }),
       },
       never,
     )
@@ -54,15 +55,31 @@ describe('the cache of steps', () => {
       for (const line of lines) {
         const step = { parent: found, line, buildKit, config: {}, author: undefined, platform }
         found = await cache.find(step, never)
-        assert.ok(found, line.key)
+        assert.ok(found, line.classic)
         // The next build finds the same image.
         assert.equal((await cache.find(step, never))?.id, found.id)
       }
       const words = found?.config.history?.map(({ created_by: text }) => text)
-      assert.deepEqual(words, buildKit ? ['ENV A=1', 'EXPOSE [80/tcp]'] : lines.map(({ key }) => key))
+      assert.deepEqual(words, buildKit ? ['ENV A=1', 'EXPOSE [80/tcp]'] : lines.map(({ classic }) => classic))
       const other = { parent: found, line: settingStep('USER 1'), buildKit, config: {}, author: undefined, platform }
       assert.equal(await cache.find(other, never), undefined)
     })
+
+  it('finds no step of 0.1.0, whose keys left out inputs, nor one for another platform', async () => {
+    const [line = settingStep('')] = lines
+    const step = { parent: undefined, line, buildKit: true, config: {}, author: undefined, platform }
+    const entries = [
+      { created_by: line.classic },
+      { created_by: line.words, comment: buildKitComment, 'skep.step': line.classic },
+      historyEntry({ ...step, platform: { ...platform, variant: 'v3' } }),
+    ]
+    const images = []
+    for (const entry of entries)
+      images.push(await makeImage(store, { config: {}, platform, step: entry, names: [] }, never))
+    for (const sources of [undefined, images])
+      for (const buildKit of [true, false])
+        assert.equal(await new StepCache(store, sources).find({ ...step, buildKit }, never), undefined)
+  })
 
   it('leads to layers with the compression that is asked for', async () => {
     const data = Buffer.alloc(10_000)
