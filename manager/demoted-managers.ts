@@ -1,29 +1,46 @@
+import { StatusError } from '#base/errors.js'
 import { NodeRole } from '#model/node.js'
-import { NotAManagerError } from '#wire/error-status.js'
+import { NotAManagerError, NotAppliedError } from '#wire/error-status.js'
 import type { Leadership } from '#wire/leader-proxy.js'
+import type { CallContext } from '#wire/service-table.js'
 import type { ServedMethod } from '#wire/transport.js'
 import type { Membership } from './control/deps.js'
 import type { Store } from './store/store.js'
 
 /**
  * A manager that was demoted or removed still has its old certificate, which may be valid for months. What is for
- * managers alone is refused to it with `NotAManagerError`. `exclusionOf` says why a node is not a manager, or returns
- * undefined. What workers may call as well stays open.
+ * managers alone is refused to it with `NotAManagerError`, and so is every call in the name of another node, with
+ * `NotAppliedError`: that node then asks another manager. `exclusionOf` says why a node is not a manager, or returns
+ * undefined.
  */
 export function refuseDemotedManagers(
   methods: readonly ServedMethod[],
   exclusionOf: (nodeId: string) => string | undefined,
 ): ServedMethod[] {
   return methods.map((served) => {
-    const { roles } = served.method
-    if (roles.includes('worker') || roles.includes('anyone')) return served
+    const { path, method, answer } = served
+    const isForManagers = !method.roles.includes('worker') && !method.roles.includes('anyone')
+    const checkCall = ({ caller, forwardedBy }: CallContext): void => {
+      const ofForwarder = forwardedBy === undefined ? undefined : exclusionOf(forwardedBy)
+      if (ofForwarder !== undefined)
+        throw new NotAppliedError(
+          `node ${forwardedBy} ${ofForwarder}, and only managers may forward calls: ask another manager`,
+        )
+      const ofCaller = isForManagers && caller ? exclusionOf(caller.nodeId) : undefined
+      if (caller && ofCaller !== undefined) throw new NotAManagerError(path, caller.nodeId, ofCaller)
+    }
     return {
       ...served,
       handle: (requests, call) => {
-        const why = call.caller && exclusionOf(call.caller.nodeId)
-        if (call.caller && why !== undefined) throw new NotAManagerError(served.path, call.caller.nodeId, why)
+        checkCall(call)
         return served.handle(requests, call)
       },
+      ...(answer && {
+        answer: async (request, call) => {
+          checkCall(call)
+          return await answer(request, call)
+        },
+      }),
     }
   })
 }
@@ -41,4 +58,18 @@ export function demotionReason(
   const node = store.view().get('node', nodeId)
   if (!node) return 'is not in the swarm any more'
   return node.spec.role === NodeRole.worker ? 'was made a worker' : undefined
+}
+
+/**
+ * Throws `forbidden` for Raft messages of a node that is a worker here, and not a member of the group. A follower cannot
+ * tell a demoted node from one whose promotion it has missed. So it refuses only while it has another leader, from which
+ * it would learn of the promotion. It gives up a silent leader after an election timeout, and the sender tries again.
+ */
+export function refuseWorkerInRaft(
+  nodeId: string,
+  { store, leaderId }: { store: Store; leaderId: string | undefined },
+): void {
+  if (leaderId === undefined || leaderId === nodeId) return
+  if (store.view().get('node', nodeId)?.spec.role === NodeRole.worker)
+    throw new StatusError('forbidden', `node ${nodeId} is a worker, and only managers take part in the Raft group`)
 }

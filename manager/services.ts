@@ -21,7 +21,7 @@ import { planChanges } from './change-plan.js'
 import { createControl } from './control/control.js'
 import type { ControlDeps } from './control/deps.js'
 import { withFeatureChecks } from './control/features.js'
-import { demotionReason, refuseDemotedManagers } from './demoted-managers.js'
+import { demotionReason, refuseDemotedManagers, refuseWorkerInRaft } from './demoted-managers.js'
 import { Dispatcher } from './dispatcher/dispatcher.js'
 import type { ProbeNode } from './dispatcher/restarting-nodes.js'
 import { Health } from './health.js'
@@ -96,6 +96,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
       checkNodeMayManage(view, view.get('node', nodeId))
     },
     () => raft.joinedSoon(),
+    (nodeId) => refuseWorkerInRaft(nodeId, { store, leaderId: raft.node?.leader()?.nodeId }),
   )
   const health = new Health()
   health.set('raft', 'notServing')
@@ -109,10 +110,10 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     refuseDemotedManagers(methods, (nodeId) => demotionReason(nodeId, { store, raft, leadership }))
   return {
     methods: [
-      // Raft's own messages are for this member. The leader decides who joins and leaves.
-      ...managersOnly(servedMethods(raftService, raftCalls).filter((served) => !changesMembers(served))),
-      ...leader.served(raftService, raftCalls).filter(changesMembers),
       ...managersOnly([
+        // Raft's own messages are for this member. The leader decides who joins and leaves.
+        ...servedMethods(raftService, raftCalls).filter((served) => !changesMembers(served)),
+        ...leader.served(raftService, raftCalls).filter(changesMembers),
         ...leader.served(controlService, controlCalls),
         ...leader.served(caService, caCalls),
         ...leader.served(dispatcherService, dispatcher.handlers),

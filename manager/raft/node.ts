@@ -192,6 +192,14 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     }))
   }
 
+  nodeIdOf(raftId: PeerId): string | undefined {
+    return this.membership.get(raftId)?.nodeId
+  }
+
+  wasRemoved(raftId: PeerId): boolean {
+    return this.membership.isRemoved(raftId)
+  }
+
   addressOf(raftId: PeerId): string | undefined {
     return this.membership.get(raftId)?.address
   }

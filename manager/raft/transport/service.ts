@@ -1,5 +1,5 @@
 import { invalid, StatusError } from '#base/errors.js'
-import type { Handlers } from '#wire/service-table.js'
+import type { CallContext, Handlers } from '#wire/service-table.js'
 import type { RaftMethods, RaftSnapshotPart } from '#wire/raft-service.js'
 import type { InstallSnapshot, Message, PeerId } from '../core/message.js'
 import type { Member, Roster } from '../membership.js'
@@ -23,18 +23,21 @@ export interface RaftReceiver {
   ): Promise<void>
   join(nodeId: string, address: string): Promise<JoinResult>
   leave(nodeId: string): Promise<void>
+  nodeIdOf(raftId: PeerId): string | undefined
+  wasRemoved(raftId: PeerId): boolean
   addressOf(raftId: PeerId): string | undefined
 }
 
 /**
  * The handlers of `raftService`. `receiver` is absent while the manager starts, and after it stopped. `admit` throws if
  * a node may not take part, whatever its certificate says. `started` resolves when the member has started, or after a
- * time.
+ * time. `checkNonMember` throws if the messages of a node that is not a member here must be refused.
  */
 export function raftHandlers(
   receiver: () => RaftReceiver | undefined,
   admit: (nodeId: string) => void = () => undefined,
   started: () => Promise<void> = () => Promise.resolve(),
+  checkNonMember: (nodeId: string) => void = () => undefined,
 ): Handlers<RaftMethods> {
   const running = (): RaftReceiver => {
     const node = receiver()
@@ -45,25 +48,37 @@ export function raftHandlers(
       )
     return node
   }
+  /** Throws `forbidden` unless the messages are from the node in the certificate. Nobody forwards Raft messages. */
+  const checkSender = (sender: Member | undefined, messages: readonly Message[], call: CallContext): void => {
+    const nodeId = call.forwardedBy ?? call.caller?.nodeId
+    const memberId = sender && running().nodeIdOf(sender.raftId)
+    const isOwnName = sender !== undefined && sender.nodeId === nodeId && (memberId ?? nodeId) === nodeId
+    if (!isOwnName || messages.some(({ from }) => from !== sender.raftId))
+      throw new StatusError('forbidden', `node ${nodeId} can send Raft messages only in its own name`)
+    if (memberId === undefined) checkNonMember(sender.nodeId)
+  }
   return {
-    async send(batches) {
+    async send(batches, call) {
       let sender: Member | undefined
       for await (const batch of batches) {
         sender = batch.sender ?? sender
         const messages = batch.messages.map(fromWire).filter((m) => m !== undefined)
         // The leader sends to a new member as soon as it is in the group, which is before its log is open.
         if (!receiver()) await started()
+        if (sender && running().wasRemoved(sender.raftId)) return { removed: true }
+        checkSender(sender, messages, call)
         if (!running().receive(messages, sender)) return { removed: true }
       }
       return { removed: false }
     },
-    async sendSnapshot(parts) {
+    async sendSnapshot(parts, call) {
       const node = running()
       const iterator = parts[Symbol.asyncIterator]()
       const first = await iterator.next()
       const head = first.done ? undefined : first.value
       const message = head?.message && fromWire(head.message)
       if (!head || message?.kind !== 'snapshot') throw invalid('a snapshot starts with the message that announces it')
+      checkSender(head.sender, [message], call)
       const roster = { members: head.members, removed: head.removed }
       await node.receiveSnapshot(message, roster, dataOf(iterator), head.sender)
       return {}

@@ -1,9 +1,20 @@
 import { strict as assert } from 'node:assert'
-import { refuseDemotedManagers } from '#manager/demoted-managers.js'
+import { Scope } from '#base/scope.js'
+import { refuseDemotedManagers, refuseWorkerInRaft } from '#manager/demoted-managers.js'
+import type { Manager } from '#manager/manager.js'
+import type { Member } from '#manager/raft/membership.js'
+import { toWire } from '#manager/raft/transport/message-codec.js'
+import { systemClock } from '#sys/system-clock.js'
+import { eventually } from '#test/support/eventually.js'
+import { controlService } from '#wire/control-service.js'
+import { dispatcherService } from '#wire/dispatcher-service.js'
+import { ConnectionPool } from '#wire/grpc-client.js'
+import { raftService } from '#wire/raft-service.js'
 import { caService } from '#wire/ca-service.js'
 import type { CallContext } from '#wire/service-table.js'
-import { NotAManagerError } from '#wire/error-status.js'
-import { methodsOf, type ServedMethod } from '#wire/transport.js'
+import { NotAManagerError, NotAppliedError } from '#wire/error-status.js'
+import { clientOf, methodsOf, once, type OnBehalfOf, type ServedMethod } from '#wire/transport.js'
+import { startManagers } from './loopback-managers.js'
 
 async function* none(): AsyncGenerator<never> {}
 const callOf = (nodeId: string): CallContext => ({
@@ -40,5 +51,88 @@ describe('a demoted manager with its old certificate', () => {
     call(/issueNodeCertificate$/, 'demoted')
     call(/getUnlockKey$/, 'manager')
     assert.deepEqual(called, ['issueNodeCertificate', 'getUnlockKey'])
+  })
+})
+
+describe('managers, after one of them was demoted,', function () {
+  this.timeout(60_000)
+  const scope = new Scope()
+  let leader: Manager
+  let follower: Manager
+  let members: { leader: Member; follower: Member; demoted: Member }
+  /** Connections with the old certificate. */
+  let pool: ConnectionPool
+  let asLeader: OnBehalfOf
+
+  before(async () => {
+    const { managers, cluster } = await startManagers(scope, 3)
+    const memberOf = ({ raft }: Manager): Member =>
+      raft.members().find(({ raftId }) => raftId === raft.raftId) as Member
+    leader = await eventually('a leader', () => managers.find(({ isLeader }) => isLeader))
+    const [other, demoted] = managers.filter((one) => one !== leader) as [Manager, Manager]
+    follower = other
+    members = { leader: memberOf(leader), follower: memberOf(follower), demoted: memberOf(demoted) }
+    const { nodeId } = members.demoted
+    const identity = await cluster.identity(nodeId, 'manager')
+    pool = scope.use(new ConnectionPool(identity, systemClock))
+    const { clusterId } = identity.current()
+    asLeader = { caller: { nodeId: members.leader.nodeId, role: 'manager', clusterId }, remoteAddress: '' }
+    await clientOf(controlService, pool.to(members.leader.address), asLeader).getNode({ ref: nodeId })
+    await leader.store.update((tx) => {
+      const node = tx.get('node', nodeId) ?? assert.fail('the node is missing')
+      tx.update('node', { ...node, spec: { ...node.spec, role: 'worker' } })
+    })
+    await eventually('it has left', () => [leader, follower].every(({ raft }) => raft.members().length === 2))
+  })
+  after(() => scope[Symbol.asyncDispose]())
+
+  it('refuse the calls that it forwards, so that their nodes ask another manager', async () => {
+    const toLeader = pool.to(members.leader.address)
+    const refusal = (thrown: unknown): boolean =>
+      thrown instanceof NotAppliedError && /was made a worker, and only managers may forward/.test(thrown.message)
+    const { nodeId } = members.leader
+    await assert.rejects(clientOf(controlService, toLeader, asLeader).getNode({ ref: nodeId }), refusal)
+    await assert.rejects(clientOf(raftService, toLeader, asLeader).leave({ nodeId }), refusal)
+    // Heartbeats travel in batches.
+    await assert.rejects(clientOf(dispatcherService, toLeader, asLeader).heartbeat({ sessionId: 'one' }), refusal)
+  })
+
+  it('refuse its own calls through a follower', async () => {
+    await assert.rejects(
+      clientOf(controlService, pool.to(members.follower.address)).getNode({ ref: members.leader.nodeId }),
+      NotAManagerError,
+    )
+  })
+
+  it('refuse its Raft messages under any name, and tell it that it was removed', async () => {
+    const raft = clientOf(raftService, pool.to(members.follower.address))
+    const envelope = { to: members.follower.raftId, term: 1000 }
+    const send = (sender: Member | undefined, from: number) => {
+      const message = toWire({ kind: 'heartbeat', ...envelope, from, commit: 0, readSequence: 0 })
+      return raft.send(once({ messages: [message], ...(sender && { sender }) }))
+    }
+    const { raftId } = members.leader
+    const unknown = { ...members.demoted, raftId: 7 }
+    for (const sender of [undefined, members.leader, { ...members.demoted, raftId }, unknown])
+      await assert.rejects(send(sender, raftId), /can send Raft messages only in its own name/)
+    await assert.rejects(send(unknown, 7), /is a worker, and only managers take part in the Raft group/)
+    const snapshot = { index: 1000, term: 1000, conf: { voters: [7], learners: [] } }
+    const message = toWire({ kind: 'snapshot', ...envelope, from: 7, snapshot })
+    await assert.rejects(
+      raft.sendSnapshot(
+        once({ message, members: [], removed: [], data: new Uint8Array(), end: false, sender: unknown }),
+      ),
+      /is a worker, and only managers take part in the Raft group/,
+    )
+    assert.equal((await send(members.demoted, members.demoted.raftId)).removed, true)
+    assert.ok(follower.raft.status().term < envelope.term)
+  })
+
+  it('take Raft messages of a worker whose promotion they may have missed', () => {
+    const { nodeId } = members.demoted
+    const check = (leaderId?: string) => () => refuseWorkerInRaft(nodeId, { store: follower.store, leaderId })
+    assert.throws(check(members.leader.nodeId), { kind: 'forbidden' })
+    assert.doesNotThrow(check(undefined))
+    assert.doesNotThrow(check(nodeId))
   })
 })
