@@ -5,6 +5,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { HeavyTurns } from '#base/heavy-turns.js'
 import type { Check } from '#model/json-check.js'
 import { jsonFault } from './json-fault.js'
+import { checkReviewedJson } from './unambiguous-request.js'
 
 /** More than the largest config (1,000 KiB, larger in base 64) with its labels. Streamed bodies have no limit. */
 export const jsonBytesMax = 4 * 1024 * 1024
@@ -17,6 +18,9 @@ export const discardedBytesMax = 64 * 1024 * 1024
 /** Larger bodies are parsed one in each turn of the event loop. */
 const heavyBytesMin = 64 * 1024
 const heavyTurns = new HeavyTurns()
+
+export const isJsonType = (contentType = ''): boolean =>
+  contentType.split(';')[0]?.trim().toLowerCase() === 'application/json'
 
 /** Reads a body. `data` is undefined if it is over the limit. */
 export async function readBody(body: Readable): Promise<{ size: number; data?: Buffer }> {
@@ -37,7 +41,7 @@ export async function readBody(body: Readable): Promise<{ size: number; data?: B
  */
 export async function readJson<T>(
   body: Readable,
-  headers: IncomingHttpHeaders,
+  { headers, isReviewed }: { headers: IncomingHttpHeaders; isReviewed: boolean },
   check: Check<T>,
   whenEmpty?: T,
 ): Promise<T> {
@@ -49,7 +53,7 @@ export async function readJson<T>(
   }
   // As in Docker, a content type is required: web pages may send requests without one to other hosts.
   const type = headers['content-type'] ?? ''
-  if (type.split(';')[0]?.trim().toLowerCase() !== 'application/json') {
+  if (!isJsonType(type)) {
     throw invalid(`unsupported Content-Type header (${type}): must be 'application/json'`)
   }
   if (size >= heavyBytesMin) await heavyTurns.next()
@@ -62,5 +66,5 @@ export async function readJson<T>(
     throw invalid(jsonFault(content, messageOf(cause)), cause)
   }
   if (parsed === null && whenEmpty !== undefined) return whenEmpty
-  return check(parsed, '')
+  return isReviewed ? checkReviewedJson(content, parsed, check) : check(parsed, '')
 }

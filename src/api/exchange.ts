@@ -56,7 +56,7 @@ export class Exchange {
     private readonly review?: Review,
   ) {
     this.headers = request.headers
-    this.query = new Query(search)
+    this.query = new Query(search, review !== undefined)
   }
 
   /** Aborted when the client disconnects or the server closes. Node.js creates it on first use, which most do without. */
@@ -85,7 +85,7 @@ export class Exchange {
 
   /** See `readJson`. */
   readJson<T>(check: Check<T>, whenEmpty?: T): Promise<T> {
-    return readJson(this.body, this.headers, check, whenEmpty)
+    return readJson(this.body, { headers: this.headers, isReviewed: this.review !== undefined }, check, whenEmpty)
   }
 
   json(status: number, value: unknown): void {

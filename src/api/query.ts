@@ -1,13 +1,19 @@
 import { invalid } from '#base/errors.js'
 import { Filters } from './filters.js'
+import type { Check } from '#model/json-check.js'
+import { checkReviewedJson, notWithPlugins } from './unambiguous-request.js'
 
 /** Reads the query string of a request by Docker's rules. Each method throws `invalid` with the parameter's name. */
 export class Query {
-  constructor(private readonly params: URLSearchParams) {}
+  /** `isReviewed`: an authorization plugin has read it too, and may have taken another of several values. */
+  constructor(
+    private readonly params: URLSearchParams,
+    private readonly isReviewed = false,
+  ) {}
 
   /** Empty counts as missing. */
   text(name: string): string | undefined {
-    const value = this.params.get(name)
+    const value = this.first(name)
     return value === null || value === '' ? undefined : value
   }
 
@@ -22,7 +28,7 @@ export class Query {
 
   /** As in Docker, everything but empty, `0`, `no`, `false` and `none` is true. */
   flag(name: string, whenAbsent = false): boolean {
-    const value = this.params.get(name)
+    const value = this.first(name)
     if (value === null) return whenAbsent
     return !['', '0', 'no', 'false', 'none'].includes(value.trim().toLowerCase())
   }
@@ -60,5 +66,24 @@ export class Query {
 
   filters(allowed: readonly string[] | 'any'): Filters {
     return Filters.parse(this.text('filters'), allowed)
+  }
+
+  /** A parameter in JSON. Undefined also for `null`, which Docker's SDK for Go sends for missing values. */
+  json<T>(name: string, check: Check<T>): T | undefined {
+    const text = this.text(name) ?? 'null'
+    let parsed: unknown
+    try {
+      parsed = JSON.parse(text)
+    } catch (cause) {
+      throw invalid(`invalid value for ${name}: it is not JSON`, cause)
+    }
+    if (parsed === null) return undefined
+    return this.isReviewed ? checkReviewedJson(text, parsed, (value) => check(value, name)) : check(parsed, name)
+  }
+
+  private first(name: string): string | null {
+    if (this.isReviewed && new Set(this.params.getAll(name)).size > 1)
+      throw invalid(`the query parameter ${name} has several values, ${notWithPlugins}`)
+    return this.params.get(name)
   }
 }

@@ -1,9 +1,10 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
-import { Readable } from 'node:stream'
+import { Readable, type Duplex } from 'node:stream'
 import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { invalid } from '#base/errors.js'
-import { jsonBytesMax, readBody } from './body.js'
+import { isJsonType, jsonBytesMax, readBody } from './body.js'
 import type { Transport } from './exchange.js'
+import { checkUri } from './unambiguous-request.js'
 import { splitVersion } from './versions.js'
 
 /** A request as its reviewers see it, without credentials. */
@@ -37,7 +38,9 @@ export interface Reviewer {
 }
 
 /** BuildKit's clients speak gRPC on a connection of their own, which is reviewed as this request. */
-export const grpcConnection: ReviewedRequest = { method: 'POST', uri: '/grpc', headers: {} }
+export function grpcRequest(socket: Duplex): ReviewedRequest {
+  return { method: 'POST', uri: '/grpc', headers: {}, ...clientOf(socket) }
+}
 
 /** Headers with credentials, which are none of a reviewer's business. */
 const secretHeaders: readonly string[] = ['authorization', 'x-registry-auth', 'x-registry-config']
@@ -58,9 +61,11 @@ export class Review {
     request: IncomingMessage,
     transport: Transport,
   ): Promise<{ review: Review; transport: Transport }> {
-    const headers = publicHeaders(pairsOf(request.rawHeaders))
+    // Of a repeated header, the reviewer gets the value that handlers read.
+    const headers = publicHeaders(request.headers)
     const { url: uri = '/', method = 'GET' } = request
-    const seesBody = isJson(headers) && !isLogin(uri)
+    checkUri(uri)
+    const seesBody = isJsonType(request.headers['content-type']) && !isLogin(uri)
     const body = seesBody ? await readBody(transport.body) : undefined
     if (body && !body.data)
       throw invalid(`request body too large for authorization plugin: size exceeds ${jsonBytesMax} bytes`)
@@ -69,7 +74,7 @@ export class Review {
       uri,
       headers,
       ...(body?.data && { body: body.data }),
-      ...clientOf(request),
+      ...clientOf(request.socket),
     }
     await reviewer.request(asked)
     const unread = body?.data && { ...transport, body: Readable.from(body.size === 0 ? [] : [body.data]) }
@@ -78,10 +83,11 @@ export class Review {
 
   /** Throws for a refusal. */
   async answer(status: number, given: OutgoingHttpHeaders, text?: string): Promise<void> {
-    const headers = publicHeaders(
-      Object.entries(given).map(([name, value]) => [name, String(Array.isArray(value) ? value.at(-1) : value)]),
-    )
-    const body = text !== undefined && isJson(headers) && !isLogin(this.asked.uri) ? Buffer.from(text) : undefined
+    const headers = publicHeaders(given)
+    const body =
+      text !== undefined && isJsonType(headers['Content-Type']) && !isLogin(this.asked.uri)
+        ? Buffer.from(text)
+        : undefined
     try {
       await this.reviewer.answer(this.asked, { status, headers, ...(body && { body }) })
     } catch (thrown) {
@@ -91,27 +97,17 @@ export class Review {
   }
 }
 
-function pairsOf(raw: readonly string[]): [string, string][] {
-  const pairs: [string, string][] = []
-  for (let at = 0; at + 1 < raw.length; at += 2) pairs.push([raw[at] ?? '', raw[at + 1] ?? ''])
-  return pairs
-}
-
-/**
- * The headers without secrets, and only the last of several with the same name. Plugins look them up by the names that
- * Go's library uses, like `Content-Type`.
- */
-function publicHeaders(pairs: readonly [string, string][]): Record<string, string> {
+/** The headers without secrets. Plugins look them up by the names that Go's library uses, like `Content-Type`. */
+function publicHeaders(headers: OutgoingHttpHeaders): Record<string, string> {
   const hidden = [...secretHeaders, 'host']
   return Object.fromEntries(
-    pairs
+    Object.entries(headers)
       .filter(([name]) => !hidden.includes(name.toLowerCase()))
-      .map(([name, value]) => [name.toLowerCase().replace(/(?<![^-])[a-z]/g, (letter) => letter.toUpperCase()), value]),
+      .map(([name, value]) => [
+        name.toLowerCase().replace(/(?<![^-])[a-z]/g, (letter) => letter.toUpperCase()),
+        String(Array.isArray(value) ? value.at(-1) : value),
+      ]),
   )
-}
-
-function isJson(headers: Readonly<Record<string, string>>): boolean {
-  return headers['Content-Type']?.split(';')[0]?.trim().toLowerCase() === 'application/json'
 }
 
 /** A body with a password. */
@@ -124,7 +120,7 @@ function isLogin(uri: string): boolean {
   }
 }
 
-function clientOf({ socket }: IncomingMessage): Pick<ReviewedRequest, 'certificates' | 'user'> {
+function clientOf(socket: Duplex): Pick<ReviewedRequest, 'certificates' | 'user'> {
   if (!(socket instanceof TLSSocket)) return {}
   const certificates: string[] = []
   const own = socket.getPeerCertificate(true)

@@ -16,7 +16,7 @@ import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
 import { chooseProtocol, isHttp2Start, releaseHttp2 } from './http2-connection.js'
 import { describe, listenOn, type ServedAddress } from './listen.js'
-import { grpcConnection, Review, type Reviewer } from './review.js'
+import { grpcRequest, Review, type Reviewer } from './review.js'
 import type { Route } from './route.js'
 import { Router, type Match } from './router.js'
 import { bodyBeforeUpgrade } from './upgrade-body.js'
@@ -189,7 +189,7 @@ export class ApiServer {
   private async serveGrpc(serve: (connection: Duplex) => Promise<void>, socket: Duplex): Promise<void> {
     const { reviewer } = this.options
     try {
-      if (reviewer?.isActive) await reviewer.request(grpcConnection)
+      if (reviewer?.isActive) await reviewer.request(grpcRequest(socket))
       await serve(socket)
     } catch (err) {
       this.options.logger.debug('cannot serve gRPC on a connection', { err })

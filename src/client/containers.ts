@@ -244,4 +244,5 @@ function pathStatOf({ headers }: IncomingMessage): ContainerPathStat {
   }
 }
 
-const at = (ref: string) => `/containers/${encodeURIComponent(ref)}`
+/** The API lists names with a slash at the start, which a daemon with authorization plugins refuses in a path. */
+const at = (ref: string) => `/containers/${encodeURIComponent(ref.replace(/^\/(?=.)/, ''))}`

@@ -112,12 +112,42 @@ export function shape<T extends object>(fields: Fields<T>): Check<T> {
   }
 }
 
+/** Set while `checkUnambiguous` runs. */
+let refuseSpelling: ((place: string) => never) | undefined
+
+/**
+ * Runs a check, and calls `refuse` for a field that another decoder would read differently: one that is given in two
+ * spellings, of which Go takes the last, or with a letter such as U+017F, which Go takes for an "s". Keys of maps,
+ * such as labels, may differ in case.
+ */
+export function checkUnambiguous<T>(check: Check<T>, value: unknown, refuse: (place: string) => never): T {
+  refuseSpelling = refuse
+  try {
+    return check(value, '')
+  } finally {
+    refuseSpelling = undefined
+  }
+}
+
+/** The first key that repeats an earlier one in another case, or has a letter outside of ASCII that folds into it. */
+function ambiguousKey(value: Record<string, unknown>): string | undefined {
+  const seen = new Set<string>()
+  return Object.keys(value).find((key) => {
+    const folded = key.toLowerCase()
+    if (seen.has(folded) || /[\u017f\u212a]/.test(key)) return true
+    seen.add(folded)
+    return false
+  })
+}
+
 /** Reads the fields with these names from an object, unchecked. Unknown fields are left out. */
 export function fieldReader(names: readonly string[]): Check<Record<string, unknown>> {
   const exact = new Set(names)
   const byLowerCase = new Map(names.map((name) => [name.toLowerCase(), name]))
   return (value, path) => {
     if (!isRecord(value)) return refuse(path, 'an object', value)
+    const ambiguous = refuseSpelling && ambiguousKey(value)
+    if (ambiguous !== undefined) refuseSpelling?.(path === '' ? ambiguous : `${path}.${ambiguous}`)
     const out: Record<string, unknown> = {}
     for (const key in value) {
       const name = exact.has(key) ? key : byLowerCase.get(key.toLowerCase())

@@ -208,7 +208,7 @@ function readOptions(exchange: Exchange): BuildRequest {
   const target = query.text('target')
   const platform = platformList(query)
   const config = headers['x-registry-config']
-  const cacheFrom = readJson(query, 'cachefrom', listOf(cacheSource)) ?? []
+  const cacheFrom = query.json('cachefrom', listOf(cacheSource)) ?? []
   const [contextKey, contextBase] = ['contextkey', 'contextbase'].map((name) => {
     const key = query.text(name)
     if (key !== undefined && !/^[0-9a-f]{64}$/.test(key))
@@ -220,20 +220,20 @@ function readOptions(exchange: Exchange): BuildRequest {
     ...(isAddress && { remote }),
     ...(remote === sessionContext && { contextFromSession: true }),
     ...(session !== undefined && { session }),
-    namedContexts: readJson(query, 'namedcontexts', mapOf(text)) ?? {},
+    namedContexts: query.json('namedcontexts', mapOf(text)) ?? {},
     ...(prefix !== undefined && { namedContextsPrefix: prefix }),
     ...(contextKey !== undefined && { contextKey }),
     ...(contextBase !== undefined && { contextBase }),
     ...(target !== undefined && { target }),
     ...(platform !== undefined && { platform }),
     tags: query.all('t'),
-    args: readJson(query, 'buildargs', mapOf(orNull(text, null))) ?? {},
-    labels: readJson(query, 'labels', mapOf(text)) ?? {},
+    args: query.json('buildargs', mapOf(orNull(text, null))) ?? {},
+    labels: query.json('labels', mapOf(text)) ?? {},
     noCache: query.flag('nocache'),
     ...(query.all('nocachefilter').length > 0 && { noCacheStages: query.all('nocachefilter') }),
     cacheFrom: cacheFrom.filter((one) => typeof one === 'string'),
     cacheImports: cacheFrom.filter((one) => typeof one !== 'string').map(partOf),
-    cacheExports: (readJson(query, 'cacheto', listOf(entry)) ?? []).map(partOf),
+    cacheExports: (query.json('cacheto', listOf(entry)) ?? []).map(partOf),
     pull: query.flag('pull'),
     quiet: query.flag('q'),
     ...additionsOf(query),
@@ -244,7 +244,7 @@ function readOptions(exchange: Exchange): BuildRequest {
     // BuildKit leaves no container of a failed step.
     removeAlways: query.flag('forcerm') || (query.text('version') === '2' && query.flag('rm', true)),
     hostConfig: hostConfigOf(query),
-    outputs: (readJson(query, 'outputs', listOf(entry)) ?? []).map(partOf),
+    outputs: (query.json('outputs', listOf(entry)) ?? []).map(partOf),
     auths: typeof config === 'string' && config !== '' ? readAuths(config) : {},
   }
 }
@@ -254,8 +254,8 @@ function readOptions(exchange: Exchange): BuildRequest {
  * `readCompression`.
  */
 function additionsOf(query: Query): Pick<BuildRequest, 'additions'> {
-  const attestations = readJson(query, 'attestations', mapOf(mapOf(text)))
-  const levels = readJson(query, 'annotations', shape<Levels>({ manifest: mapOf(text), index: mapOf(text) }))
+  const attestations = query.json('attestations', mapOf(mapOf(text)))
+  const levels = query.json('annotations', shape<Levels>({ manifest: mapOf(text), index: mapOf(text) }))
   const compression = readCompression(Object.fromEntries(compressionKeys.map((key) => [key, query.text(key)])))
   if (!attestations && !levels && compression === undefined) return {}
   const { manifest = {}, index = {} } = levels ?? {}
@@ -287,8 +287,8 @@ function hostConfigOf(query: Query): HostConfig {
     const value = query.text(parameter)
     return value === undefined ? {} : { [field]: value }
   }
-  const limits = readJson(query, 'ulimits', ulimits) ?? []
-  const security = readJson(query, 'securityopt', listOf(text)) ?? []
+  const limits = query.json('ulimits', ulimits) ?? []
+  const security = query.json('securityopt', listOf(text)) ?? []
   const hosts = query.all('extrahosts').flatMap((list) => list.split(','))
   return {
     ...number('memory', 'Memory'),
@@ -305,13 +305,6 @@ function hostConfigOf(query: Query): HostConfig {
     ...(hosts.length > 0 && { ExtraHosts: hosts }),
     ...(security.length > 0 && { SecurityOpt: security }),
   }
-}
-
-/** Undefined also for `null`, which Docker's SDK for Go sends for missing values. */
-function readJson<T>(query: Query, name: string, check: Check<T>): T | undefined {
-  const value = query.text(name)
-  const parsed = value === undefined ? null : parse(value, name)
-  return parsed === null ? undefined : check(parsed, name)
 }
 
 function parse(value: string, name: string): unknown {

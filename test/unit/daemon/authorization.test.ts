@@ -2,6 +2,8 @@ import { strict as assert } from 'node:assert'
 import { createServer as createHttp2Server } from 'node:http2'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { connect as connectTls } from 'node:tls'
+import { gzipSync } from 'node:zlib'
 import { apiRoutes } from '#api/routes.js'
 import { ApiServer } from '#api/server.js'
 import { nullLogger } from '#base/log.js'
@@ -110,6 +112,99 @@ describe('authorization plugins', () => {
     await eventually('the echo', () => received.endsWith('hello'))
   })
 
+  describe('judge the request that the daemon acts on:', () => {
+    const json = 'Content-Type: application/json'
+    const privileged = '{"Image":"busybox","HostConfig":{"Privileged":true}}'
+    const withHostConfig = (fields: string): string => `{"Image":"busybox","HostConfig":{${fields}}}`
+
+    /** Returns the whole answer. */
+    const post = (uri: string, headers: string[], content: string | Buffer): Promise<string> => {
+      const body = Buffer.from(content)
+      const length = headers.some((one) => one.includes('chunked')) ? [] : [`Content-Length: ${body.length}`]
+      const head = [`POST ${uri} HTTP/1.1`, 'Host: skep', 'Connection: close', ...length, ...headers, '', '']
+      const socket = connect(daemon.socketPath)
+      socket.write(Buffer.concat([Buffer.from(head.join('\r\n')), body]))
+      return text(socket)
+    }
+    const lastBody = (): string => Buffer.from(String(plugin.calls.at(-1)?.body['RequestBody']), 'base64').toString()
+    const refusedAsAmbiguous = /^HTTP\/1.1 400 .*not allowed while an authorization plugin is active/s
+
+    it('they see the body however it is sent', async () => {
+      refuse('AuthZPlugin.AuthZReq')
+      const chunked = `1\r\n{\r\n${(privileged.length - 1).toString(16)}\r\n${privileged.slice(1)}\r\n0\r\n\r\n`
+      const upgrade = ['Connection: Upgrade', 'Upgrade: tcp']
+      const ways: [uri: string, headers: string[], body?: string][] = [
+        ['/containers/create', [json, 'Content-Type: text/plain']],
+        ['/containers/create', ['content-type: Application/JSON ; charset=utf-16']],
+        ['/containers/create', [json, 'Transfer-Encoding: chunked'], chunked],
+        ['/containers/create', [json, 'Expect: 100-continue']],
+        ['/containers/create', [json, ...upgrade]],
+        ['/containers/create?next=/auth', [json]],
+        ['/exec/one/start', [json, 'Content-Type: text/plain', ...upgrade]],
+      ]
+      for (const [uri, headers, body = privileged] of ways) {
+        assert.match(await post(uri, headers, body), /HTTP\/1.1 403 /)
+        assert.equal(lastBody(), privileged, headers.join())
+      }
+    })
+
+    it('a body that they cannot read has no effect', async () => {
+      const bodies: [headers: string[], body: string | Buffer][] = [
+        [['Content-Type: text/plain', json], privileged],
+        [[], privileged],
+        [['Content-Type: application/x-www-form-urlencoded'], privileged],
+        [[json, 'Content-Encoding: gzip'], gzipSync(privileged)],
+        [[json], `\ufeff${privileged}`],
+        [[json], `{"Image":"busybox"}${privileged}`],
+        [[json], privileged.padEnd(5 * 1024 * 1024)],
+      ]
+      for (const [headers, body] of bodies)
+        assert.match(await post('/containers/create', headers, body), /^HTTP\/1.1 400 /)
+      assert.equal(daemon.deps.containers.containers.size, 0)
+    })
+
+    const ambiguous: [uri: string, body?: string][] = [
+      ['/containers/create/'],
+      ['/containers/%63reate'],
+      ['/containers/create#/json'],
+      ['http://skep/containers/create'],
+      ['/v01.051/containers/create'],
+      ['/containers/create??name=one'],
+      ['/containers/create?%6eame=two'],
+      ['/containers/create?name=three&name=four'],
+      ['/containers/create?name=five&a=b;c'],
+      ['/containers/create?name=six&a=%zz'],
+      ['/containers/create', withHostConfig('"Privileged":true,"privileged":false')],
+      ['/containers/create', withHostConfig('"Privileged":true,"Privil\\u0065ged":null')],
+      ['/containers/create', withHostConfig('"Binds":["/srv:/srv"],"Bind\u017f":[]')],
+      ['/containers/create', '{"Image":"busybox","HostConfig":{"CapDrop":["ALL"]},"HostConfig":{}}'],
+    ]
+
+    it('a request that can be read in two ways is refused', async () => {
+      for (const [uri, body = privileged] of ambiguous)
+        assert.match(await post(uri, [json], body), refusedAsAmbiguous, `${uri} ${body}`)
+      assert.equal(daemon.deps.containers.containers.size, 0)
+      for (const uri of ['/containers/%2Fweb/kill', '/images/a//b/tag', '/images/a/../b/tag'])
+        assert.match(await post(uri, [], ''), refusedAsAmbiguous, uri)
+      assert.match(await post('/volumes/create', [json], '{"Name":"a","name":"b"}'), refusedAsAmbiguous)
+      const outputs = encodeURIComponent('[{"Type":"local","type":"image"}]')
+      assert.match(await post(`/build?outputs=${outputs}`, [], ''), refusedAsAmbiguous)
+    })
+
+    it('the same requests are served without a plugin', async () => {
+      authorization.remove('guard')
+      for (const [uri, body = privileged] of ambiguous)
+        assert.match(await post(uri, [json], body), /^HTTP\/1.1 201 /, `${uri} ${body}`)
+    })
+
+    it('what has one meaning is served', async () => {
+      const labels = { a: '":{"a', A: '\\', b: '}' }
+      const body = JSON.stringify({ image: 'busybox', Labels: labels, Volumes: { '/a': {}, '/A': {} } })
+      assert.match(await post('/v1.41/containers/create?name=%2Fweb&name=%2Fweb', [json], body), /^HTTP\/1.1 201 /)
+      assert.deepEqual((await api.containers.inspect('/web')).Config?.Labels, labels)
+    })
+  })
+
   it('that fail refuse everything, until they are disabled', async () => {
     decide = () => ({ Allow: true, Err: 'no database' })
     await assert.rejects(api.system.version(), {
@@ -170,6 +265,12 @@ describe('authorization plugins', () => {
       socket.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
       assert.equal(await text(socket), '')
       assert.equal(asked().at(-1), 'AuthZPlugin.AuthZReq /grpc')
+
+      const secure = connectTls({ ...tls, host: '127.0.0.1', port, ALPNProtocols: ['h2'] })
+      secure.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
+      assert.equal(await text(secure), '')
+      const { RequestUri: uri, User: user } = plugin.calls.at(-1)?.body ?? {}
+      assert.deepEqual([uri, user], ['/grpc', 'client'])
     } finally {
       await server.close()
       grpc.close()
