@@ -121,6 +121,9 @@ export const daemonFlags = {
   'userland-proxy': flag.bool('Use userland proxy for loopback traffic: not needed, accepted for compatibility'),
   'userns-remap': flag.string('User/Group setting for user namespaces', { valueName: 'default|user[:group]' }),
   validate: flag.bool('Validate daemon configuration and exit'),
+  'vulnerability-allow-unchecked': flag.bool(
+    'Under a vulnerability limit, accept images that the database does not cover',
+  ),
   'vulnerability-database': flag.string('For image scans: the database of grype or Trivy, or exports of osv.dev', {
     valueName: 'path',
   }),

@@ -394,9 +394,13 @@ function isPathHeld(engine: Engine | undefined, path: string): boolean {
   })
 }
 
-function scanSettings(config: DaemonConfig): { database?: string; limit?: Severity } {
+function scanSettings(config: DaemonConfig): { database?: string; limit?: Severity; allowUnchecked: boolean } {
   const [database = '', limit = ''] = [config['vulnerability-database'], config['vulnerability-limit']]
-  return { ...(database !== '' && { database }), ...(limit !== '' && { limit: parseLimit(limit) }) }
+  return {
+    allowUnchecked: config['vulnerability-allow-unchecked'],
+    ...(database !== '' && { database }),
+    ...(limit !== '' && { limit: parseLimit(limit) }),
+  }
 }
 
 /** Their values were checked with the configuration. */

@@ -80,7 +80,7 @@ describe('scans by grype and Trivy', function () {
     await pack()
     await using host = await hostWith(archive)
     const found = await host.scans.scan('app:1', {}, signal)
-    assert.deepEqual(found.Vulnerabilities, expected)
+    assert.deepEqual([found.Vulnerabilities, found.Unchecked], [expected, undefined])
     assert.deepEqual([found.Scanner, found.Database.ModifiedAt], ['grype', '2026-01-02T03:04:05.000Z'])
     await assert.rejects(create(host), /was refused: it has vulnerabilities \(1 high\)/)
 
@@ -119,6 +119,23 @@ describe('scans by grype and Trivy', function () {
     await assert.rejects(create(host), /trivy cannot scan the image with the database .*invalid database/)
     assert.ok(existsSync(join(folder, 'trivy.db')))
   })
+
+  for (const name of ['grype', 'trivy'] as const)
+    it(`${name} tells which distributions it has not checked, and their images are refused`, async function () {
+      await toolOrSkip(this, name)
+      await using host = await hostWith(name === 'grype' ? await writeGrypeDatabase() : join(data, 'trivy-db.tar.gz'))
+      const packages = files.filter((file) => file.name === 'var/lib/dpkg/status')
+      await load(host, 'unknown:1', packages)
+      await load(host, 'testing:1', [
+        { name: 'etc/os-release', content: 'ID=debian\nVERSION_CODENAME=forky\n' },
+        { name: 'etc/debian_version', content: 'forky/sid\n' },
+        ...packages,
+      ])
+      for (const image of ['unknown:1', 'testing:1'])
+        await assert.rejects(host.scans.requireWithinLimit(image, undefined, signal), /could not be checked for vuln/)
+      await load(host, 'scratch:1', [{ name: 'program', content: 'text' }])
+      await host.scans.requireWithinLimit('scratch:1', undefined, signal)
+    })
 
   it('refuse containers while the program is missing', async function () {
     if (await findProgram('grype', {})) this.skip()

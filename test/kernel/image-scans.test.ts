@@ -3,7 +3,11 @@ import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
+import { RecentEntries } from '#base/recent-entries.js'
 import { hostPlatform } from '#engine/image/descriptor.js'
+import { findDatabase } from '#engine/scan/database.js'
+import type { ScanSummary } from '#engine/scan/image-scans.js'
+import { MemoryKeyValue } from '../support/memory-key-value.js'
 import { ociLayout } from '../support/image-archive.js'
 import { QuickClock } from '../support/quick-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
@@ -71,5 +75,32 @@ describe('scans of images', () => {
     writeFileSync(database, '{')
     await assert.rejects(scans.requireWithinLimit('app:1', undefined, signal), /advisories.json cannot be read/)
     assert.deepEqual(host.snapshots.writables(), [])
+  })
+
+  it('refuse an image that the database does not cover, also after a scan by 0.1.0, unless that is allowed', async () => {
+    const database = join(folder, 'advisories.json')
+    writeFileSync(database, advisory('critical').replace('Debian:12', 'Debian:11'))
+    const open = async (allowUnchecked: boolean, kv = new MemoryKeyValue()): Promise<RegistryHost> => {
+      const host = await RegistryHost.open(new QuickClock(), { kv, scan: { database, limit: 'low', allowUnchecked } })
+      const archive = tarOf(...ociLayout('app:1', [{ architecture, layers }]))
+      await host.images.load(Readable.from([archive]), { quiet: true }, () => undefined, signal)
+      return host
+    }
+    await using lenient = await open(true)
+    await lenient.scans.requireWithinLimit('app:1', undefined, signal)
+    const { Id: id, Unchecked, Uncovered } = await lenient.scans.scan('app:1', {}, signal)
+    const gap = '1 packages were not checked: the database has no advisories of Debian:12'
+    assert.deepEqual([Unchecked, Uncovered, lenient.scans.uncheckedOf(id)], [[gap], 1, [gap]])
+
+    const kv = new MemoryKeyValue()
+    const earlier = new RecentEntries<ScanSummary>(kv.bucket('image-scans'), 1)
+    await earlier.put(id, { source: findDatabase(database).source, counts: {} })
+    await using strict = await open(false, kv)
+    assert.deepEqual(strict.scans.countsOf(id), {})
+    await assert.rejects(strict.scans.requireWithinLimit('app:1', undefined, signal), {
+      kind: 'forbidden',
+      message:
+        /could not be checked for vulnerabilities \(1 packages .* Debian:12\).* set "vulnerability-allow-unchecked"/,
+    })
   })
 })

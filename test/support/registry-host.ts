@@ -34,7 +34,7 @@ const startScan = (work: ScanWork): Worker =>
 type RegistryHostOptions = Partial<RegistriesOptions> & {
   trust?: ImageTrust
   /** Settings of image scans. */
-  scan?: { database?: string; limit?: Severity; environment?: NodeJS.ProcessEnv }
+  scan?: { database?: string; limit?: Severity; allowUnchecked?: boolean; environment?: NodeJS.ProcessEnv }
 }
 
 /** The images and registries of one host in their own folder. Everything but the database is real. */

@@ -7,7 +7,7 @@ import type { Rating } from './severity.js'
  * The index of a database: the lines `key<TAB>JSON`, grouped by the hash of their key, then a table of these groups
  * sorted by hash, then a description as JSON and its length. It is made anew when the database or this number changes.
  */
-export const indexFormat = 2
+export const indexFormat = 3
 export const hashBytes = 6
 /** A group in the table: its hash, its offset (6 bytes) and its length (4 bytes). */
 export const groupBytes = 16
@@ -18,6 +18,8 @@ export interface IndexDescription {
   /** The files that it was made from, with their sizes and times. */
   source: string
   advisories: number
+  /** The keys of the ecosystems that it covers. */
+  ecosystems: string[]
   /** When the newest advisory was changed. */
   modified: string
   tableOffset: number
@@ -61,8 +63,8 @@ export class AdvisoryIndex implements Disposable {
     return this.find(packageKey(ecosystem, name)) as Advisory[]
   }
 
-  rating(id: string): Rating | undefined {
-    return (this.find(ratingKey(id)) as Rating[]).at(0)
+  ratings(id: string): Rating[] {
+    return this.find(ratingKey(id)) as Rating[]
   }
 
   [Symbol.dispose](): void {

@@ -1,9 +1,7 @@
 import type { Severity } from '#model/engine-api/image-scan.js'
-import { ecosystemKey } from './ecosystems.js'
+import { isInRanges, type RangeEvent } from './affected.js'
+import { ecosystemKey, orderOf } from './ecosystems.js'
 import { ratingOfVector, ratingOfWord, unrated, type Rating } from './severity.js'
-
-/** A change of a range of versions: from `introduced` on they are affected, from `fixed` on not any more. */
-export type RangeEvent = readonly [kind: 'introduced' | 'fixed' | 'last_affected', version: string]
 
 /** A vulnerability of one package, as a database describes it. */
 export interface Advisory {
@@ -14,7 +12,7 @@ export interface Advisory {
   score?: number
   summary: string
   ranges: RangeEvent[][]
-  /** Affected versions, if they are not given as ranges. */
+  /** Affected versions outside of the ranges. */
   versions: string[]
 }
 
@@ -36,11 +34,29 @@ const summaryLengthMax = 200
 
 /** Reads a record in the OSV format (ossf.github.io/osv-schema). Undefined for a withdrawn one, and for other JSON. */
 export function parseRecord(record: unknown): ParsedRecord | undefined {
-  const { id, modified, withdrawn, aliases, upstream, summary, details, severity, affected, database_specific } =
-    fields(record)
+  const {
+    id,
+    modified,
+    withdrawn,
+    aliases,
+    upstream,
+    related,
+    summary,
+    details,
+    severity,
+    affected,
+    database_specific,
+  } = fields(record)
   if (typeof id !== 'string' || id === '' || withdrawn !== undefined) return undefined
-  const general = firstRated(ratingsOf(severity), ratingOfWord(fields(database_specific)['severity']))
-  const names = [...new Set([...texts(aliases), ...texts(upstream)])].filter((name) => name !== id)
+  // AlmaLinux has its rating in the summary, as in "Critical: squid security update", and the CVEs in `related`.
+  const isAlma = /^AL[SBE]A-/.test(id)
+  const general = firstRated(
+    ratingsOf(severity),
+    ratingOfWord(fields(database_specific)['severity']),
+    isAlma && typeof summary === 'string' ? ratingOfWord(summary.split(':', 1)[0]) : unrated,
+  )
+  const sources = [...texts(upstream), ...(isAlma ? texts(related).filter(isCve) : [])]
+  const names = [...new Set([...texts(aliases), ...sources])].filter((name) => name !== id)
   const text = [summary, details].find((one) => typeof one === 'string' && one.trim() !== '') as string | undefined
   const advisories = list(affected).flatMap((one): PackageAdvisory[] => {
     const { package: named, ranges, versions, ecosystem_specific, ...more } = fields(one)
@@ -61,19 +77,23 @@ export function parseRecord(record: unknown): ParsedRecord | undefined {
       summary: firstLine(text ?? ''),
       ranges: known,
       // Databases also write out the versions of each range, which would be most of their size.
-      versions: known.length > 0 ? [] : texts(versions),
+      versions: texts(versions).filter((version) => !isInRanges(known, version, orderOf(key))),
     }
     return [{ ecosystem: key, name, advisory }]
   })
-  const isRated = general.severity !== 'unknown'
+  // The rating of an advisory that sums up several CVEs is only that of the worst one.
+  const cves = sources.filter(isCve)
+  const rated = general.severity === 'unknown' ? [] : [id, ...texts(aliases), ...(cves.length === 1 ? cves : [])]
   return {
     modified: typeof modified === 'string' ? modified : '',
     advisories,
-    ratings: isRated ? [id, ...texts(aliases)].filter(isCve).map((name) => ({ id: name, rating: general })) : [],
+    ratings: rated.filter(isSharedName).map((name) => ({ id: name, rating: general })),
   }
 }
 
 export const isCve = (id: string): boolean => id.startsWith('CVE-')
+/** Whether other databases refer to vulnerabilities by such names. Go's has no ratings, only these names. */
+export const isSharedName = (id: string): boolean => isCve(id) || id.startsWith('GHSA-')
 
 /** CVSS 3 first, because most records have it and people compare by it. */
 const scales = ['CVSS_V3', 'CVSS_V4', 'CVSS_V2', 'Ubuntu']

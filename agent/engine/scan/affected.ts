@@ -1,23 +1,31 @@
-import type { Advisory, RangeEvent } from './advisory.js'
 import type { Compare } from './versions/order.js'
+
+/** A change of a range of versions: from `introduced` on they are affected, from `fixed` on not any more. */
+export type RangeEvent = readonly [kind: 'introduced' | 'fixed' | 'last_affected', version: string]
 
 /**
  * Whether a version is affected, and the first later version that is not. The evaluation is that of
  * ossf.github.io/osv-schema/#evaluation.
  */
 export function affects(
-  { ranges, versions }: Advisory,
+  { ranges, versions }: { ranges: readonly RangeEvent[][]; versions: readonly string[] },
   version: string,
   compare: Compare,
 ): { fixedVersion?: string } | undefined {
   for (const range of ranges) {
-    const events = range.toSorted(([, a], [, b]) => compareBounds(a, b, compare))
+    const events = sortEvents(range, compare)
     if (!isWithin(events, version, compare)) continue
     const [, fixedVersion] = events.find(([kind, bound]) => kind === 'fixed' && compare(bound, version) > 0) ?? []
     return fixedVersion === undefined ? {} : { fixedVersion }
   }
   return versions.includes(version) ? {} : undefined
 }
+
+export const isInRanges = (ranges: readonly RangeEvent[][], version: string, compare: Compare): boolean =>
+  ranges.some((range) => isWithin(sortEvents(range, compare), version, compare))
+
+const sortEvents = (range: readonly RangeEvent[], compare: Compare): RangeEvent[] =>
+  range.toSorted(([, a], [, b]) => compareBounds(a, b, compare))
 
 function isWithin(events: readonly RangeEvent[], version: string, compare: Compare): boolean {
   let isAffected = false

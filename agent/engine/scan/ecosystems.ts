@@ -48,6 +48,9 @@ export function ecosystemKey(ecosystem: string): string | undefined {
     case 'Maven':
       // The address of another repository may follow.
       return family
+    case 'Ubuntu':
+      // Releases after their standard support, and packages from universe, are under `Ubuntu:Pro:20.04:LTS`.
+      return ecosystem.replace(/^Ubuntu:Pro:(?=\d)/, 'Ubuntu:')
     case 'Red Hat': {
       // `Red Hat:enterprise_linux:9::baseos`. Other products have other versions of the same packages.
       const major = /^Red Hat:enterprise_linux:(\d+)/.exec(ecosystem)?.[1]
@@ -67,7 +70,10 @@ export function ecosystemKey(ecosystem: string): string | undefined {
   }
 }
 
-export const orderOf = (ecosystem: string): Compare => orders[ecosystem.split(':')[0] ?? ''] ?? compareSemver
+/** `Debian` of `Debian:12`. */
+export const familyOf = (ecosystem: string): string => ecosystem.split(':', 1)[0] ?? ''
+
+export const orderOf = (ecosystem: string): Compare => orders[familyOf(ecosystem)] ?? compareSemver
 
 /**
  * Under which names there may be advisories for a package. Distributions publish them for source packages, of which one

@@ -18,7 +18,7 @@ import { saveImageAs } from '../image/image-save.js'
 import { databaseAdvice } from './advisory-files.js'
 import { findDatabase, type Database } from './database.js'
 import { startScan, type FromScan, type ScanResult, type ScanWork } from './program.js'
-import { rank, uncoveredPackages } from './scan.js'
+import { rank } from './scan.js'
 import { runScanner } from './scanner-run.js'
 
 /** The number of vulnerabilities by severity. */
@@ -29,6 +29,8 @@ export interface ScanSummary {
   /** The files of the database that it was made with. */
   source: string
   counts: SeverityCounts
+  /** What could not be checked. Absent in a summary of 0.1.0, whose image is therefore scanned again. */
+  unchecked?: string[]
 }
 
 export interface ScanOptions {
@@ -39,7 +41,7 @@ export interface ScanOptions {
 /** Called with a line of progress, while a new database is read. */
 type See = (status: string) => void
 
-type Findings = ScanResult & Pick<ImageScan, 'Uncovered' | 'Scanner' | 'Warnings'>
+type Findings = ScanResult & Pick<ImageScan, 'Unchecked' | 'Scanner' | 'Warnings'>
 
 interface ImageScansDeps {
   store: ImageStore
@@ -52,6 +54,8 @@ interface ImageScansDeps {
   database?: string
   /** Containers of images with a vulnerability of this severity or a higher one are refused. */
   limit?: Severity
+  /** Under a limit, accepts images that could not be checked completely. */
+  allowUnchecked?: boolean
   /** Has the PATH in which scanners are searched. */
   environment?: NodeJS.ProcessEnv
   /** Starts the thread of a scan. */
@@ -90,9 +94,14 @@ export class ImageScans {
     return this.summaries.get(imageId)?.counts
   }
 
+  /** What the latest scan of an image could not check. */
+  uncheckedOf(imageId: string): string[] {
+    return this.summaries.get(imageId)?.unchecked ?? []
+  }
+
   /**
    * Scans an image unless it was scanned with the same database. Throws `forbidden` if it is above the host's limit, or
-   * the one in a container's labels.
+   * the one in a container's labels, or if it could not be checked completely.
    */
   async requireWithinLimit(
     ref: string,
@@ -103,7 +112,10 @@ export class ImageScans {
     const limit = lowestLimit(this.deps.limit, labels?.[vulnerabilityLimitLabel])
     if (!limit) return
     const image = this.deps.store.find(ref, platform)
-    const isCurrent = (): boolean => this.summaries.get(image.id)?.source === this.database().source
+    const isCurrent = (): boolean => {
+      const { source, unchecked } = this.summaries.get(image.id) ?? {}
+      return source === this.database().source && unchecked !== undefined
+    }
     if (!isCurrent())
       await this.atOnce.run(async () => {
         // The tasks of a service come together, and need only one scan.
@@ -111,12 +123,19 @@ export class ImageScans {
       }, signal)
     const counts = this.countsOf(image.id) ?? {}
     const severe = (Object.keys(counts) as Severity[]).filter((severity) => rank(severity) >= rank(limit.severity))
-    if (severe.length === 0) return
+    const refusal = (cause: string, remedy: string): StatusError =>
+      new StatusError(
+        ErrorKind.forbidden,
+        `image ${ref} was refused: ${cause}, and ${limit.setting} is ${limit.severity}. ${remedy}`,
+      )
     const found = severe.map((severity) => `${counts[severity]} ${severity}`).join(', ')
-    throw new StatusError(
-      ErrorKind.forbidden,
-      `image ${ref} was refused: it has vulnerabilities (${found}), and ${limit.setting} is ${limit.severity}. "skep image scan ${ref}" lists them`,
-    )
+    if (severe.length > 0) throw refusal(`it has vulnerabilities (${found})`, `"skep image scan ${ref}" lists them`)
+    const unchecked = this.uncheckedOf(image.id)
+    if (unchecked.length > 0 && !this.deps.allowUnchecked)
+      throw refusal(
+        `it could not be checked for vulnerabilities (${unchecked.join('; ')})`,
+        'Use a database that covers it, or set "vulnerability-allow-unchecked" in the daemon\'s configuration',
+      )
   }
 
   private database(): Database {
@@ -134,7 +153,8 @@ export class ImageScans {
     if (!found) throw internal('the scan has no result')
     const counts: SeverityCounts = {}
     for (const { Severity: severity } of found.Vulnerabilities) counts[severity] = (counts[severity] ?? 0) + 1
-    await this.summaries.put(image.id, { source: database.source, counts })
+    const unchecked = found.Unchecked ?? more.Unchecked ?? []
+    await this.summaries.put(image.id, { source: database.source, counts, unchecked })
     const { id = '', version = '' } = list.distribution ?? {}
     return {
       Id: image.id,
@@ -149,9 +169,7 @@ export class ImageScans {
 
   private async lookUp(image: ImageRecord, { path }: Database, see: See, signal: AbortSignal): Promise<Findings> {
     const work = { database: { path, index: join(this.deps.folder, 'advisories') } }
-    const result = await this.perform(image, work, see, signal)
-    const uncovered = uncoveredPackages(result.list)
-    return { ...result, ...(uncovered > 0 && { Uncovered: uncovered }) }
+    return await this.perform(image, work, see, signal)
   }
 
   /** The image's packages are listed here too, because scanners pass over a list of packages that is damaged. */
@@ -171,7 +189,12 @@ export class ImageScans {
       signal,
     )
     const result = await this.perform(image, { scanned: { name, paths: run.paths } }, see, signal)
-    return { ...result, Scanner: name, ...(run.warnings.length > 0 && { Warnings: run.warnings }) }
+    return {
+      ...result,
+      Scanner: name,
+      ...(run.warnings.length > 0 && { Warnings: run.warnings }),
+      ...(run.unchecked.length > 0 && { Unchecked: run.unchecked }),
+    }
   }
 
   private async perform(

@@ -13,6 +13,7 @@ import {
   ratingKey,
   type IndexDescription,
 } from './advisory-index.js'
+import { familyOf } from './ecosystems.js'
 
 /** Lines are first divided among these many files, so that only a part of them is in memory at once. */
 const parts = 64
@@ -39,6 +40,7 @@ export async function openIndex(
   try {
     const lines = new DividedLines(folder)
     let [records, advisories, modified] = [0, 0, '']
+    const ecosystems = new Set<string>()
     for (const file of files)
       for await (const record of readRecords(file.path)) {
         see(++records)
@@ -49,9 +51,12 @@ export async function openIndex(
           lines.add(packageKey(ecosystem, name), JSON.stringify(advisory))
         for (const { id, rating } of parsed.ratings) lines.add(ratingKey(id), JSON.stringify(rating))
         if (parsed.advisories.length > 0) advisories++
+        // A record about several families, such as Go and npm, is in the export of each, and proves none of them present.
+        const keys = parsed.advisories.map(({ ecosystem }) => ecosystem)
+        if (new Set(keys.map(familyOf)).size === 1) for (const key of keys) ecosystems.add(key)
       }
     const made = join(folder, 'index')
-    writeIndex(lines, made, { format: indexFormat, source, advisories, modified })
+    writeIndex(lines, made, { format: indexFormat, source, advisories, ecosystems: [...ecosystems], modified })
     mkdirSync(dirname(path), { recursive: true })
     renameSync(made, path)
   } finally {

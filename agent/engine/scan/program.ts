@@ -4,6 +4,7 @@ import type { ImageScan } from '#model/engine-api/image-scan.js'
 import { ImageFiles } from '../build/image-files.js'
 import { findPackages, type PackageList } from '../build/package-list.js'
 import { failureOf, type Failure } from '../file-threads/failure.js'
+import { findGaps } from './coverage.js'
 import { scanners } from './database.js'
 import { openIndex } from './index-writer.js'
 import { findVulnerabilities } from './scan.js'
@@ -22,7 +23,7 @@ export interface ScanWork {
 
 export interface ScanResult {
   list: PackageList
-  found?: Pick<ImageScan, 'Database' | 'Vulnerabilities'>
+  found?: Pick<ImageScan, 'Database' | 'Vulnerabilities' | 'Uncovered' | 'Unchecked'>
 }
 
 export type FromScan =
@@ -59,13 +60,15 @@ async function scan({ root, database, scanned }: ScanWork, see: (records: number
   if (scanned) return { list, found: readReport(scanned.name, scanned.paths) }
   if (!database) return { list }
   using index = await openIndex(database.path, database.index, see)
-  const { advisories, modified } = index.description
+  const { advisories, ecosystems, modified } = index.description
   if (advisories === 0) throw invalid(`the vulnerability database ${database.path} has no advisories in the OSV format`)
+  const found = findVulnerabilities(list, index)
   return {
     list,
     found: {
       Database: { Advisories: advisories, ModifiedAt: modified },
-      Vulnerabilities: findVulnerabilities(list, index),
+      Vulnerabilities: found,
+      ...findGaps(list, ecosystems, found),
     },
   }
 }

@@ -1,12 +1,12 @@
 import { severities, type Severity, type Vulnerability } from '#model/engine-api/image-scan.js'
 import type { FoundPackage, PackageList } from '../build/package-list.js'
 import { affects } from './affected.js'
-import { isCve, type Advisory } from './advisory.js'
+import { isCve, isSharedName, type Advisory } from './advisory.js'
 import type { AdvisoryIndex } from './advisory-index.js'
 import { ecosystemPackages, orderOf } from './ecosystems.js'
 import type { Rating } from './severity.js'
 
-type Advisories = Pick<AdvisoryIndex, 'advisories' | 'rating'>
+type Advisories = Pick<AdvisoryIndex, 'advisories' | 'ratings'>
 
 /** The known vulnerabilities of packages, the most severe ones first. */
 export function findVulnerabilities({ packages, distribution }: PackageList, index: Advisories): Vulnerability[] {
@@ -29,10 +29,6 @@ export const bySeverity = (a: Vulnerability, b: Vulnerability): number =>
   rank(b.Severity) - rank(a.Severity) ||
   (b.Score ?? 0) - (a.Score ?? 0) ||
   order(`${a.Package} ${a.ID}`, `${b.Package} ${b.ID}`)
-
-/** How many packages are of a distribution that has no advisories in OSV, such as Fedora and Amazon Linux. */
-export const uncoveredPackages = ({ packages, distribution }: PackageList): number =>
-  packages.filter((one) => ecosystemPackages(one, distribution).length === 0).length
 
 interface Match {
   advisory: Advisory
@@ -73,7 +69,8 @@ function vulnerabilityOf(
 ): Vulnerability {
   const cves = cvesOf(advisory)
   const own: Rating = advisory
-  const { severity, score } = own.severity === 'unknown' ? worst(cves.flatMap((cve) => index.rating(cve) ?? [])) : own
+  const names = [advisory.id, ...advisory.aliases].filter(isSharedName)
+  const { severity, score } = own.severity === 'unknown' ? worst(names.flatMap((name) => index.ratings(name))) : own
   const id = cves.length === 1 ? (cves[0] ?? advisory.id) : advisory.id
   return {
     ID: id,

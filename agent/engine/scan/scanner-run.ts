@@ -35,6 +35,8 @@ export interface ScannerRunDeps {
 export interface ScannerRun extends AsyncDisposable {
   paths: ScanPaths
   warnings: string[]
+  /** The warnings that say that packages were not checked. */
+  unchecked: string[]
 }
 
 /**
@@ -76,10 +78,11 @@ export async function runScanner(
       const warnings = await scanners[name].scan(paths, run)
       if ((await stat(paths.report)).size > reportBytesMax)
         throw new Error(`its report has over ${reportBytesMax} bytes`)
-      return [...new Set(warnings)].slice(0, warningsMax).map((text) => text.slice(0, messageLengthMax))
+      return [...new Set(warnings)].map((text) => text.slice(0, messageLengthMax))
     }
     const warnings = await scan().catch(failing(internal, `${name} cannot scan the image with the database ${path}`))
-    return { paths, warnings, [Symbol.asyncDispose]: () => removeTree(work) }
+    const unchecked = warnings.filter((text) => scanners[name].uncheckedWarning.test(text)).slice(0, warningsMax)
+    return { paths, warnings: warnings.slice(0, warningsMax), unchecked, [Symbol.asyncDispose]: () => removeTree(work) }
   } catch (thrown) {
     await removeTree(work)
     throw thrown

@@ -25,7 +25,10 @@ export function imagesBackend(
     list: async (options) =>
       (await images.list(options)).map((image) => {
         const counts = scans.countsOf(image.Id ?? '')
-        return counts ? { ...image, Skep: { Vulnerabilities: counts } } : image
+        const unchecked = scans.uncheckedOf(image.Id ?? '')
+        return counts
+          ? { ...image, Skep: { Vulnerabilities: counts, ...(unchecked.length > 0 && { Unchecked: unchecked }) } }
+          : image
       }),
     inspect: (ref, options) => images.inspect(ref, options),
     attestations: (ref, options) => attestationsOf(images.store, ref, options),

@@ -8,8 +8,10 @@ export interface ImageScan {
   Distribution: string
   /** The number of packages that were found in the image. */
   Packages: number
-  /** How many of them belong to a distribution without advisories in OSV, so that nothing is known about them. */
+  /** How many of them belong to an ecosystem that the advisories in the OSV format do not cover. */
   Uncovered?: number
+  /** What could not be checked, a sentence for each gap. Absent if there is none. Since 0.2.0. */
+  Unchecked?: string[]
   /** The program that did the scan: `grype` or `trivy`. Absent for advisories in the OSV format. */
   Scanner?: string
   /** The scanner's warnings, for example about a distribution that it does not know. */

@@ -77,8 +77,8 @@ export interface ImageSummary {
   Containers?: number
   Manifests?: ImageManifestSummary[]
   Descriptor?: OCIDescriptor
-  /** Not in Docker's API. What the latest scan found, by severity, for images that were scanned. */
-  Skep?: { Vulnerabilities: Partial<Record<Severity, number>> }
+  /** Not in Docker's API. What the latest scan found, by severity, and what it could not check, for images that were scanned. */
+  Skep?: { Vulnerabilities: Partial<Record<Severity, number>>; Unchecked?: string[] }
 }
 
 export interface ImageDeleteResponseItem {

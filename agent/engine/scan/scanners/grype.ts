@@ -23,6 +23,8 @@ const settings = (cache: string): Record<string, string> => ({
 
 /** grype passes over records that it cannot read, and ends with 0. Only its debug log tells (grype/db/v6 in its source). */
 const unreadRecords = /(unable to fetch (package|CPE|vulnerability) records|matcher returned error).{0,500}/
+/** The debug log is also the only place that names a distribution which the database lacks. */
+const missingSystem = /no OS found in the DB for the given criteria.* os=(\S+)/
 
 /** The used parts of `--output json` (grype/presenter/models in its source). */
 interface Report {
@@ -76,9 +78,14 @@ export const grype: Scanner = {
       if (failure !== undefined) throw new Error(failure)
       const [, warning] = /^\S+\s+WARN (.*)/.exec(line) ?? []
       if (warning !== undefined) warnings.push(warning)
+      const [, system] = missingSystem.exec(line) ?? []
+      if (system !== undefined)
+        warnings.push(`the packages of ${system} were not checked: the database has no advisories of it`)
     }
     return warnings
   },
+
+  uncheckedWarning: /^the packages of \S+ were not checked|^Unable to determine the OS distribution/,
 
   readReport({ report }) {
     const { matches, descriptor } = JSON.parse(readFileSync(report, 'utf8')) as Report

@@ -27,8 +27,10 @@ export interface Scanner {
   databaseFiles(path: string): string[]
   /** Fills the empty folder `cache` from these files, which stay unchanged. */
   importDatabase(files: readonly string[], cache: string, run: RunScanner, signal: AbortSignal): Promise<void>
-  /** Writes the report, and returns the warnings. Throws if a part of the image could not be checked. */
+  /** Writes the report, and returns the warnings. Throws if the image or the database cannot be read. */
   scan(paths: ScanPaths, run: RunScanner): Promise<string[]>
+  /** Matches the warnings that say that packages were not checked. */
+  uncheckedWarning: RegExp
   /** Blocks for a large report. Throws if it has another format. */
   readReport(paths: ScanPaths): ScannerReport
 }

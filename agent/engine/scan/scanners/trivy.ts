@@ -75,6 +75,10 @@ export const trivy: Scanner = {
       .filter((text) => !text.startsWith('Using severities from other vendors'))
   },
 
+  // Trivy does not say which releases its database has. It tells of a distribution that it does not know, a release
+  // without security updates, and Debian testing and unstable, for which it has no advisories.
+  uncheckedWarning: /^Unsupported os|^This OS version is (no longer supported|not on the EOL list.*\bsid\b)/,
+
   readReport({ cache, report }) {
     const { SchemaVersion: schema, Results: results = [] } = JSON.parse(readFileSync(report, 'utf8')) as Report
     if (schema !== 2) throw new Error(`it has the schema ${schema} instead of 2`)

@@ -42,7 +42,7 @@ function listingOf(noTrunc: boolean, nowMs: number): Listing<Row> {
       },
       Vulnerabilities: {
         header: 'VULNERABILITIES',
-        value: ({ image }) => (image.Skep ? countsText(image.Skep.Vulnerabilities) : ''),
+        value: ({ image }) => (image.Skep ? countsText(image.Skep.Vulnerabilities, image.Skep.Unchecked) : ''),
       },
       VirtualSize: { header: 'SIZE', value: ({ image }) => humanSize(image.Size ?? 0) },
     },

@@ -69,7 +69,7 @@ export const scan = verb({
     // Other programs read the list.
     const counts: Partial<Record<Severity, number>> = {}
     for (const { Severity: severity } of shown) counts[severity] = (counts[severity] ?? 0) + 1
-    context.stderr.write(`${summaryOf(found, countsText(counts))}\n`)
+    context.stderr.write(`${summaryOf(found, countsText(counts, found.Unchecked))}\n`)
     if (limit === undefined) return 0
     const least = severities.indexOf(limit as Severity)
     return shown.some(({ Severity: severity }) => severities.indexOf(severity) >= least) ? foundCode : 0
@@ -96,9 +96,10 @@ export const packages = verb({
   },
 })
 
-/** Such as `2 critical, 5 high`. */
-export function countsText(counts: Partial<Record<Severity, number>>): string {
+/** Such as `2 critical, 5 high`. `unchecked` has the gaps of the scan. */
+export function countsText(counts: Partial<Record<Severity, number>>, unchecked: readonly string[] = []): string {
   const words = severities.toReversed().flatMap((one) => (counts[one] ? `${counts[one]} ${one}` : []))
+  if (unchecked.length > 0) words.push('not fully checked')
   return words.length === 0 ? 'none' : words.join(', ')
 }
 
@@ -122,9 +123,10 @@ function summaryOf(scan: ImageScan, found: string): string {
   const { Uncovered: uncovered = 0, Distribution: system, Scanner: scanner, Warnings: warnings = [] } = scan
   const where = system === '' ? '' : ` (${system})`
   const database = `${scanner === undefined ? '' : `${scanner} with its `}database of ${scan.Database.ModifiedAt.slice(0, 10)}`
-  const unchecked = `${uncovered} packages were not checked: OSV has no advisories of their distribution`
+  // A daemon of 0.1.0 only counts them.
+  const unchecked = scan.Unchecked ?? (uncovered > 0 ? [`${uncovered} packages were not checked`] : [])
   return [
     `${scan.Packages} packages${where}, vulnerabilities: ${found}; ${database}`,
-    ...[...warnings, ...(uncovered > 0 ? [unchecked] : [])].map((text) => `WARNING: ${text}`),
+    ...[...new Set([...warnings, ...unchecked])].map((text) => `WARNING: ${text}`),
   ].join('\n')
 }

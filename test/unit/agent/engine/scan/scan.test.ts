@@ -1,10 +1,11 @@
 import { strict as assert } from 'node:assert'
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { FoundPackage } from '#engine/build/package-list.js'
+import type { Distribution, FoundPackage } from '#engine/build/package-list.js'
+import { findGaps } from '#engine/scan/coverage.js'
 import { openIndex } from '#engine/scan/index-writer.js'
-import { findVulnerabilities, uncoveredPackages } from '#engine/scan/scan.js'
+import { findVulnerabilities } from '#engine/scan/scan.js'
 import { zipOf } from '#test/support/zip.js'
 
 describe('vulnerabilities of packages', () => {
@@ -152,12 +153,78 @@ describe('vulnerabilities of packages', () => {
     assert.deepEqual(found('opensuse-leap', '15.5'), ['openSUSE-SU-1'])
     assert.deepEqual(found('openeuler', '24.03', undefined, 'lts-sp1'), ['OESA-1'])
     assert.deepEqual(found('azurelinux', '3.0'), ['AZL-1'])
-    const packages: FoundPackage[] = [
-      { type: 'rpm', name: 'bash', version: '1-1' },
-      { type: 'npm', name: 'left', version: '1.0.0' },
+  })
+
+  const scanWith = async (records: { id: string }[], packages: FoundPackage[], distribution?: Distribution) => {
+    rmSync(indexPath(), { force: true })
+    using index = await openIndex(write('all.zip', records), indexPath(), () => undefined)
+    const list = { packages, ...(distribution && { distribution }) }
+    const found = findVulnerabilities(list, index)
+    const rated = found.map(({ ID, Severity }) => `${ID} ${Severity}`)
+    return { rated, ...findGaps(list, index.description.ecosystems, found) }
+  }
+  const always = { introduced: '0' }
+
+  it('are not known for ecosystems that the database lacks, and the scan says so', async () => {
+    const gaps = async (packages: FoundPackage[], id?: string, version = ''): Promise<string> => {
+      const both = [...affected('Go', 'one', always), ...affected('Maven', 'one', always)]
+      const records = [...database, record('GHSA-both', { affected: both })]
+      return (await scanWith(records, packages, id === undefined ? undefined : { id, version })).Unchecked?.join() ?? ''
+    }
+    assert.equal(await gaps([libssl, { type: 'npm', name: 'other', version: '1.0.0' }], 'debian', '12'), '')
+    assert.equal(await gaps([]), '')
+    const lacks = (name: string): string => `1 packages were not checked: the database has no advisories of ${name}`
+    assert.equal(await gaps([libssl], 'debian', '13'), lacks('Debian:13'))
+    assert.equal(await gaps([libssl], 'debian'), lacks('Debian:sid'))
+    assert.equal(await gaps([libssl]), lacks('an unknown distribution'))
+    assert.equal(await gaps([{ ...libssl, type: 'apk' }], 'alpine', '3.20.1'), lacks('Alpine:v3.20'))
+    assert.equal(await gaps([{ ...libssl, type: 'rpm' }], 'fedora', '40'), lacks('fedora 40'))
+    assert.equal(await gaps([{ type: 'maven', name: 'other', version: '1' }]), lacks('Maven'))
+    assert.match(await gaps([], 'arch'), /^the packages of arch were not checked/)
+  })
+
+  it('of Ubuntu are found after the standard support of a release', async () => {
+    const records = [
+      record('UBUNTU-1', { severity: [critical], affected: affected('Ubuntu:Pro:20.04:LTS', 'openssl', always) }),
+      record('UBUNTU-2', { affected: affected('Ubuntu:Pro:FIPS:20.04:LTS', 'openssl', always) }),
     ]
-    assert.equal(uncoveredPackages({ packages, distribution: { id: 'fedora', version: '40' } }), 1)
-    assert.equal(uncoveredPackages({ packages, distribution: { id: 'rocky', version: '9' } }), 0)
+    const found = await scanWith(records, [libssl], { id: 'ubuntu', version: '20.04' })
+    assert.deepEqual(found, { rated: ['UBUNTU-1 critical'] })
+  })
+
+  it('of AlmaLinux have the rating in their summary', async () => {
+    const alma = record('ALSA-2026:1', {
+      summary: 'Important: squid security update',
+      related: ['CVE-2026-7'],
+      affected: affected('AlmaLinux:9', 'squid', always),
+    })
+    const squid: FoundPackage = { type: 'rpm', name: 'squid', version: '7:5.5-5.el9' }
+    assert.deepEqual(await scanWith([alma], [squid], { id: 'almalinux', version: '9.2' }), {
+      rated: ['CVE-2026-7 high'],
+    })
+  })
+
+  it('of Go have the ratings of other databases, or count as not checked', async () => {
+    const go = [
+      record('GO-1', { aliases: ['CVE-2026-8'], affected: affected('Go', 'stdlib', always) }),
+      record('GO-2', { aliases: ['GHSA-c'], affected: affected('Go', 'stdlib', always) }),
+    ]
+    const stdlib: FoundPackage = { type: 'golang', name: 'stdlib', version: '1.19.0' }
+    const several = record('DSA-1', { upstream: ['CVE-2026-8', 'CVE-2026-9'], severity: [critical] })
+    const alone = await scanWith([...go, several], [stdlib])
+    assert.deepEqual(alone.rated, ['CVE-2026-8 unknown', 'GO-2 unknown'])
+    assert.match(alone.Unchecked?.join() ?? '', /^2 vulnerabilities were not rated/)
+    const others = [
+      record('DEBIAN-CVE-2026-8', { upstream: ['CVE-2026-8'], severity: [critical] }),
+      record('GHSA-c', { database_specific: { severity: 'LOW' } }),
+    ]
+    assert.deepEqual(await scanWith([...go, ...others], [stdlib]), { rated: ['CVE-2026-8 critical', 'GO-2 low'] })
+  })
+
+  it('are found for a listed version outside of the ranges', async () => {
+    const listed = record('PYSEC-2', { affected: affected('PyPI', 'flask', always, { fixed: '2.1' }) })
+    const found = await scanWith([listed], [{ type: 'pypi', name: 'flask', version: '9.9' }])
+    assert.deepEqual(found, { rated: ['PYSEC-2 unknown'] })
   })
 
   it('are looked up in an index, which follows the files of the database', async () => {
@@ -182,6 +249,11 @@ describe('vulnerabilities of packages', () => {
       )
       assert.deepEqual(index.advisories('Go', 'std'), [])
     }
+    // Release 0.1.0 wrote the format 2.
+    writeFileSync(indexPath(), readFileSync(indexPath(), 'latin1').replace('{"format":3', '{"format":2'), 'latin1')
+    read = 0
+    ;(await open(folder))[Symbol.dispose]()
+    assert.equal(read, database.length + 2)
     writeFileSync(indexPath(), 'damaged')
     using index = await open(folder)
     assert.equal(index.advisories('npm', 'left').length, 1)
