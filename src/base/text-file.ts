@@ -1,14 +1,14 @@
 import { invalid } from './errors.js'
 
 /** Larger files are refused. The largest public Compose files have some hundred kilobytes. */
-const sizeMax = 16 * 1024 * 1024
+export const textBytesMax = 16 * 1024 * 1024
 
 /**
  * The text of a file as people's editors save it: UTF-8 with or without a byte-order mark, or UTF-16. Throws `invalid`
  * with the name and the line for another encoding.
  */
 export function decodeText(bytes: Buffer, name: string): string {
-  if (bytes.length > sizeMax) throw invalid(`${name} is larger than ${sizeMax / 1024 / 1024} MB`)
+  if (bytes.length > textBytesMax) throw invalid(`${name} is larger than ${textBytesMax / 1024 / 1024} MB`)
   const utf16 = utf16Variant(bytes)
   const text = utf16 ? new TextDecoder(utf16).decode(bytes) : decodeUtf8(bytes, name)
   const zero = text.indexOf('\0')

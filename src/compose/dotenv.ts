@@ -1,8 +1,9 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { interpolate, type Lookup } from './interpolate.js'
+import { interpolate, limitedLookup, type Lookup } from './interpolate.js'
 
 const space = '[\\t\\v\\f\\r \\u0085\\u00a0]'
-const skipped = /(?:\s+|#[^\n]*)*/y
+/** One at a time: a pattern that repeats this group overflows the stack on a file with many comments. */
+const skipped = /\s+|#[^\n]*/y
 const exported = new RegExp(`export${space}+`, 'y')
 const nameAndSign = new RegExp(`([^=:\\n]*)([=:\\n]|$)${space}*`, 'y')
 const lineRest = /([^\n]*)(?:\n|$)/y
@@ -27,7 +28,7 @@ const escaped: Readonly<Record<string, string>> = {
  * its value from `lookup`. Throws `invalid` with the file and the line.
  */
 export function parseEnvFile(text: string, file: string, lookup: Lookup, into: Map<string, string>): void {
-  const valueOf: Lookup = (name) => lookup(name) ?? into.get(name)
+  const valueOf = limitedLookup((name) => lookup(name) ?? into.get(name))
   let at = 0
   const take = (pattern: RegExp): RegExpExecArray | null => {
     pattern.lastIndex = at
@@ -38,7 +39,7 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup, into: M
   const wrong = (start: number, message: string): Error =>
     invalid(`${file}:${text.slice(0, start).split('\n').length}: ${message}`)
   for (;;) {
-    take(skipped)
+    if (take(skipped)) continue
     if (at >= text.length) return
     const start = at
     take(exported)

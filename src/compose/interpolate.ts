@@ -8,6 +8,24 @@ const depthMax = 50
 const nameAtStart = /[A-Za-z_][A-Za-z0-9_]*/y
 const operatorAtStart = /:?[-?+]/y
 
+/** A variable that doubles on each line gets there within 20 lines. */
+const insertedCharactersMax = 16 * 1024 * 1024
+
+/** A lookup for one file. It throws `invalid` once the values that it has returned are too long together. */
+export function limitedLookup(lookup: Lookup): Lookup {
+  let characters = 0
+  return (name) => {
+    const value = lookup(name)
+    if (!value) return value
+    characters += value.length
+    if (characters > insertedCharactersMax)
+      throw invalid(
+        `cannot expand $${name}: variables add up to more than ${insertedCharactersMax} characters: keep large values in files`,
+      )
+    return value
+  }
+}
+
 /**
  * Replaces variables as in Compose files: `$A`, `${A}`, `${A:-default}`, `${A-default}`, `${A:?message}`,
  * `${A?message}`, `${A:+other}`, `${A+other}`, and `$$` for a dollar sign. With a colon, an empty value counts as

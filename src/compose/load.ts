@@ -1,6 +1,6 @@
-import { readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { own } from '#base/own.js'
-import { decodeText } from '#base/text-file.js'
+import { readTextFile } from '#sys/read-text.js'
 import { dirname, relative, resolve } from 'node:path'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import { parseEnvFile } from './dotenv.js'
@@ -11,6 +11,8 @@ import { parseYaml, type YamlNode } from './yaml-nodes.js'
 
 /** More files than this, each `include` and `extends` counted, are refused. */
 const filesMax = 1000
+/** Services that extend one another in a row. Each of them is merged with all before it. */
+const extendsMax = 100
 
 export type Environment = ReadonlyMap<string, string>
 
@@ -88,7 +90,9 @@ export class ComposeLoader {
       folder: settings.resolvePaths ? folder : undefined,
       home: settings.home,
     })
-    const documents = (await this.parse(file)).flatMap((document) => {
+    const parsed = await this.parse(file)
+    if (parsed.length > filesMax) throw invalid(`${file} has more than ${filesMax} YAML documents`)
+    const documents = parsed.flatMap((document) => {
       if (!(document.value instanceof Map)) throw invalid(`${document.file}: Top-level object must be a mapping`)
       this.note(document, '', 3)
       return composeFile.read(document, reader.at('')) ?? []
@@ -167,6 +171,8 @@ export class ComposeLoader {
     const { service: wanted = '', file: other } = extended
     const links = [...chain, `${name} in ${file}`]
     if (chain.includes(`${name} in ${file}`)) throw invalid(`Circular reference:\n  ${links.join('\n  extends ')}`)
+    if (links.length > extendsMax)
+      throw invalid(`${links[0] ?? ''}: more than ${extendsMax} services extend one another`)
     const found =
       other === undefined ? { file, where, services } : await this.servicesOf(await this.locate(other, where), where)
     const base = own(found.services, wanted)
@@ -211,7 +217,7 @@ function shownPath(file: string, cwd: string): string {
 /** The text of a file. Throws `invalid` with its name. */
 export function readText(file: string): string {
   try {
-    return decodeText(readFileSync(file), file)
+    return readTextFile(file)
   } catch (thrown) {
     if (errnoOf(thrown) === undefined) throw thrown
     throw invalid(

@@ -25,7 +25,11 @@ export const ports: Shape<PortMapping[]> = {
   read(node, at) {
     if (node.value === null) return undefined
     if (!Array.isArray(node.value)) return at.wrong(node, 'must be a list')
-    return (node.value as readonly YamlNode[]).flatMap((item, index) => readPort(item, at.inside(index)))
+    return (node.value as readonly YamlNode[]).flatMap((item, index) => {
+      const found = readPort(item, at.inside(index))
+      at.reader.countPorts(item, found.length)
+      return found
+    })
   },
   merge(base, over) {
     const byKey = new Map([...(base ?? []), ...over].map((port) => [keyOf(port), port]))

@@ -1,9 +1,8 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { interpolate, type Lookup } from './interpolate.js'
+import { yamlValuesMax } from '#base/yaml-documents.js'
+import { interpolate, limitedLookup, type Lookup } from './interpolate.js'
 import type { Scalar, YamlNode } from './yaml-nodes.js'
 
-/** More values than this, aliases included, are refused: a short file can stand for billions. */
-const valuesMax = 250_000
 /** Further mistakes are not listed. */
 const mistakesMax = 50
 
@@ -20,9 +19,12 @@ export interface ReaderOptions {
 /** Reads the values of a file and gathers its mistakes, so that all are reported at once. */
 export class Reader {
   readonly mistakes: string[] = []
-  private values = 0
+  private readonly lookup: Lookup
+  private ports = 0
 
-  constructor(readonly options: ReaderOptions) {}
+  constructor(readonly options: ReaderOptions) {
+    this.lookup = limitedLookup(options.lookup)
+  }
 
   at(path: string): Place {
     return new Place(this, path)
@@ -32,17 +34,17 @@ export class Reader {
     if (typeof value !== 'string') return value as Scalar
     if (!this.options.interpolate) return value
     try {
-      return interpolate(value, this.options.lookup, this.options.onMissing)
+      return interpolate(value, this.lookup, this.options.onMissing)
     } catch (thrown) {
       this.mistakes.push(`${file}:${line}: error while interpolating ${path}: ${messageOf(thrown)}`)
       return null
     }
   }
 
-  /** Called for each value. Throws for a file that expands to too many. */
-  count({ file, line }: YamlNode): void {
-    if (++this.values > valuesMax)
-      throw invalid(`${file}:${line}: the file has more than ${valuesMax} values, its aliases included`)
+  /** Throws for a file whose ranges stand for too many ports. */
+  countPorts({ file, line }: YamlNode, count: number): void {
+    if ((this.ports += count) > yamlValuesMax)
+      throw invalid(`${file}:${line}: the file has more than ${yamlValuesMax} ports, its ranges included`)
   }
 
   /** Mistakes as the text of an error. */

@@ -28,7 +28,6 @@ class Replacement {
 
 /** Reads a value whose shape may have marks inside. */
 function readMarked<T>(shape: Shape<T>, node: YamlNode, at: Place): T | undefined {
-  at.reader.count(node)
   if (node.mark === 'reset') return new Replacement(undefined) as T
   const value = shape.read(node, at)
   return node.mark === 'override' ? (new Replacement(value) as T) : value

@@ -114,15 +114,24 @@ function resourceMistakes({ secrets, configs }: Project): string[] {
   })
 }
 
-/** Services that wait for each other. */
+/** Code that follows dependencies calls itself for each. */
+const dependencyDepthMax = 500
+
+/** Services that wait for each other. Throws `invalid` for a chain of dependencies that is too long. */
 export function dependencyCycles(services: Readonly<Record<string, Service>>): string[] {
-  const finished = new Set<string>()
+  /** The number of services in the longest chain that starts with each. */
+  const depths = new Map<string, number>()
   const visit = (name: string, path: readonly string[]): string[] => {
-    if (finished.has(name)) return []
+    if (path.length + (depths.get(name) ?? 1) > dependencyDepthMax)
+      throw invalid(
+        `service ${path[0] ?? name}: more than ${dependencyDepthMax} services depend on one another in a row`,
+      )
+    if (depths.has(name)) return []
     if (path.includes(name))
       return [`dependency cycle detected: ${[...path.slice(path.indexOf(name)), name].join(' -> ')}`]
-    const found = Object.keys(own(services, name)?.depends_on ?? {}).flatMap((other) => visit(other, [...path, name]))
-    finished.add(name)
+    const others = Object.keys(own(services, name)?.depends_on ?? {})
+    const found = others.flatMap((other) => visit(other, [...path, name]))
+    depths.set(name, 1 + others.reduce((most, other) => Math.max(most, depths.get(other) ?? 0), 0))
     return found
   }
   return Object.keys(services).flatMap((name) => visit(name, []))

@@ -1,6 +1,13 @@
 import type * as Yaml from 'yaml'
 import type { ScalarTag } from 'yaml'
-import { invalid, messageOf } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
+import {
+  nestedTooDeeply,
+  parseYamlDocuments,
+  tooManyValues,
+  yamlDepthMax,
+  yamlValuesMax,
+} from '#base/yaml-documents.js'
 
 export type Scalar = string | number | boolean | null
 
@@ -31,25 +38,31 @@ const wholeNumber: ScalarTag = {
 export async function parseYaml(file: string, text: string): Promise<YamlNode[]> {
   // Loaded on demand, because only these commands need it.
   const yaml = await import('yaml')
-  const lines = new yaml.LineCounter()
-  const documents = yaml.parseAllDocuments(text, {
-    lineCounter: lines,
+  const { documents, lines } = parseYamlDocuments(yaml, file, text, {
     // Repeated keys are found below: the library compares each key with all others.
     uniqueKeys: false,
     customTags: (tags) => [wholeNumber, ...tags],
     logLevel: 'error',
-    prettyErrors: false,
   })
   const converter = new Converter(yaml, file, lines)
-  return Array.from(documents as Iterable<Yaml.Document.Parsed>).flatMap((document) => {
-    const [error] = document.errors
-    if (error) throw invalid(`${file}:${lines.linePos(error.pos[0]).line}: ${messageOf(error)}`, error)
-    return document.contents === null ? [] : [converter.convert(document.contents)]
-  })
+  return documents.flatMap(({ contents }) => (contents === null ? [] : [converter.convert(contents)]))
+}
+
+/** Twice the largest file, so that only aliases get there. */
+const charactersMax = 32 * 1024 * 1024
+
+/** The size of a value with its aliases written out: a short file can stand for billions of values. */
+interface Extent {
+  values: number
+  characters: number
+  depth: number
 }
 
 class Converter {
   private readonly done = new Map<unknown, YamlNode>()
+  /** For lists and mappings. */
+  private readonly extents = new Map<YamlNode, Extent>()
+  private readonly total = { values: 0, characters: 0 }
   /** The last node with each anchor. The library looks for it in the whole document for each alias. */
   private readonly anchors = new Map<string, unknown>()
   /** Nodes that are being read, to find an alias within its own anchor. */
@@ -70,7 +83,9 @@ class Converter {
       const target = this.anchors.get(node.source)
       if (!target) throw this.wrong(line, `there is no anchor &${node.source} before this alias`)
       if (this.open.has(target)) throw this.wrong(line, `the anchor &${node.source} contains itself`)
-      return this.convert(target)
+      const repeated = this.convert(target)
+      this.count(this.extentOf(repeated), line)
+      return repeated
     }
     const { anchor } = node as { anchor?: string }
     if (anchor !== undefined) this.anchors.set(anchor, node)
@@ -83,8 +98,33 @@ class Converter {
         : scalarOf(yaml.isScalar(node) ? node.value : node)
     this.open.delete(node)
     const converted = { value, file, line, ...(mark && { mark }) }
-    if (typeof node === 'object' && node !== null) this.done.set(node, converted)
+    if (anchor !== undefined) this.done.set(node, converted)
+    this.count({ values: 1, characters: typeof value === 'string' ? value.length : 0 }, line)
+    if (this.extentOf(converted).depth > yamlDepthMax) throw this.wrong(line, nestedTooDeeply)
     return converted
+  }
+
+  private count({ values, characters }: Omit<Extent, 'depth'>, line: number): void {
+    if ((this.total.values += values) > yamlValuesMax) throw this.wrong(line, tooManyValues)
+    if ((this.total.characters += characters) > charactersMax)
+      throw this.wrong(line, `the file has more than ${charactersMax} characters, its aliases included`)
+  }
+
+  private extentOf(node: YamlNode): Extent {
+    const { value } = node
+    if (typeof value !== 'object' || value === null)
+      return { values: 1, characters: typeof value === 'string' ? value.length : 0, depth: 0 }
+    const known = this.extents.get(node)
+    if (known) return known
+    const extent = { values: 1, characters: 0, depth: 1 }
+    for (const [key, child] of value.entries()) {
+      const { values, characters, depth } = this.extentOf(child)
+      extent.values += values
+      extent.characters += characters + (typeof key === 'string' ? key.length : 0)
+      extent.depth = Math.max(extent.depth, depth + 1)
+    }
+    this.extents.set(node, extent)
+    return extent
   }
 
   /** The keys of a mapping. Those that `<<` brings in come first and have the lowest priority. */

@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
-import { decodeText } from '#base/text-file.js'
+import { readTextFile } from '#sys/read-text.js'
 
 /** Parses `a=b`, and `a` with an empty value. */
 export function labelsOf(items: readonly string[]): Record<string, string> {
@@ -36,16 +35,17 @@ export function pairsOf(items: readonly string[], what: string): Record<string, 
 /** The lines of `--env-file`s, without comments and empty lines. */
 export function linesOfFiles(paths: readonly string[]): string[] {
   return paths.flatMap((path) => {
-    let bytes: Buffer
+    let text: string
     try {
-      bytes = readFileSync(path)
+      text = readTextFile(path)
     } catch (thrown) {
+      if (errnoOf(thrown) === undefined) throw thrown
       throw invalid(
         `open ${path}: ${errnoOf(thrown) === 'ENOENT' ? 'no such file or directory' : messageOf(thrown)}`,
         thrown,
       )
     }
-    return decodeText(bytes, path)
+    return text
       .split(/\r?\n/)
       .map((line) => line.trimStart())
       .filter((line) => line !== '' && !line.startsWith('#'))
@@ -62,13 +62,19 @@ export function environmentOf(
   environment: NodeJS.ProcessEnv,
 ): string[] {
   const merged = new Map<string, string>()
-  for (const item of [...linesOfFiles(files), ...items]) {
-    const at = item.indexOf('=')
-    const name = at < 0 ? item : item.slice(0, at)
+  const lines = linesOfFiles(files)
+  // As in Docker, only files are held to this: a flag may name any variable.
+  const spaced = lines.map(nameOf).find((name) => /\s/.test(name))
+  if (spaced !== undefined) throw invalid(`poorly formatted environment: variable '${spaced}' contains whitespaces`)
+  for (const item of [...lines, ...items]) {
+    const name = nameOf(item)
     if (name === '') throw invalid(`invalid environment variable: ${item}`)
-    if (/\s/.test(name)) throw invalid(`poorly formatted environment: variable '${name}' contains whitespaces`)
-    if (at >= 0) merged.set(name, item)
+    if (name !== item) merged.set(name, item)
     else if (environment[name] !== undefined) merged.set(name, `${name}=${environment[name]}`)
   }
   return [...merged.values()]
+}
+
+function nameOf(item: string): string {
+  return item.split('=', 1)[0] ?? ''
 }

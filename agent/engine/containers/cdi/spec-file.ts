@@ -1,3 +1,4 @@
+import { parseYamlDocuments } from '#base/yaml-documents.js'
 import { isCdiKind, isCdiName } from '#model/cdi-device-name.js'
 import type { OciHook, OciHookName, OciIntelRdt } from '../../runtime/bundle/spec.js'
 
@@ -204,8 +205,9 @@ export async function parseCdiSpec(content: string, format: 'json' | 'yaml'): Pr
 
 /** The package is large, and few hosts have such files. */
 async function parseYaml(content: string): Promise<unknown> {
-  const { parse } = await import('yaml')
-  return parse(content, { maxAliasCount: 100 })
+  const { documents } = parseYamlDocuments(await import('yaml'), 'YAML', content)
+  if (documents.length > 1) throw new Error('the file has several YAML documents')
+  return documents[0]?.toJS({ maxAliasCount: 100 }) ?? null
 }
 
 /** The version that introduced the newest feature in the file. */

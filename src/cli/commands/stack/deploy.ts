@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { readTextStream } from '#sys/read-text.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { planFlags } from '../../plan-flags.js'
@@ -92,19 +93,13 @@ async function load(
       interpolate,
       stack,
       resolvePaths: true,
-      stdin: () => standardInput(context),
+      stdin: () => readTextStream(context.stdin, 'standard input'),
       onMissing: (name) => context.stderr.write(`The "${name}" variable is not set. Defaulting to a blank string.\n`),
     },
   )
   if (file.inactive.length > 0)
     context.stderr.write(`Leaving out services whose profiles are not active: ${file.inactive.join(', ')}\n`)
   return file
-}
-
-async function standardInput({ stdin }: Context): Promise<string> {
-  const chunks: Buffer[] = []
-  for await (const chunk of stdin) chunks.push(chunk as Buffer)
-  return Buffer.concat(chunks).toString('utf8')
 }
 
 function tellOfAddresses({ stderr }: Context, file: StackFile): void {

@@ -77,7 +77,7 @@ describe('devices of the Container Device Interface', () => {
     const { devices, problems } = await registry.read()
     assert.deepEqual(devices.get('vendor.com/device=foo')?.edits[1], { env: ['FOO=later'] })
     assert.equal(problems[0]?.path, join(folder, 'etc/broken.yaml'))
-    assert.match(problems[0]?.reason ?? '', /^Flow sequence .* at line 1, column \d+$/)
+    assert.match(problems[0]?.reason ?? '', /^YAML:1: Flow sequence/)
     assert.equal(problems.length, 1)
     write('run/b.json', { ...described, devices: [device, { ...device, name: 'bar' }] })
     // Two files in the same folder describe the device foo, so it is ambiguous.

@@ -1,0 +1,37 @@
+import { closeSync, openSync, readSync } from 'node:fs'
+import { decodeText, textBytesMax } from '#base/text-file.js'
+
+const chunkBytes = 64 * 1024
+
+/**
+ * Reads a file for `decodeText`, and stops at its limit. The size is not asked for, because pipes and devices have
+ * none. Throws system errors, and `invalid`.
+ */
+export function readTextFile(path: string): string {
+  const chunks: Buffer[] = []
+  const fd = openSync(path, 'r')
+  try {
+    const buffer = Buffer.allocUnsafe(chunkBytes)
+    for (let bytes = 0; bytes <= textBytesMax; ) {
+      const read = readSync(fd, buffer)
+      if (read === 0) break
+      chunks.push(Buffer.from(buffer.subarray(0, read)))
+      bytes += read
+    }
+  } finally {
+    closeSync(fd)
+  }
+  return decodeText(Buffer.concat(chunks), path)
+}
+
+/** Reads a stream for `decodeText`, and stops at its limit. Throws `invalid` with the name. */
+export async function readTextStream(stream: AsyncIterable<Buffer | string>, name: string): Promise<string> {
+  const chunks: Buffer[] = []
+  let bytes = 0
+  for await (const chunk of stream) {
+    chunks.push(Buffer.from(chunk))
+    bytes += chunk.length
+    if (bytes > textBytesMax) break
+  }
+  return decodeText(Buffer.concat(chunks), name)
+}
