@@ -162,7 +162,7 @@ function hostConfig(
     ...resources(task.spec.resources),
     ...cgroupSettings(spec),
     ...(requests.length > 0 && { DeviceRequests: requests }),
-    ...(logDriver && logDriver.name !== '' && { LogConfig: logConfig(logDriver) }),
+    ...(logDriver && { LogConfig: logConfig(logDriver) }),
     // The swarm decides how to replace a task that ended.
     RestartPolicy: { Name: 'no' },
   }

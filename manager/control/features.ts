@@ -20,6 +20,7 @@ const serviceFeatures: readonly ServiceFeature[] = [
   { name: '--volume-policy stay', since: '0.2.0', isUsedBy: (spec) => volumePolicyOf(spec) === 'stay' },
   { name: '--stop-on-disconnect', since: '0.2.0', isUsedBy: ({ task }) => stopOnDisconnectMs(task) !== undefined },
   { name: '--dns-starting-tasks', since: '0.2.0', isUsedBy: ({ labels }) => listsStartingTasks(labels) },
+  { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
 ]
 
 /** Records the features that the spec uses. Throws `conflict` with the managers to upgrade for one of them. */

@@ -64,8 +64,6 @@ function validateTask(task: TaskSpec): void {
     parseConstraints(task.placement.constraints)
     validateWhole('max replicas per node', task.placement.maxReplicas, 0)
   }
-  if (task.logDriver && task.logDriver.name === '')
-    throw invalid('log driver name: a log driver without a name: give one, or leave its options out')
   validateContainer(task.container)
 }
 

@@ -14,6 +14,7 @@ export const knownFieldsFilter: Filter = {
     // 0.2.0 knows all fields too.
     if (stopOnDisconnectMs(spec) !== undefined) return needs('0.2.0', '--stop-on-disconnect')
     if (listsStartingTasks(serviceAnnotations.labels)) return needs('0.2.0', '--dns-starting-tasks')
+    if (spec.logDriver?.name === '') return needs('0.2.0', '--log-opt without --log-driver')
     const newest = newestFieldOf(spec.container)
     const hasFixed = spec.networks.some(({ macAddress, addresses }) => macAddress !== undefined || addresses.length > 0)
     const name = newest?.name ?? (hasFixed ? 'fixed addresses' : undefined)

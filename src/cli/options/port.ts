@@ -29,16 +29,15 @@ export function portBindings(options: readonly string[]): {
  */
 export function parseServicePort(text: string, anyAddress = false): EndpointPortConfig[] {
   if (!text.includes('=')) {
-    return parsePublish(text).map(({ hostIp, hostPort, containerPort, protocol }) => {
+    return parsePublish(text).flatMap(({ hostIp, hostPort, containerPort, protocol }) => {
       if (hostIp !== '' && !anyAddress) throw invalid(`hostip is not supported: ${text}`)
-      if (hostPort.includes('-'))
-        throw invalid(`invalid publish format: ${text}: a service publishes a range port by port`)
-      return {
+      // A container gets one port of the range in `8000-8002:80`, and a service all of them.
+      return (hostPort === '' ? [0] : portRange(hostPort, `invalid published port: ${hostPort}`)).map((number) => ({
         Protocol: protocol,
         TargetPort: containerPort,
-        PublishedPort: Number(hostPort || 0),
+        PublishedPort: number,
         PublishMode: 'ingress' as const,
-      }
+      }))
     })
   }
   const port: EndpointPortConfig = { Protocol: 'tcp', PublishMode: 'ingress' }

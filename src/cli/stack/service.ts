@@ -28,7 +28,7 @@ export interface ServiceScope {
 
 /** The spec for one service of a Compose file. Throws `invalid` with the place. */
 export function serviceSpec(key: string, service: Service, scope: ServiceScope): ServiceSpec {
-  const { image, logging } = service
+  const { image, logging: { driver = '', options = {} } = {} } = service
   if (image === undefined) throw invalid(`invalid image reference for service ${key}: no image specified`)
   const runsToEnd = Object.values(scope.file.services).some(
     ({ depends_on: others }) => others?.[key]?.condition === 'service_completed_successfully',
@@ -39,7 +39,7 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
     ...deploy.task,
     ContainerSpec: containerSpec(key, service, image, scope),
     Networks: networksOf(key, service, scope),
-    ...(logging && { LogDriver: { Name: logging.driver ?? '', Options: logging.options ?? {} } }),
+    ...((driver !== '' || Object.keys(options).length > 0) && { LogDriver: { Name: driver, Options: options } }),
   }
   const before = startSettings(service, scope.stack, scope.file.inactive)
   return {
@@ -183,8 +183,6 @@ function references(
 function endpointPorts(port: PortMapping): EndpointPortConfig[] {
   const { target = 0, protocol = 'tcp', mode = 'ingress' } = port
   const published = publishedPorts(port)
-  if (published && published.length > 1)
-    throw invalid(`invalid publish format: ${port.published ?? ''}:${target}: a service publishes a range port by port`)
   if (protocol !== 'tcp' && protocol !== 'udp' && protocol !== 'sctp')
     throw invalid(`invalid protocol value '${protocol}'`)
   if (mode !== 'ingress' && mode !== 'host') throw invalid(`invalid publish mode value '${mode}'`)
@@ -192,21 +190,21 @@ function endpointPorts(port: PortMapping): EndpointPortConfig[] {
   if (proxy !== undefined && proxy !== 'v2') throw invalid(`invalid proxy-protocol value '${proxy}': use v2`)
   if (proxy !== undefined && (!published?.[0] || protocol !== 'tcp' || mode !== 'ingress'))
     throw invalid(`proxy-protocol is for TCP ports in ingress mode with a published port of their own: port ${target}`)
-  return [
-    {
-      ...defined({ Name: port.name }),
-      Protocol: protocol,
-      TargetPort: target,
-      PublishedPort: published?.[0] ?? 0,
-      PublishMode: mode,
-    },
-  ]
+  return (published ?? [0]).map((number) => ({
+    ...defined({ Name: port.name }),
+    Protocol: protocol,
+    TargetPort: target,
+    PublishedPort: number,
+    PublishMode: mode,
+  }))
 }
 
 function portLabels({ ports = [] }: Service): Record<string, string> {
   return Object.fromEntries(
-    ports.flatMap(({ proxy_protocol: proxy, published }) =>
-      proxy === undefined ? [] : [[`${proxyProtocolLabelPrefix}${published ?? '0'}`, proxy]],
+    ports.flatMap(({ proxy_protocol: proxy, ...port }) =>
+      proxy === undefined
+        ? []
+        : (publishedPorts(port) ?? []).map((one) => [`${proxyProtocolLabelPrefix}${one}`, proxy]),
     ),
   )
 }

@@ -63,6 +63,10 @@ describe('the command line', () => {
       parseServicePort('8000-8002:80-82').map(({ PublishedPort }) => PublishedPort),
       [8000, 8001, 8002],
     )
+    assert.deepEqual(
+      parseServicePort('8000-8002:80').map(({ PublishedPort, TargetPort }) => `${PublishedPort}:${TargetPort}`),
+      ['8000:80', '8001:80', '8002:80'],
+    )
     assert.deepEqual(parseServicePort('published=443,target=8443,proxy-protocol=v2'), [
       { Protocol: 'tcp', TargetPort: 8443, PublishedPort: 443, PublishMode: 'ingress' },
     ])
@@ -129,6 +133,7 @@ describe('the command line', () => {
   it('takes variables without a value from its own environment', () => {
     assert.deepEqual(environmentOf([], ['A=1', 'B', 'C', 'A=2'], { B: 'here' }), ['A=2', 'B=here'])
     assert.throws(() => environmentOf([], ['=x'], {}))
+    assert.deepEqual(environmentOf([], ['A B=1', 'C D'], { 'C D': '2' }), ['A B=1', 'C D=2'])
   })
 
   it('names the line of an env file that is not UTF-8', () => {

@@ -31,6 +31,28 @@ async function deploy(file: string, stack = 'st') {
   }
 }
 
+describe('a service of a stack', () => {
+  it('publishes each port of a range that leads to one port', async () => {
+    const { services, stderr } = await deploy(`services:
+  web:
+    image: x
+    ports: ["8000-8002:80", {published: 9000-9001, target: 90, proxy_protocol: v2}]`)
+    const ports = services[0]?.EndpointSpec?.Ports?.map((port) => `${port.PublishedPort}:${port.TargetPort}`)
+    assert.deepEqual(ports, ['8000:80', '8001:80', '8002:80', '9000:90', '9001:90'], stderr)
+    assert.equal(Object.values(services[0]?.Labels ?? {}).filter((value) => value === 'v2').length, 2)
+  })
+
+  it('has log options without a driver, and no log driver for an empty section', async () => {
+    const { services } = await deploy(
+      'services: {a: {image: x, logging: {options: {max-size: 1m}}}, b: {image: x, logging: {}}}',
+    )
+    assert.deepEqual(Object.fromEntries(services.map(({ Name, TaskTemplate }) => [Name, TaskTemplate?.LogDriver])), {
+      st_a: { Name: '', Options: { 'max-size': '1m' } },
+      st_b: undefined,
+    })
+  })
+})
+
 const everything = `
 services:
   web:

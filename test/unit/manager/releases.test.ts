@@ -74,6 +74,14 @@ describe('a swarm with nodes of several releases', () => {
     await labelled('skep.dns.starting-tasks', 'true')
   })
 
+  it('takes log options without a driver once all managers know them', async () => {
+    const { control, upgrade } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
+    const spec = serviceSpec('a', { task: taskSpec({ logDriver: { name: '', options: { 'max-size': '1m' } } }) })
+    await refused('conflict', /^--log-opt without --log-driver needs skep 0.2.0/, control.createService(spec))
+    await upgrade('n2')
+    assert.deepEqual((await control.createService(spec)).spec.task.logDriver, spec.task.logDriver)
+  })
+
   it('refuses the feature before an older leader can accept and ignore it', async () => {
     const { control, store } = await swarmOf(['manager', '0.2.0'], ['manager', '0.1.0'])
     const oldLeader = { ...control, createService: () => assert.fail('the leader was asked') }

@@ -42,6 +42,15 @@ describe('the container of a task', () => {
     })
   })
 
+  it('has log options for the default driver of its node', () => {
+    const task = taskOf('t1')
+    task.spec.logDriver = { name: '', options: { 'max-size': '1m' } }
+    assert.deepEqual(containerRequest(task, node, plain, []).HostConfig?.LogConfig, {
+      Type: '',
+      Config: { 'max-size': '1m' },
+    })
+  })
+
   it('has every setting of the spec', () => {
     const task = taskOf(
       'abc',
