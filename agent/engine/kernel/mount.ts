@@ -1,5 +1,5 @@
 import { close, openSync, readFileSync, readdirSync, realpathSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { readFile, readlink } from 'node:fs/promises'
 import { join, relative } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 import { syscall, withDetail } from './ffi.js'
@@ -197,10 +197,15 @@ function unescapePath(escaped: string): string {
 export async function isFileMounted(path: string): Promise<boolean> {
   const own = placeOf(realpathSync(path), listMounts())
   if (!own) return false
+  // Each container adds a supervisor and mounts to the host's namespace, so its long list is read only once.
+  const namespaces = new Set<string>()
   for (const name of readdirSync('/proc')) {
     if (!/^\d+$/.test(name)) continue
-    // The process may have ended.
+    // The process may have ended, or belong to another user.
+    const namespace = await readlink(`/proc/${name}/ns/mnt`).catch(() => name)
+    if (namespaces.has(namespace)) continue
     const text = await readFile(`/proc/${name}/mountinfo`, 'utf8').catch(() => '')
+    if (text !== '') namespaces.add(namespace)
     if (parseMountInfo(text).some(({ device, root }) => device === own.device && root === own.root)) return true
   }
   return false

@@ -1,10 +1,10 @@
-import { chmodSync, closeSync, lstatSync, mkdirSync, unlinkSync, existsSync, readFileSync } from 'node:fs'
+import { chmodSync, closeSync, mkdirSync, unlinkSync, existsSync, readFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
-import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import type { Clock } from '#base/clock.js'
-import { conflict, errnoOf, notFound } from '#base/errors.js'
+import { notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
+import { isFileMounted } from '#engine/kernel/mount.js'
 import { childrenOf, copyDescriptor, isAlive, sendSignal, withPidfd } from '#engine/kernel/process.js'
 import { giveToGroup, listenOnUnixSocket } from '#engine/kernel/unix-listener.js'
 import {
@@ -16,6 +16,7 @@ import {
   type HolderRecord,
 } from './holder-record.js'
 import { SocketHolder } from './socket-holder.js'
+import { removeStaleSocket } from './stale-socket.js'
 
 /** Its owner and group may connect. */
 const socketMode = 0o660
@@ -41,6 +42,8 @@ interface ApiSocketsOptions {
 export interface ApiSockets extends Disposable {
   /** Their descriptors by path. The server that uses one closes it. */
   readonly descriptors: ReadonlyMap<string, number>
+  /** Ends their holder and removes their files, as dockerd does when it stops, unless a container has one mounted. */
+  removeUnlessMounted(): Promise<void>
 }
 
 /**
@@ -63,13 +66,13 @@ export async function openApiSockets(options: ApiSocketsOptions): Promise<ApiSoc
         continue
       }
       mkdirSync(dirname(path), { recursive: true })
-      await removeStaleSocket(path)
+      await removeStaleSocket(path, clock)
       descriptors.set(path, listenOnUnixSocket(path, { mode: socketMode, ...(gid !== undefined && { gid }) }))
     }
     if (descriptors.size === 0) {
       if (last) endHolder(last, [])
       await rm(recordPath, { force: true })
-      return { descriptors, [Symbol.dispose]: () => undefined }
+      return { descriptors, removeUnlessMounted: () => Promise.resolve(), [Symbol.dispose]: () => undefined }
     }
     const sockets = [...descriptors.keys()].map((path) => ({ path, file: fileIdentity(path) ?? '' }))
     const holder = await SocketHolder.start({
@@ -81,7 +84,15 @@ export async function openApiSockets(options: ApiSocketsOptions): Promise<ApiSoc
       log,
     })
     if (last) endHolder(last, options.paths)
-    return { descriptors, [Symbol.dispose]: () => holder[Symbol.dispose]() }
+    const removeUnlessMounted = async (): Promise<void> => {
+      const inPlace = sockets.filter(({ path, file }) => fileIdentity(path) === file)
+      for (const { path } of inPlace) if (await isFileMounted(path)) return
+      // While the holder lives, no other daemon replaces the files.
+      for (const { path } of inPlace) await rm(path, { force: true })
+      await holder.end()
+      await rm(recordPath, { force: true })
+    }
+    return { descriptors, removeUnlessMounted, [Symbol.dispose]: () => holder[Symbol.dispose]() }
   } catch (thrown) {
     for (const descriptor of descriptors.values()) closeSync(descriptor)
     throw thrown
@@ -120,22 +131,6 @@ function endHolder({ holder, sockets }: HolderRecord, wanted: readonly string[])
 export async function endSocketHolder(execRoot: string): Promise<void> {
   const last = await readHolderRecord(join(execRoot, holderRecordName))
   if (last) endHolder(last, [])
-}
-
-async function removeStaleSocket(path: string): Promise<void> {
-  const found = lstatSync(path, { throwIfNoEntry: false })
-  if (!found) return
-  if (!found.isSocket()) throw conflict(`cannot listen on unix://${path}: a file that is not a socket is there`)
-  const inUse = await new Promise<boolean>((resolve) => {
-    const probe = connect({ path })
-    probe.once('connect', () => {
-      probe.destroy()
-      resolve(true)
-    })
-    probe.once('error', (thrown) => resolve(errnoOf(thrown) !== 'ECONNREFUSED'))
-  })
-  if (inUse) throw conflict(`cannot listen on unix://${path}: another daemon serves it`)
-  unlinkSync(path)
 }
 
 /** dockerd's default, which may be missing on a host. */

@@ -3,6 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { isFileMounted } from '#engine/kernel/mount.js'
 import { fileIdentity, firstSocket, readHolderRecord } from './holder-record.js'
 
+/** Marks the holder's answers, so that a daemon that starts can tell it from one that runs. */
+export const noDaemonHeader = 'skep-no-daemon'
+
 const roundMs = 10_000
 const message = 'skepd does not run on this host: start it, for example with "systemctl start skepd"'
 
@@ -28,7 +31,7 @@ export async function holdForNextDaemon(recordPath: string): Promise<void> {
 
 function refuse(fd: number): Server {
   const server = createServer({ requireHostHeader: false }, (_, response) => {
-    response.writeHead(503, { 'Content-Type': 'application/json', Connection: 'close' })
+    response.writeHead(503, { 'Content-Type': 'application/json', Connection: 'close', [noDaemonHeader]: '1' })
     response.end(`${JSON.stringify({ message })}\n`)
   })
   return server.listen({ fd })

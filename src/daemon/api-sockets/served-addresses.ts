@@ -8,8 +8,8 @@ import { HiddenCommand, ownCommand } from '../own-command.js'
 import { activatedSockets, plainPath } from './activated-sockets.js'
 import { openApiSockets } from './api-sockets.js'
 
-/** Longer than an upgrade or a restart by the service manager takes. */
-const nextDaemonSeconds = 10
+/** Enough for a restart by the service manager. Clients of a daemon that stays away wait this long for their error. */
+const nextDaemonSeconds = 3
 
 /**
  * The addresses where the daemon serves its API. Unix sockets already listen, so early clients wait until the daemon is
@@ -40,6 +40,7 @@ export async function openServedAddresses(
     log,
   })
   scope.use(sockets)
+  scope.defer(() => sockets.removeUnlessMounted())
   const unix = [...sockets.descriptors].map(([path, fd]): ServedAddress => ({ kind: 'unix', path, fd }))
   // An address may be given twice: by a flag and by a script around it.
   const others = new Map(addresses.flatMap((one) => (one.kind === 'unix' ? [] : [[describe(one), one]])))

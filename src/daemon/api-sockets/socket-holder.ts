@@ -58,6 +58,13 @@ export class SocketHolder implements Disposable {
     this.child?.writer(0).destroy()
   }
 
+  /** Ends the process, so that the sockets end with this daemon. */
+  async end(): Promise<void> {
+    this.disposed = true
+    this.child?.kill('SIGKILL')
+    await this.child?.ended
+  }
+
   private async spawn(): Promise<void> {
     const { sockets, nextDaemonSeconds, command, onStart, log } = this.options
     const child = spawnWithFds(shell, ['-c', script, 'skepd-socket-holder', String(nextDaemonSeconds), ...command], {
