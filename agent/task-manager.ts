@@ -112,8 +112,15 @@ export class TaskManager {
   private move({ to, message }: Step & { kind: 'move' }): boolean {
     const nowMs = this.deps.clock.nowMs()
     const obstacle = to === TaskState.starting ? this.deps.obstacle(this.id) : undefined
-    this.set(obstacle === undefined ? moved(this.status, to, message, nowMs) : waiting(this.status, obstacle, nowMs))
-    return obstacle === undefined
+    if (obstacle !== undefined) {
+      this.set(waiting(this.status, obstacle, nowMs))
+      return false
+    }
+    // As in Docker, a task that starts names its container. Clients take the id as soon as they see this state.
+    const containerId = to === TaskState.starting ? this.controller.containerId : undefined
+    const observed = containerId === undefined ? {} : { container: { containerId, pid: 0, exitCode: 0 } }
+    this.set(moved(this.status, to, message, nowMs, observed))
+    return true
   }
 
   private async act(step: Step & { kind: 'act' }): Promise<void> {
@@ -124,7 +131,7 @@ export class TaskManager {
       this.backoff.reset()
       const observed = await this.observe()
       if (!this.closing.signal.aborted)
-        this.set(moved(this.status, step.to, step.message, this.deps.clock.nowMs(), observed))
+        this.set(moved(this.withoutUnstartedContainer(), step.to, step.message, this.deps.clock.nowMs(), observed))
     } catch (thrown) {
       this.current = undefined
       // Interrupted: the new request determines the next step.
@@ -146,7 +153,16 @@ export class TaskManager {
     }
     const observed = await this.observe()
     if (this.closing.signal.aborted) return
-    this.set(ended(this.status, thrown, nowMs, observed))
+    this.set(ended(this.withoutUnstartedContainer(), thrown, nowMs, observed))
+  }
+
+  /**
+   * The status without a container that was not seen to run. Managers take the container of an ended task for a sign
+   * that its node may have the latest data of its volumes.
+   */
+  private withoutUnstartedContainer(): TaskStatus {
+    const { container, ...others } = this.status
+    return this.status.state === TaskState.starting && container?.pid === 0 ? others : this.status
   }
 
   private async retryLater(): Promise<void> {

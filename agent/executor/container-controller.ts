@@ -78,6 +78,10 @@ export class ContainerController implements Controller {
     this.id = task.status.container?.containerId
   }
 
+  get containerId(): string | undefined {
+    return this.id
+  }
+
   update(task: Task): void {
     this.task = task
     this.leaveLostNetworks().catch((err: unknown) =>

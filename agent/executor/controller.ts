@@ -31,6 +31,8 @@ export type Observed = Pick<TaskStatus, 'container' | 'ports' | 'restarts' | 'me
  * has ended, and with the signal's reason if it is aborted.
  */
 export interface Controller {
+  /** The task's container, once `prepare` has created it. */
+  readonly containerId?: string | undefined
   /** The manager changed the task (its desired state, its networks). */
   update(task: Task): void
   /** Finds or pulls the image, and creates the container. */

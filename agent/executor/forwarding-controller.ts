@@ -5,6 +5,10 @@ import type { Controller, Observed } from './controller.js'
 export class ForwardingController implements Controller {
   constructor(protected readonly inner: Controller) {}
 
+  get containerId(): string | undefined {
+    return this.inner.containerId
+  }
+
   update(task: Task): void {
     this.inner.update(task)
   }

@@ -9,6 +9,7 @@ export type Script = 'ok' | 'hang' | Error
 export class ScriptedController implements Controller {
   readonly scripts: Record<Action, Script[]> = { prepare: [], start: [], wait: ['hang'], shutdown: [] }
   private readonly hanging = new Map<Action, (end: Error | undefined) => void>()
+  containerId: string | undefined
   removed = 0
   updates: Task[] = []
   observed: Partial<Observed> = {}

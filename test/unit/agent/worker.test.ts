@@ -84,6 +84,17 @@ describe('the worker', () => {
     assert.deepEqual([worker.task('t')?.status.state, worker.task('other')], [TaskState.running, undefined])
   })
 
+  it('names the container of a task that starts, but not of one that ends before its container has run', async () => {
+    executor.prepareController = (one) => {
+      one.containerId = 'c'
+      one.scripts.start = ['hang']
+    }
+    await give(complete(taskOf('t')))
+    assert.deepEqual([seen('t').at(-1), last('t').container], ['starting', { containerId: 'c', pid: 0, exitCode: 0 }])
+    await give(change({ tasks: [taskOf('t', { desiredState: TaskState.shutdown })] }))
+    assert.deepEqual([seen('t').at(-1), last('t').container], ['shutdown', undefined])
+  })
+
   it('reports a container before it is healthy, and again when a user restarts it', async () => {
     executor.prepareController = (one) => (one.scripts.start = ['hang'])
     await give(complete(taskOf('t')))
