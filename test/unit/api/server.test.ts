@@ -54,6 +54,13 @@ describe('the API server', () => {
     return { socket, received: () => text, ended }
   }
 
+  it('refuses an empty address of a manager, but listens on the default address for an empty one', async () => {
+    const join = await call('POST', '/swarm/join', { ListenAddr: '0.0.0.0:2377', RemoteAddrs: [''] })
+    assert.deepEqual([join.status, daemon.deps.swarm.joins], [400, []])
+    assert.equal((await call('POST', '/swarm/init', { ListenAddr: '' })).status, 200)
+    assert.equal(daemon.deps.swarm.inits[0]?.listenAddr, '0.0.0.0:2377')
+  })
+
   describe('versions', () => {
     it('answers pings with the version headers, for HEAD too', async () => {
       daemon.deps.swarm.info = () => Promise.reject(new Error('this is too much work for a ping'))
