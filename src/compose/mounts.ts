@@ -1,4 +1,5 @@
 import { posix } from 'node:path'
+import { invalid, messageOf } from '#base/errors.js'
 import { absolutePath } from './paths.js'
 import type { Place } from './reader.js'
 import { bytes, flag, labels, list, mapping, oneOf, optOut, permissions, shown, text, type Read } from './shapes.js'
@@ -48,16 +49,20 @@ export const volumes = list<VolumeMount>(
   { keyOf: ({ target = '' }) => target },
 )
 
-/** `[SOURCE:]TARGET[:OPTIONS]`. A source that looks like a path is one. */
 function shortVolume(value: Scalar, at: Place, node: YamlNode): VolumeMount | undefined {
-  const spec = String(value)
+  try {
+    return parseVolume(String(value))
+  } catch (thrown) {
+    return at.wrong(node, messageOf(thrown))
+  }
+}
+
+/** `[SOURCE:]TARGET[:OPTIONS]`. A source that looks like a path is one. Throws `invalid`. */
+export function parseVolume(spec: string): VolumeMount {
   // Colons within `${…}` and after the letter of a Windows disk do not separate.
   const parts: readonly string[] = spec.match(/(?:^|(?<=:))(?:[a-zA-Z]:(?=[\\/]))?(?:\$\{[^}]*\}|[^:])*/g) ?? []
   if (parts.length > 3 || parts.includes(''))
-    return at.wrong(
-      node,
-      `invalid spec: ${spec}: ${parts.includes('') ? 'empty section between colons' : 'too many colons'}`,
-    )
+    throw invalid(`invalid spec: ${spec}: ${parts.includes('') ? 'empty section between colons' : 'too many colons'}`)
   const [first = '', target, access = ''] = parts
   if (target === undefined) return { type: 'volume', target: first, volume: {} }
   const words = access.split(',')

@@ -235,29 +235,43 @@ function projectOf(
   }
 }
 
-/** The project with only some services and those they depend on. A named service's profile need not be active. */
+/**
+ * The project with only some services and those they depend on. The others are disabled. Naming a service activates its
+ * profiles. Throws `invalid` for a required dependency whose profile is not active then.
+ */
 export function selectServices(project: Project, names: readonly string[]): Project {
-  const all = { ...project.disabled, ...project.services }
+  const profiles = names.flatMap((name) => own(project.disabled, name)?.profiles ?? [])
   const wanted = new Set<string>()
-  const add = (name: string, needed: boolean): void => {
-    const service = own(all, name)
+  const add = (name: string, required: boolean): void => {
+    const disabled = own(project.disabled, name)
+    const service = own(project.services, name) ?? (disabled && hasProfile(disabled, profiles) ? disabled : undefined)
     if (!service) {
       refuseJobs(project, [name])
-      if (needed) throw invalid(`no such service: ${name}`)
+      const remedy = disabled ? `: activate one of its profiles (${disabled.profiles?.join(', ')}) with --profile` : ''
+      if (required) throw invalid(`no such service: ${name}${remedy}`)
       return
     }
     if (wanted.has(name)) return
     wanted.add(name)
-    // An optional one is left out if its profile is not active.
-    for (const [other, { required = true }] of Object.entries(service.depends_on ?? {}))
-      if (required || own(project.services, other)) add(other, required)
+    for (const [other, dependency] of Object.entries(service.depends_on ?? {})) add(other, dependency.required ?? true)
   }
   for (const name of names) add(name, true)
+  return onlyServices(project, [...wanted])
+}
+
+/** The project with exactly the named services, which depend only on each other. The others are disabled. */
+export function onlyServices(project: Project, names: readonly string[]): Project {
+  const wanted = new Set(names)
+  const all = Object.entries({ ...project.disabled, ...project.services })
   const isWanted = ([name]: [string, unknown]): boolean => wanted.has(name)
+  const withinSelection = ({ depends_on: dependencies = {}, ...service }: Service): Service => {
+    const kept = Object.entries(dependencies).filter(isWanted)
+    return kept.length === 0 ? service : { ...service, depends_on: Object.fromEntries(kept) }
+  }
   return {
     ...project,
-    services: Object.fromEntries(Object.entries(all).filter(isWanted)),
-    disabled: Object.fromEntries(Object.entries(all).filter((entry) => !isWanted(entry))),
+    services: Object.fromEntries(all.filter(isWanted).map(([name, service]) => [name, withinSelection(service)])),
+    disabled: Object.fromEntries(all.filter((entry) => !isWanted(entry))),
   }
 }
 

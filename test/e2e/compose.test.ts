@@ -186,7 +186,7 @@ configs: {app: {content: "a config, "}}
       writeFileSync(file(), shop('two').replace('[/kept]', '[/kept]\n    labels: {changed: "yes"}'))
       const webs = await done('ps', '-q', 'web')
       const { stderr } = await skepCompose('up', '-d', '--scale', 'web=2')
-      assert.match(stderr, /shop-db-1 Recreated[^]*shop-web-1 Stopped[^]*shop-db-1 Healthy[^]*shop-web-1 Started/)
+      assert.match(stderr, /shop-web-1 Stopped[^]*shop-db-1 Recreated[^]*shop-db-1 Healthy[^]*shop-web-1 Started/)
       assert.equal(await done('ps', '-q', 'web'), webs)
       await done('up', '-d', '--force-recreate', 'db')
       assert.equal(await done('exec', '-T', 'db', 'cat', '/kept/file'), 'data\n')
@@ -205,10 +205,10 @@ configs: {app: {content: "a config, "}}
       assert.equal((await skepCompose('run', '--rm', '--no-deps', '-T', 'web', 'sh', '-c', 'exit 4')).code, 4)
     })
 
-    it('leaves nothing behind', async () => {
+    it('leaves nothing behind but the anonymous volume that a container inherited', async () => {
       await done('down', '-v', '--rmi', 'local', '--remove-orphans')
       assert.equal(await host.docker('ps', '-aq'), '')
-      assert.equal(await host.docker('volume', 'ls', '-q'), '')
+      assert.match(await host.docker('volume', 'ls', '-q'), /^[0-9a-f]{64}$/)
       assert.equal(await host.docker('network', 'ls', '-q', '--filter', 'type=custom'), '')
       assert.equal((await skepCompose('down')).stderr, 'Warning: No resource found to remove for project "shop".\n')
     })

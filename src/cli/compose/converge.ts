@@ -1,27 +1,24 @@
-import { invalid, messageOf } from '#base/errors.js'
-import type { Mount } from '#model/engine-api/container.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
-import { fulfilled } from './conditions.js'
 import { serviceHash } from './config-hash.js'
 import { containerRequest } from './container-request.js'
 import { copyData } from './files.js'
 import { runHooks } from './hooks.js'
-import { containerName, labelOf, serviceLabels, shortName } from './names.js'
+import { inheritedMounts } from './inherited-mounts.js'
+import { containerName, imageName, labelOf, serviceLabels, shortName } from './names.js'
 import type { ProjectContainer } from './observed.js'
 import type { LogLines } from './log-lines.js'
 import { inOrder, type Dependencies } from './order.js'
-import { runPreStart } from './pre-start.js'
 import type { Report } from './report.js'
 import { Resources } from './resources.js'
+import { replicasOf, startServices } from './start.js'
+import { stopContainers } from './stop.js'
 
 export interface ConvergeOptions {
   /** `changed` replaces containers whose configuration or image is another one. */
   recreate: 'changed' | 'always' | 'never'
-  /** Containers for each service, instead of what the file says. */
-  scale: ReadonlyMap<string, number>
   /** Seconds between the signal and the kill. */
   timeout?: number | undefined
   /** With false, containers that are replaced leave their anonymous volumes. */
@@ -47,8 +44,8 @@ export interface Wanted {
 /** Makes the networks, volumes and containers of a project be as its file says. */
 export class Converger {
   private readonly made = new Map<string, Wanted[]>()
-  /** Services with a container that was replaced. */
-  private readonly replaced = new Set<string>()
+  /** The stops of containers whose dependency is replaced, by their ids. */
+  private readonly stops = new Map<string, Promise<void>>()
   /** The containers that were there before. */
   private present: readonly ProjectContainer[] = []
   /** The ids of networks by their keys in the file. */
@@ -72,11 +69,16 @@ export class Converger {
     const present = await resources.ensure(containers)
     this.present = present
     this.networkIds = resources.networkIds
-    // Only shared namespaces and volumes need another container to be there first.
+    // A new container waits only for those whose namespaces or volumes it shares. An old one is not replaced before its
+    // dependencies are, so that it keeps running if they fail.
+    const existing = new Set(present.map(({ service }) => service))
     const dependencies: Dependencies = new Map(
       Object.entries(project.services)
         .filter(([, { provider }]) => !provider)
-        .map(([name, service]) => [name, sharedServices(service)]),
+        .map(([name, service]) => [
+          name,
+          existing.has(name) ? Object.keys(service.depends_on ?? {}) : sharedServices(service),
+        ]),
     )
     await inOrder(dependencies, (name) =>
       this.service(
@@ -85,110 +87,35 @@ export class Converger {
         present.filter((one) => one.service === name),
       ),
     )
-    await this.stopDependents()
     return this.made
   }
 
-  /** Stops the services that are restarted with one that was replaced. They start again after it. */
-  private async stopDependents(): Promise<void> {
-    const { context, project, report, options, made, replaced } = this
-    const dependents = [...made].filter(([name]) =>
-      Object.entries(project.services[name]?.depends_on ?? {}).some(
-        ([other, { restart }]) => restart === true && replaced.has(other),
-      ),
-    )
-    await Promise.all(
-      dependents.map(async ([name, containers]) => {
-        const stopped = containers.map(async (one): Promise<Wanted> => {
-          if (!one.running) return one
-          const what = `Container ${one.name}`
-          report.show(what, 'Stopping')
-          await context.api.containers.stop(one.id, options.timeout === undefined ? {} : { seconds: options.timeout })
-          report.show(what, 'Stopped')
-          return { ...one, running: false }
-        })
-        made.set(name, await Promise.all(stopped))
-      }),
-    )
+  /** Starts what does not run. `waitSeconds` limits the wait of each service for its dependencies. */
+  start(containers: ReadonlyMap<string, readonly Wanted[]>, waitSeconds?: number): Promise<void> {
+    const { context, project, report, lines } = this
+    const { name, services } = project
+    const containerOf = (other: string): string => this.containerOf(other)
+    return startServices(context, report, { name, project, services, containers, containerOf, lines }, waitSeconds)
   }
 
-  /** Starts what does not run, each service after those it depends on. */
-  async start(services: ReadonlyMap<string, readonly Wanted[]>): Promise<void> {
-    const { context, project, report } = this
-    const dependencies = new Map(
-      [...services.keys()].map((name) => [name, Object.keys(project.services[name]?.depends_on ?? {})]),
+  /** Stops the services that ask to be restarted with this one. They start again after it. */
+  private async stopDependents(name: string): Promise<void> {
+    const { context, project, report, options, stops, lines } = this
+    const dependents = this.present.filter(
+      ({ service, running }) => running && project.services[service]?.depends_on?.[name]?.restart === true,
     )
-    await inOrder(dependencies, async (name) => {
-      const service = project.services[name] ?? {}
-      const all = services.get(name) ?? []
-      const waiting = all.filter(({ running }) => !running)
-      if (waiting.length === 0) return
-      await this.dependenciesReady(service, services)
-      await runPreStart(context, project, name, service, {
-        isFirst: waiting.length === all.length,
-        containers: waiting.map(({ id }) => id),
-        containerOf: (other) => this.containerOf(other),
-      })
-      await Promise.all(
-        waiting.map(async (container) => {
-          const what = `Container ${container.name}`
-          report.show(what, 'Starting')
-          try {
-            await context.api.containers.start(container.id)
-            const target = { container: container.id, name: shortName(project.name, container.name), service: name }
-            await runHooks(context, { ...target, lines: this.lines }, service.post_start)
-          } catch (thrown) {
-            report.show(what, 'Error', { failed: true, details: messageOf(thrown) })
-            throw thrown
-          }
-          report.show(what, 'Started')
-        }),
-      )
-    })
+    const fresh = dependents.filter(({ id }) => !stops.has(id))
+    if (fresh.length > 0) {
+      const stopped = stopContainers(context, fresh, report, { timeout: options.timeout, project, lines })
+      for (const { id } of fresh) stops.set(id, stopped)
+    }
+    await Promise.all(dependents.flatMap(({ id }) => stops.get(id) ?? []))
   }
 
-  /** Waits until the services that this one depends on are as it asks. */
-  async dependenciesReady(
-    { depends_on: dependencies = {} }: Service,
-    services: ReadonlyMap<string, readonly Wanted[]>,
-  ): Promise<void> {
-    const { context, report } = this
-    await Promise.all(
-      Object.entries(dependencies).flatMap(([other, { condition = 'service_started', required = true }]) =>
-        (services.get(other) ?? []).map(async (container) => {
-          if (condition === 'service_started') return
-          const what = `Container ${container.name}`
-          report.show(what, 'Waiting')
-          try {
-            await fulfilled(context, container, condition)
-          } catch (thrown) {
-            const why = messageOf(thrown)
-            const isJob = condition === 'service_completed_successfully'
-            if (required) {
-              const details = isJob ? why : `dependency ${other} failed to start`
-              report.show(what, 'Error', { failed: true, details })
-              throw new ExitError(1, isJob ? why : `dependency failed to start: ${why}`)
-            }
-            const details = isJob
-              ? `optional dependency ${why.replace(/^service /, '')}`
-              : `optional dependency ${JSON.stringify(other)} failed to start`
-            report.show(what, 'Skipped', { details })
-            context.stderr.write(`${isJob ? details : `${details}: ${why}`}\n`)
-            return
-          }
-          report.show(what, condition === 'service_healthy' ? 'Healthy' : 'Exited')
-        }),
-      ),
-    )
-  }
-
-  private async service(name: string, service: Service, present: readonly ProjectContainer[]): Promise<void> {
+  private async service(name: string, service: Service, found: readonly ProjectContainer[]): Promise<void> {
     const { options, report } = this
-    const count = options.scale.get(name) ?? service.scale ?? service.deploy?.replicas ?? 1
-    if (count > 1 && service.container_name !== undefined)
-      throw invalid(
-        `WARNING: The ${JSON.stringify(name)} service is using the custom container name ${JSON.stringify(service.container_name)}. Docker requires each container to have a unique name. Remove the custom name to scale the service`,
-      )
+    const present = found.map((one) => (this.stops.has(one.id) ? { ...one, running: false } : one))
+    const count = replicasOf(service)
     const hash = serviceHash(this.withContainers(service))
     const isCurrent = (one: ProjectContainer): boolean => {
       const { Labels: labels = {} } = one.summary
@@ -212,10 +139,10 @@ export class Converger {
         return { id: one.id, name: one.name, service: name, isNew: false, running: one.running }
       }),
     )
-    const taken = new Set(present.map(({ number }) => number))
-    const free = Array.from({ length: taken.size + count }, (_, i) => i + 1).filter((number) => !taken.has(number))
+    const next = Math.max(0, ...present.map(({ number }) => number)) + 1
     const created = await Promise.all(
-      free.slice(0, Math.max(0, count - kept.length)).map(async (number) => {
+      Array.from({ length: count - kept.length }, async (_, index) => {
+        const number = next + index
         const ownName = containerName(this.project, name, service, number)
         report.show(`Container ${ownName}`, 'Creating')
         const id = await this.container(name, service, number, hash, ownName)
@@ -233,6 +160,7 @@ export class Converger {
     const what = `Container ${ownName}`
     report.show(what, 'Recreate')
     const id = await this.container(name, service, old.number, hash, `${old.id.slice(0, 12)}_${ownName}`, old)
+    await this.stopDependents(name)
     if (old.running) {
       const target = { container: old.id, name: shortName(this.project.name, old.name), service: name }
       await runHooks(context, { ...target, lines: this.lines }, service.pre_stop)
@@ -241,14 +169,13 @@ export class Converger {
     await context.api.containers.remove(old.id)
     await context.api.containers.rename(id, ownName)
     report.show(what, 'Recreated')
-    this.replaced.add(name)
     return { id, name: ownName, service: name, isNew: true, running: false }
   }
 
   /** The container of a service that others share namespaces or volumes with. */
   private containerOf(service: string): string {
     const made = this.made.get(service) ?? this.present.filter((one) => one.service === service)
-    return made[0]?.id ?? service
+    return [...made].sort((a, b) => (a.name < b.name ? -1 : 1))[0]?.id ?? service
   }
 
   /**
@@ -319,7 +246,10 @@ export class Converger {
       name,
       service,
       number,
-      inherited: replaced && this.options.inheritVolumes ? anonymousVolumes(replaced, service) : [],
+      inherited:
+        replaced && this.options.inheritVolumes
+          ? await inheritedMounts(context.api, replaced, service, imageName(project, name, service))
+          : [],
       containerOf: (other) => this.containerOf(other),
       labels: {
         ...serviceLabels(project, name, service),
@@ -335,7 +265,8 @@ export class Converger {
       ...(service.platform !== undefined && { platform: service.platform }),
     })
     for (const warning of warnings ?? []) context.stderr.write(`WARNING: ${warning}\n`)
-    await copyData(context.api, id, service, project)
+    // For a start without the files. A start with them copies again, and reports what cannot be copied.
+    if (service.read_only !== true) await copyData(context.api, id, service, project, { skipUnset: true })
     return id
   }
 }
@@ -350,14 +281,4 @@ function sharedServices(service: Service): string[] {
     ),
     ...(service.links ?? []).map((link) => link.split(':')[0] ?? ''),
   ]
-}
-
-/** Volumes without a name keep their data when a container is replaced. */
-function anonymousVolumes({ summary: { Mounts: mounts = [] } }: ProjectContainer, service: Service): Mount[] {
-  const named = new Set((service.volumes ?? []).flatMap(({ source, target }) => (source === undefined ? [] : [target])))
-  return mounts.flatMap(({ Type: type, Name: name, Destination: target = '', RW: writable = true }) =>
-    type !== 'volume' || name === undefined || named.has(target)
-      ? []
-      : [{ Type: 'volume' as const, Source: name, Target: target, ReadOnly: !writable }],
-  )
 }

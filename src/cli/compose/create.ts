@@ -1,16 +1,18 @@
 import { invalid } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
+import { own } from '#base/own.js'
 import { refuseScheduledJobs } from '#compose/jobs.js'
-import { selectServices, type Project } from '#compose/project.js'
-import type { Service } from '#compose/specification.js'
+import { onlyServices, type Project } from '#compose/project.js'
 import type { Context } from '../context.js'
 import { Converger, type Wanted } from './converge.js'
 import { ensureImages } from './images.js'
-import { containersOf, type ProjectContainer } from './observed.js'
+import { containersOf, isOrphan, type ProjectContainer } from './observed.js'
 import { startProviders } from './provider.js'
 import { confirmVariables } from './remote/confirm.js'
 import { Report } from './report.js'
+import { refuseMissingExternals } from './resources.js'
 import { isOn } from './root-flags.js'
+import { replicasOf } from './start.js'
 import { removeContainers } from './stop.js'
 import { projectOf } from './target.js'
 
@@ -71,12 +73,12 @@ export async function createAll(
     throw invalid(`invalid --pull option ${JSON.stringify(flags.pull)}`)
   const { environment } = context
   const ignoresOrphans = isOn(environment, 'COMPOSE_IGNORE_ORPHANS')
-  const removesOrphans = flags['remove-orphans'] || isOn(environment, 'COMPOSE_REMOVE_ORPHANS')
+  const removesOrphans = flags['remove-orphans']
   if (ignoresOrphans && removesOrphans) throw invalid('cannot combine COMPOSE_IGNORE_ORPHANS and --remove-orphans')
   const whole = await projectOf(context, { services, warnsOfClusterKeys: true })
   if (!flags.yes) await confirmVariables(context)
-  const selected = noDeps ? onlyServices(whole, services) : whole
-  if (Object.keys(selected.services).length === 0 && Object.keys(selected.networks).length === 0)
+  const selected = withScales(noDeps && services.length > 0 ? onlyServices(whole, services) : whole, flags.scale)
+  if (title === 'up' && Object.keys(selected.services).length === 0 && Object.keys(selected.networks).length === 0)
     throw invalid('no service selected')
   refuseScheduledJobs(whole)
   const jobs = Object.keys(whole.jobs).sort()
@@ -85,7 +87,6 @@ export async function createAll(
   refuseSharedNames(selected)
   for (const [name, { models }] of Object.entries(selected.services))
     if (models) throw invalid(`service ${name}: models needs a program of Docker's, which skep lacks`)
-  const scale = scales(flags.scale, selected)
   const report = new Report(context, title)
   const images = await ensureImages(context, selected, report, {
     build: flags.build,
@@ -93,9 +94,12 @@ export async function createAll(
     pull: flags.pull,
     quiet: quietBuild,
   })
+  await refuseMissingExternals(context, selected)
   const found = await containersOf(context.api, whole.name, { oneOff: true })
   const present =
-    removesOrphans || !ignoresOrphans ? await handleOrphans(context, whole, report, removesOrphans, found) : found
+    removesOrphans || !ignoresOrphans
+      ? await handleOrphans(context, whole, report, removesOrphans, found, timeout)
+      : found
   const project = await startProviders(context, selected, report)
   const converger = new Converger(
     context,
@@ -105,7 +109,6 @@ export async function createAll(
       recreate: flags['force-recreate'] || renew ? 'always' : flags['no-recreate'] ? 'never' : 'changed',
       recreateDependencies: flags['no-recreate'] ? 'never' : recreateDependencies ? 'always' : 'changed',
       services,
-      scale,
       timeout,
       inheritVolumes: !renew,
       yes: flags.yes,
@@ -115,57 +118,50 @@ export async function createAll(
   return { project, converger, containers: await converger.create(present.filter(({ oneOff }) => !oneOff)), report }
 }
 
-/** The project with only the named services, which depend on nothing. */
-export function onlyServices(project: Project, names: readonly string[]): Project {
-  if (names.length === 0) return project
-  const chosen = Object.entries(selectServices(project, names).services).flatMap(
-    ([name, { depends_on: _, ...service }]): [string, Service][] => (names.includes(name) ? [[name, service]] : []),
-  )
-  return { ...project, services: Object.fromEntries(chosen) }
-}
-
-/** Throws `invalid` for two services with the same `container_name`. */
+/** Throws `invalid` for a `container_name` that two services, or two containers of one, would have. */
 function refuseSharedNames({ services }: Project): void {
   const users = new Map<string, string>()
-  for (const [name, { container_name: own }] of Object.entries(services)) {
-    if (own === undefined) continue
-    const other = users.get(own)
+  for (const [name, service] of Object.entries(services)) {
+    const { container_name: custom } = service
+    if (custom === undefined) continue
+    if (replicasOf(service) > 1)
+      throw invalid(
+        `WARNING: The ${JSON.stringify(name)} service is using the custom container name ${JSON.stringify(custom)}. Docker requires each container to have a unique name. Remove the custom name to scale the service`,
+      )
+    const other = users.get(custom)
     if (other !== undefined)
-      throw invalid(`services.${name}: container name ${JSON.stringify(own)} is already in use by service ${other}`)
-    users.set(own, name)
+      throw invalid(`services.${name}: container name ${JSON.stringify(custom)} is already in use by service ${other}`)
+    users.set(custom, name)
   }
 }
 
-function scales(given: readonly string[], { services }: Project): Map<string, number> {
-  return new Map(
-    given.map((text) => {
-      const [, name = '', count] = /^([^=]+)=(\d+)$/.exec(text) ?? []
-      if (count === undefined) throw invalid(`invalid --scale option ${JSON.stringify(text)}. Should be SERVICE=NUM`)
-      if (!Object.hasOwn(services, name)) throw invalid(`no such service: ${name}`)
-      return [name, Number(count)]
-    }),
-  )
+/** The project with the numbers of containers that `--scale` gives. */
+export function withScales(project: Project, given: readonly string[]): Project {
+  const services = { ...project.services }
+  for (const text of given) {
+    const [, name = '', count] = /^([^=]+)=(\d+)$/.exec(text) ?? []
+    if (count === undefined) throw invalid(`invalid --scale option ${JSON.stringify(text)}. Should be SERVICE=NUM`)
+    const service = own(services, name)
+    if (!service) throw invalid(`no such service: ${name}`)
+    const scale = Number(count)
+    services[name] = { ...service, scale, ...(service.deploy && { deploy: { ...service.deploy, replicas: scale } }) }
+  }
+  return { ...project, services }
 }
 
-/**
- * Containers of services that the files no longer have, and those that `run` left: removed, or named in a warning. A
- * command of `run` that still runs is somebody's. Returns the containers that are left.
- */
+/** Removes the orphans, or names them in a warning. Returns the containers that are left. */
 export async function handleOrphans(
   context: Context,
   project: Project,
   report: Report,
   remove: boolean,
   containers: readonly ProjectContainer[],
+  timeout?: number,
 ): Promise<readonly ProjectContainer[]> {
-  const found = containers.filter((one) =>
-    one.oneOff
-      ? one.summary.State === 'exited' || one.summary.State === 'dead'
-      : !Object.hasOwn(project.services, one.service) && !Object.hasOwn(project.disabled, one.service),
-  )
+  const found = containers.filter((one) => isOrphan(one, project))
   if (found.length === 0) return containers
   if (remove) {
-    await removeContainers(context, found, report)
+    await removeContainers(context, found, report, { timeout })
     return containers.filter((one) => !found.includes(one))
   }
   context.stderr.write(

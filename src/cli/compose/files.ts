@@ -5,8 +5,17 @@ import type { Service } from '#compose/specification.js'
 import { invalid } from '#base/errors.js'
 import { fileTarget } from './container-request.js'
 
-/** Copies the secrets and configs into a container whose content is in the Compose file or the environment. */
-export async function copyData(api: EngineApi, container: string, service: Service, project: Project): Promise<void> {
+/**
+ * Copies the secrets and configs into a container whose content is in the Compose file or the environment. Throws
+ * `invalid` for a variable that is not set, unless `skipUnset` is.
+ */
+export async function copyData(
+  api: EngineApi,
+  container: string,
+  service: Service,
+  project: Project,
+  { skipUnset = false } = {},
+): Promise<void> {
   const all = [
     ...(service.secrets ?? []).map((reference) => ({ reference, kind: 'secret' as const, known: project.secrets })),
     ...(service.configs ?? []).map((reference) => ({ reference, kind: 'config' as const, known: project.configs })),
@@ -19,7 +28,7 @@ export async function copyData(api: EngineApi, container: string, service: Servi
   for (const { reference, kind, known } of all) {
     const { content, environment } = known[reference.source ?? ''] ?? {}
     const value = content ?? (environment === undefined ? undefined : project.environment.get(environment))
-    if (environment !== undefined && value === undefined)
+    if (environment !== undefined && value === undefined && !skipUnset)
       throw invalid(
         `environment variable ${JSON.stringify(environment)} of ${kind} ${reference.source ?? ''} is not set`,
       )

@@ -53,6 +53,7 @@ export function serviceLabels(project: Project, name: string, service: Service):
     [labelOf.files]: project.files.join(','),
     [labelOf.version]: composeVersion,
     [labelOf.dependencies]: Object.entries(service.depends_on ?? {})
+      .filter(([other]) => Object.hasOwn(project.services, other))
       .map(([other, { condition = 'service_started', restart = false }]) => `${other}:${condition}:${String(restart)}`)
       .join(','),
   }

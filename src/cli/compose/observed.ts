@@ -1,4 +1,6 @@
 import type { EngineApi } from '#client/engine.js'
+import type { Project } from '#compose/project.js'
+import type { Service } from '#compose/specification.js'
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import { labelOf } from './names.js'
 
@@ -11,12 +13,8 @@ export interface ProjectContainer {
   /** Made by `run`. */
   oneOff: boolean
   running: boolean
-  /** The services that it depends on, as they were when it was made. */
-  dependencies: readonly string[]
-  /** Those of them with which it is restarted. */
-  restartsWith: readonly string[]
-  /** Those of them that have to be healthy before it starts. */
-  startsAfterHealthy: readonly string[]
+  /** The `depends_on` of its service when it was created. */
+  dependsOn: NonNullable<Service['depends_on']>
   summary: ContainerSummary
 }
 
@@ -31,10 +29,26 @@ export async function containersOf(
     found
       // Containers of `pre_start` are nobody's.
       .filter(({ Labels: labels = {} }) => labels[labelOf.hook] === undefined)
+      // A container that somebody ran from an image of the project has the image's labels, but neither of these.
+      .filter(({ Labels: labels = {} }) => labelOf.configHash in labels || labels[labelOf.oneOff] === 'True')
       .map(projectContainer)
       .filter((one) => (oneOff || !one.oneOff) && (services.length === 0 || services.includes(one.service)))
       .sort((a, b) => (a.service === b.service ? a.number - b.number : a.service < b.service ? -1 : 1))
   )
+}
+
+/** The services as the labels of their containers describe them, for a project whose files are not known. */
+export function servicesOf(containers: readonly ProjectContainer[]): Record<string, Service> {
+  return Object.fromEntries(containers.map(({ service, dependsOn }) => [service, { depends_on: dependsOn }]))
+}
+
+/** Whether a container is of a service that the files no longer have, or is one of `run` that has ended. */
+export function isOrphan(
+  { oneOff, service, summary: { State: state } }: ProjectContainer,
+  { services, disabled }: Pick<Project, 'services' | 'disabled'>,
+): boolean {
+  if (oneOff) return state === 'exited' || state === 'dead'
+  return !Object.hasOwn(services, service) && !Object.hasOwn(disabled, service)
 }
 
 function projectContainer(summary: ContainerSummary): ProjectContainer {
@@ -48,10 +62,12 @@ function projectContainer(summary: ContainerSummary): ProjectContainer {
     number: Number(labels[labelOf.number] ?? 0),
     oneOff: labels[labelOf.oneOff] === 'True',
     running: state === 'running' || state === 'restarting' || state === 'paused',
-    dependencies: dependencies.flatMap(([name]) => name || []),
-    restartsWith: dependencies.flatMap(([name, , restart]) => (name && restart === 'true' ? [name] : [])),
-    startsAfterHealthy: dependencies.flatMap(([name, condition]) =>
-      name && condition === 'service_healthy' ? [name] : [],
+    dependsOn: Object.fromEntries(
+      dependencies.flatMap(([name, text, restart]) => {
+        const condition =
+          text === 'service_healthy' || text === 'service_completed_successfully' ? text : 'service_started'
+        return name ? [[name, { condition, restart: restart === 'true' }]] : []
+      }),
     ),
     summary,
   }

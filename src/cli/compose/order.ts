@@ -1,5 +1,19 @@
+import type { Service } from '#compose/specification.js'
+
 /** Things by name, each with the names of those it depends on. */
 export type Dependencies = ReadonlyMap<string, readonly string[]>
+
+/** What `depends_on` says of each service. */
+export function dependenciesOf(services: Readonly<Record<string, Service>>): Dependencies {
+  return new Map(Object.entries(services).map(([name, service]) => [name, Object.keys(service.depends_on ?? {})]))
+}
+
+/** The named things, and all that they depend on. */
+export function withDependencies(dependencies: Dependencies, names: readonly string[]): Set<string> {
+  const found = new Set(names)
+  for (const name of found) for (const other of dependencies.get(name) ?? []) found.add(other)
+  return found
+}
 
 /**
  * Acts on each thing as soon as all it depends on are done, on independent ones at the same time. After a failure, what

@@ -1,4 +1,5 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { ErrorKind, kindOf, messageOf } from '#base/errors.js'
+import { own } from '#base/own.js'
 import type { Project } from '#compose/project.js'
 import type { Network as NetworkSpec, Volume as VolumeSpec } from '#compose/specification.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
@@ -10,6 +11,8 @@ import { labelOf, projectLabels } from './names.js'
 import type { ProjectContainer } from './observed.js'
 import type { Report } from './report.js'
 import { removeContainers, stopContainers } from './stop.js'
+
+type Labels = Readonly<Record<string, string>> | null | undefined
 
 export interface ResourceOptions {
   timeout?: number | undefined
@@ -39,19 +42,16 @@ export class Resources {
     const stopped = new Set<string>()
     const networksByName = new Map(networks.map((one) => [one.Name ?? '', one]))
     const volumesByName = new Map(volumes.map((one) => [one.Name ?? '', one]))
-    for (const [key, { name = key, external }] of Object.entries(project.networks))
-      if (external === true && !networksByName.has(name))
-        throw new ExitError(1, `network ${name} declared as external, but could not be found`)
-    for (const [key, { name = key, external }] of Object.entries(project.volumes))
-      if (external === true && !volumesByName.has(name))
-        throw new ExitError(1, `external volume ${JSON.stringify(name)} not found`)
     await Promise.all(
       Object.entries(project.networks).map(async ([key, network]) => {
-        const { name = key } = network
+        const { name = key, external } = network
         const found = networksByName.get(name)
-        if (!found) this.networkIds.set(key, await this.createNetwork(key, network))
-        else if (isChanged(found.Labels, network.external === true ? undefined : networkHash(network)))
-          this.networkIds.set(key, await this.replaceNetwork(key, network, found, containers, stopped))
+        const old =
+          found ?? networks.find(({ Labels: labels }) => this.owns(labels) && labels?.[labelOf.network] === key)
+        if (external === true) this.networkIds.set(key, found?.Id ?? '')
+        else if (!old) this.networkIds.set(key, await this.createNetwork(key, network))
+        else if (!found || this.isChanged(found.Labels, networkHash(network)))
+          this.networkIds.set(key, await this.replaceNetwork(key, network, old, containers, stopped))
         else this.networkIds.set(key, found.Id ?? '')
       }),
     )
@@ -60,11 +60,21 @@ export class Resources {
     for (const [key, volume] of Object.entries(project.volumes)) {
       const { name = key } = volume
       const found = volumesByName.get(name)
+      if (volume.external === true) continue
       if (!found) await this.createVolume(key, volume)
-      else if (isChanged(found.Labels, volume.external === true ? undefined : volumeHash(volume)))
-        left = await this.replaceVolume(key, volume, left)
+      else if (this.isChanged(found.Labels, volumeHash(volume))) left = await this.replaceVolume(key, volume, left)
     }
     return left
+  }
+
+  private owns(labels: Labels): boolean {
+    return labels?.[labelOf.project] === this.project.name
+  }
+
+  /** Whether the project made a resource from another definition. One of another project, or without a hash, stays. */
+  private isChanged(labels: Labels, hash: string): boolean {
+    const found = labels?.[labelOf.configHash] ?? ''
+    return this.owns(labels) && found !== '' && found !== hash
   }
 
   private async createNetwork(key: string, network: NetworkSpec): Promise<string> {
@@ -103,17 +113,20 @@ export class Resources {
     return id
   }
 
-  /** Makes a network anew. Its containers are stopped, and keep their place in it. */
+  /** Replaces a changed or renamed network. The containers of its services are stopped, and move to the new one. */
   private async replaceNetwork(
     key: string,
     network: NetworkSpec,
-    { Id: old = '' }: Network,
+    { Id: old = '', Name: oldName = '' }: Network,
     containers: readonly ProjectContainer[],
     stopped: Set<string>,
   ): Promise<string> {
-    const { context, report, options } = this
+    const { context, project, report, options } = this
     const { name = key } = network
-    const attached = containers.filter(({ summary }) => summary.NetworkSettings?.Networks?.[name])
+    const attached = containers.filter(
+      ({ service, summary }) =>
+        key in (project.services[service]?.networks ?? {}) && summary.NetworkSettings?.Networks?.[oldName],
+    )
     await stopContainers(
       context,
       attached.filter(({ id }) => !stopped.has(id)),
@@ -125,7 +138,7 @@ export class Resources {
         stopped.add(id)
         const { NetworkSettings: settings } = await context.api.containers.inspect(id)
         await context.api.networks.disconnect(old, id, true)
-        const { Aliases, IPAMConfig, DriverOpts, Links } = settings?.Networks?.[name] ?? {}
+        const { Aliases, IPAMConfig, DriverOpts, Links } = settings?.Networks?.[oldName] ?? {}
         return [
           id,
           {
@@ -137,13 +150,17 @@ export class Resources {
         ]
       }),
     )
-    report.show(`Network ${name}`, 'Removing')
-    await context.api.networks.remove(old)
-    report.show(`Network ${name}`, 'Removed')
+    const isRemoved = await removeUnlessInUse(report, `Network ${oldName}`, () => context.api.networks.remove(old))
+    if (!isRemoved && oldName === name) {
+      await Promise.all(
+        endpoints.map(([container, settings]) => context.api.networks.connect(old, container, settings)),
+      )
+      throw new ExitError(1, `cannot replace network ${name}: stop the other containers that use it`)
+    }
     const id = await this.createNetwork(key, network)
     await Promise.all(endpoints.map(([container, settings]) => context.api.networks.connect(id, container, settings)))
     for (const { summary } of attached) {
-      const endpoint = summary.NetworkSettings?.Networks?.[name]
+      const endpoint = summary.NetworkSettings?.Networks?.[oldName]
       if (endpoint) endpoint.NetworkID = id
     }
     return id
@@ -168,18 +185,18 @@ export class Resources {
     report.show(what, 'Created')
   }
 
-  /** Asks before the data is lost. The containers with the volume are removed with it. */
+  /** Asks before the data is lost. The containers of the services that use the volume are removed with it. */
   private async replaceVolume(
     key: string,
     volume: VolumeSpec,
     containers: readonly ProjectContainer[],
   ): Promise<ProjectContainer[]> {
-    const { context, report, options } = this
+    const { context, project, report, options } = this
     const { name = key } = volume
     report.release()
     const question = `Volume ${JSON.stringify(name)} exists but doesn't match configuration in compose file. Recreate (data will be lost)?`
     if (options.yes !== true && !(await asked(context, question))) return [...containers]
-    const users = containers.filter(({ summary }) => summary.Mounts?.some((mount) => mount.Name === name))
+    const users = containers.filter(({ service }) => usesVolume(project, service, key))
     await removeContainers(context, users, report, { timeout: options.timeout })
     try {
       await context.api.volumes.remove(name)
@@ -191,8 +208,48 @@ export class Resources {
   }
 }
 
-/** Whether a resource has the hash of another definition. One without a hash stays as it is. */
-function isChanged(labels: Readonly<Record<string, string>> | null | undefined, hash: string | undefined): boolean {
-  const found = labels?.[labelOf.configHash]
-  return hash !== undefined && found !== undefined && found !== '' && found !== hash
+/** Whether an active service mounts a volume, itself or through `volumes_from`. */
+function usesVolume(project: Project, name: string, key: string): boolean {
+  const { volumes = [], volumes_from: others = [] } = own(project.services, name) ?? {}
+  return (
+    volumes.some(({ source }) => source === key) ||
+    others.some((from) => !from.startsWith('container:') && usesVolume(project, from.split(':')[0] ?? '', key))
+  )
+}
+
+/** Throws if a network or volume that is declared as external does not exist. */
+export async function refuseMissingExternals({ api }: Context, { networks, volumes }: Project): Promise<void> {
+  const explain = (message: string) => (thrown: unknown) => {
+    throw kindOf(thrown) === ErrorKind.notFound ? new ExitError(1, message) : thrown
+  }
+  for (const [key, { name = key, external }] of Object.entries(networks))
+    if (external === true)
+      await api.networks.inspect(name).catch(explain(`network ${name} declared as external, but could not be found`))
+  for (const [key, { name = key, external }] of Object.entries(volumes))
+    if (external === true)
+      await api.volumes.inspect(name).catch(explain(`external volume ${JSON.stringify(name)} not found`))
+}
+
+/** Removes a network, volume or image, or reports that a container still uses it. Returns whether it is gone. */
+export async function removeUnlessInUse(
+  report: Report,
+  what: string,
+  remove: () => Promise<unknown>,
+): Promise<boolean> {
+  report.show(what, 'Removing')
+  try {
+    await remove()
+  } catch (thrown) {
+    const kind = kindOf(thrown)
+    if (kind === ErrorKind.conflict || kind === ErrorKind.forbidden) {
+      report.show(what, 'Resource is still in use')
+      return false
+    }
+    if (kind !== ErrorKind.notFound) {
+      report.show(what, 'Error', { failed: true, details: messageOf(thrown) })
+      throw thrown
+    }
+  }
+  report.show(what, 'Removed')
+  return true
 }

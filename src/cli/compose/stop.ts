@@ -5,17 +5,17 @@ import type { Context } from '../context.js'
 import { runHooks } from './hooks.js'
 import type { LogLines } from './log-lines.js'
 import { shortName } from './names.js'
-import type { ProjectContainer } from './observed.js'
-import { inOrder, reversed } from './order.js'
+import { servicesOf, type ProjectContainer } from './observed.js'
+import { dependenciesOf, inOrder, reversed } from './order.js'
 import type { Report } from './report.js'
 
 export interface StopOptions {
   /** Seconds between the signal and the kill. */
   timeout?: number | undefined
-  /** With it, the services' `pre_stop` is run. */
+  /** With it, the order is the file's, and the services' `pre_stop` is run. */
   project?: Pick<Project, 'name' | 'services'> | undefined
   /** Shows the output of `pre_stop`. */
-  lines?: LogLines
+  lines?: LogLines | undefined
   /** Also those that do not run: they are reported as stopped. */
   all?: boolean
   /** Called for each container that no longer runs. Those that it depends on are stopped afterwards. */
@@ -30,9 +30,7 @@ export async function stopContainers(
   { timeout, project, lines, all = false, stopped }: StopOptions = {},
 ): Promise<void> {
   const byService = groupBy(containers, ({ service }) => service)
-  const dependencies = new Map(
-    [...byService].map(([service, own]) => [service, [...new Set(own.flatMap((one) => one.dependencies))]]),
-  )
+  const dependencies = dependenciesOf({ ...servicesOf(containers), ...project?.services })
   const stop = async ({ id, name, running, service }: ProjectContainer): Promise<void> => {
     const what = `Container ${name}`
     report.show(what, 'Stopping')
@@ -87,22 +85,4 @@ export async function removeContainers(
     report.show(`Container ${name}`, 'Removed')
   }
   await stopContainers(context, containers, report, { ...options, stopped: remove })
-  if (volumes) await removeAnonymousVolumes(context, containers)
-}
-
-/** A volume without a name that went from one container to the next is no longer removed with its container. */
-async function removeAnonymousVolumes({ api }: Context, containers: readonly ProjectContainer[]): Promise<void> {
-  const used = new Set(
-    containers.flatMap(({ summary: { Mounts: mounts = [] } }) => mounts.map(({ Name: name }) => name)),
-  )
-  const left = await api.volumes.list({ label: ['com.docker.volume.anonymous'] })
-  await Promise.all(
-    left
-      .filter(({ Name: name }) => used.has(name))
-      .map(({ Name: name = '' }) =>
-        api.volumes.remove(name).catch((thrown: unknown) => {
-          if (kindOf(thrown) !== ErrorKind.conflict && kindOf(thrown) !== ErrorKind.notFound) throw thrown
-        }),
-      ),
-  )
 }

@@ -1,7 +1,7 @@
 import { notFound } from '#base/errors.js'
 import { clusterOnlyKeys } from '#compose/cluster-keys.js'
 import { refuseJobs } from '#compose/jobs.js'
-import { loadProject, selectServices, type Project, type ProjectOptions } from '#compose/project.js'
+import { loadProject, type Project, type ProjectOptions } from '#compose/project.js'
 import type { Context } from '../context.js'
 import { containersOf, type ProjectContainer } from './observed.js'
 import { isRemote, remoteFiles } from './remote/fetch.js'
@@ -57,13 +57,16 @@ export async function projectName(context: Context): Promise<string> {
 
 /**
  * A project's name with its files, if they are given or no name is. Files that cannot be read do not matter if the
- * environment has a name.
+ * environment has a name. With `services`, the project has only these and their dependencies.
  */
-export async function projectOrName(context: Context): Promise<{ name: string; project?: Project }> {
+export async function projectOrName(
+  context: Context,
+  services: readonly string[] = [],
+): Promise<{ name: string; project?: Project }> {
   const { file: files, 'project-name': given } = rootFlags(context)
   if (given !== undefined && given !== '' && files.length === 0) return { name: given }
   try {
-    const project = await projectOf(context, { resolveFiles: false })
+    const project = await projectOf(context, { resolveFiles: false, services })
     return { name: project.name, project }
   } catch (thrown) {
     const name = context.environment['COMPOSE_PROJECT_NAME']
@@ -77,8 +80,11 @@ export interface TargetOptions {
   oneOff?: boolean
   /** Without named services, also containers that the files do not declare. */
   undeclared?: boolean
-  /** Also the services that the named ones depend on. */
-  dependencies?: boolean
+  /**
+   * The project has only the named services and their dependencies, whose profiles are then active. Without the files,
+   * a name that no container has is no error.
+   */
+  selects?: boolean
 }
 
 export interface Targets {
@@ -91,23 +97,20 @@ export interface Targets {
 export async function targets(
   context: Context,
   services: readonly string[],
-  { oneOff = false, undeclared = false, dependencies = false }: TargetOptions = {},
+  { oneOff = false, undeclared = false, selects = false }: TargetOptions = {},
 ): Promise<Targets> {
-  const found = await projectOrName(context)
+  const found = await projectOrName(context, selects ? services : [])
   const { project } = found
   const all = await containersOf(context.api, found.name, { oneOff })
   if (project) refuseJobs(project, services)
   const known = project ? { ...project.services, ...project.disabled } : {}
   for (const service of services)
-    if (!Object.hasOwn(known, service) && (project !== undefined || !all.some((one) => one.service === service)))
+    if (
+      !Object.hasOwn(known, service) &&
+      !selects &&
+      (project !== undefined || !all.some((one) => one.service === service))
+    )
       throw notFound(`no such service: ${service}`)
-  const wanted =
-    services.length > 0
-      ? dependencies && project
-        ? Object.keys(selectServices(project, services).services)
-        : services
-      : project && !undeclared
-        ? Object.keys(project.services)
-        : undefined
+  const wanted = services.length > 0 ? services : project && !undeclared ? Object.keys(project.services) : undefined
   return { ...found, containers: all.filter(({ service }) => wanted?.includes(service) ?? true) }
 }

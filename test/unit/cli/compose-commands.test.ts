@@ -18,6 +18,7 @@ function container(service: string, { number = 1, state = 'running', more = {} }
       [label('project')]: 'shop',
       [label('service')]: service,
       [label('container-number')]: String(number),
+      [label('config-hash')]: 'old',
       [label('oneoff')]: 'False',
       ...more,
     },

@@ -1,16 +1,17 @@
 import { flag, type FlagTable, type FlagValues } from '#base/flags.js'
 import { groupBy } from '#base/group.js'
 import { refuseScheduledJobs } from '#compose/jobs.js'
+import type { Service } from '#compose/specification.js'
 import type { Verb } from '../../command.js'
 import { fulfilled } from '../../compose/conditions.js'
 import { runHooks } from '../../compose/hooks.js'
 import { shortName } from '../../compose/names.js'
-import type { ProjectContainer } from '../../compose/observed.js'
-import { inOrder } from '../../compose/order.js'
+import { containersOf, servicesOf, type ProjectContainer } from '../../compose/observed.js'
+import { dependenciesOf, inOrder, withDependencies } from '../../compose/order.js'
 import { endProviders } from '../../compose/provider.js'
-import { runPreStart } from '../../compose/pre-start.js'
 import { Report } from '../../compose/report.js'
 import { isOn } from '../../compose/root-flags.js'
+import { replicasOf, startServices, waitUntilReady } from '../../compose/start.js'
 import { removeContainers, stopContainers } from '../../compose/stop.js'
 import { targets, type TargetOptions, type Targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
@@ -72,46 +73,32 @@ const start = onContainers(
     wait: flag.bool('Wait for services to be running|healthy. Implies detached mode.'),
     'wait-timeout': flag.int('Maximum duration in seconds to wait for the project to be running|healthy'),
   },
-  async ({ context, containers, report, project, services, name, flags }) => {
-    const byService = groupBy(containers, ({ service }) => service)
+  async ({ context, report, project, services: named, name, flags }) => {
     if (project) refuseScheduledJobs(project)
-    const missing = services.find((service) => !byService.has(service))
-    if (missing !== undefined) throw new ExitError(1, `service ${JSON.stringify(missing)} has no container to start`)
-    const dependencies = new Map(
-      [...byService].map(([service, own]) => [service, own.flatMap((one) => one.dependencies)]),
-    )
-    await inOrder(dependencies, async (service) => {
-      const all = byService.get(service) ?? []
-      const stopped = all.filter(({ running }) => !running)
-      const config = project?.services[service]
-      if (project && config && stopped.length > 0)
-        await runPreStart(context, project, service, config, {
-          isFirst: stopped.length === all.length,
-          containers: stopped.map(({ id }) => id),
-          containerOf: (other) => byService.get(other)?.[0]?.id ?? other,
-        })
-      await each(stopped, report, ['Starting', 'Started'], async (container) => {
-        await context.api.containers.start(container.id)
-        const target = { container: container.id, name: shortName(name, container.name), service }
-        await runHooks(context, target, config?.post_start)
-      })
-    })
-    if (!flags.wait) return
-    const limit = flags['wait-timeout'] ? AbortSignal.timeout(flags['wait-timeout'] * 1000) : undefined
-    const limited = limit
-      ? (Object.create(context, { signal: { value: AbortSignal.any([context.signal, limit]) } }) as Context)
-      : context
-    await each(containers, report, ['Waiting', 'Healthy'], async (container) => {
-      try {
-        await fulfilled(limited, container, 'running_or_healthy')
-      } catch (thrown) {
-        if (!limit?.aborted) throw thrown
-        throw new ExitError(1, `application not healthy after ${flags['wait-timeout'] ?? 0}s`)
-      }
-    })
+    const all = await containersOf(context.api, name)
+    const services = project?.services ?? selectedOf(servicesOf(all), named)
+    if (all.length === 0) {
+      if (!project) throw new ExitError(1, `no container found for project ${JSON.stringify(name)}`)
+      const [missing] = Object.entries(services).find(([, one]) => !one.provider && replicasOf(one) > 0) ?? []
+      if (missing !== undefined) throw new ExitError(1, `service ${JSON.stringify(missing)} has no container to start`)
+    }
+    const containers = groupBy(all, ({ service }) => service)
+    for (const service of named.filter((one) => !containers.has(one))) {
+      if (!project) throw new ExitError(1, `no such service: ${service}`)
+      context.stderr.write(`WARNING: service ${JSON.stringify(service)} has no container to start\n`)
+    }
+    const containerOf = (other: string): string => containers.get(other)?.[0]?.id ?? other
+    await startServices(context, report, { name, project, services, containers, containerOf }, flags['wait-timeout'])
+    if (flags.wait) await waitUntilReady(context, report, { services, containers }, flags['wait-timeout'])
   },
-  { dependencies: true },
+  { selects: true },
 )
+
+/** The named services with their dependencies, also those that have no container. All services if none is named. */
+function selectedOf(services: Record<string, Service>, named: readonly string[]): Record<string, Service> {
+  const wanted = withDependencies(dependenciesOf(services), named.length > 0 ? named : Object.keys(services))
+  return Object.fromEntries([...wanted].map((name) => [name, services[name] ?? {}]))
+}
 
 const stop = onContainers(
   'stop',
@@ -121,15 +108,19 @@ const stop = onContainers(
     await stopContainers(context, containers, report, { timeout: flags.timeout, project, all: true })
     await endProviders(context, project, services, 'stop', report)
   },
+  { selects: true },
 )
+
+/** The dependencies with which a container is restarted. */
+function restartsWith({ dependsOn }: ProjectContainer): string[] {
+  return Object.keys(dependsOn).filter((other) => dependsOn[other]?.restart)
+}
 
 /** The services, with those that ask to be restarted with them. */
 function withDependents(services: ReadonlySet<string>, containers: readonly ProjectContainer[]): ReadonlySet<string> {
   const more = new Set([
     ...services,
-    ...containers.flatMap(({ service, restartsWith }) =>
-      restartsWith.some((one) => services.has(one)) ? service : [],
-    ),
+    ...containers.flatMap((one) => (restartsWith(one).some((other) => services.has(other)) ? one.service : [])),
   ])
   return more.size === services.size ? services : withDependents(more, containers)
 }
@@ -143,12 +134,14 @@ const restart = onContainers(
     const chosen = withDependents(new Set(containers.map(({ service }) => service)), all)
     const wanted = groupBy(all, ({ service }) => service)
     const dependencies = new Map(
-      [...chosen].map((service) => [service, (wanted.get(service) ?? []).flatMap((one) => one.restartsWith)]),
+      [...chosen].map((service) => [service, (wanted.get(service) ?? []).flatMap(restartsWith)]),
     )
     await inOrder(dependencies, async (service) => {
       const own = wanted.get(service) ?? []
-      const needed = new Set(own.flatMap((one) => one.startsAfterHealthy).filter((other) => chosen.has(other)))
-      const awaited = [...needed].flatMap((other) => wanted.get(other) ?? [])
+      const needed = [...chosen].filter((other) =>
+        own.some((one) => one.dependsOn[other]?.condition === 'service_healthy'),
+      )
+      const awaited = needed.flatMap((other) => wanted.get(other) ?? [])
       await each(awaited, report, ['Waiting', 'Healthy'], (one) => fulfilled(context, one, 'service_healthy'))
       await each(own, report, ['Restarting', 'Started'], async ({ id, name: full, running }) => {
         const { pre_stop: before, post_start: after } = project?.services[service] ?? {}
@@ -220,6 +213,7 @@ const rm = onContainers(
     else if (!(await confirmed(context, question))) return
     await removeContainers(context, wanted, report, { volumes: flags.volumes })
   },
+  { selects: true },
 )
 
 export const lifecycleVerbs = [start, stop, restart, kill, pause, unpause, rm]

@@ -1,20 +1,25 @@
 import { randomBytes } from 'node:crypto'
+import { posix, resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { splitWords } from '#base/words.js'
-import type { Project } from '#compose/project.js'
+import { parseVolume, type VolumeMount } from '#compose/mounts.js'
+import { onlyServices } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import { parsePublish } from '#model/publication.js'
+import { serviceHash } from '../../compose/config-hash.js'
 import { containerRequest } from '../../compose/container-request.js'
 import { Converger } from '../../compose/converge.js'
-import { onlyServices, handleOrphans } from '../../compose/create.js'
+import { handleOrphans } from '../../compose/create.js'
 import { copyData } from '../../compose/files.js'
 import { ensureImages } from '../../compose/images.js'
 import { joined, labelOf, serviceLabels } from '../../compose/names.js'
 import { containersOf } from '../../compose/observed.js'
 import { startProviders } from '../../compose/provider.js'
 import { Report } from '../../compose/report.js'
+import { refuseMissingExternals } from '../../compose/resources.js'
 import { isDryRun, isOn } from '../../compose/root-flags.js'
+import { waitForDependencies } from '../../compose/start.js'
 import { projectOf } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
@@ -70,45 +75,48 @@ export const run = composeVerb({
     const asksTty = (set.has('tty') && flags.tty) || (set.has('no-tty') && !flags['no-tty'])
     if (asksTty && flags.interactive && stdin.isTTY !== true)
       throw new ExitError(1, 'cannot attach stdin to a TTY-enabled container because stdin is not a terminal')
+    const mounts = [...flags.volume, ...flags.volumes].map(mountOf)
     const whole = await projectOf(context, { services: [name], runsJobs: true, warnsOfClusterKeys: true })
     const report = new Report(context, 'run')
     const project = await startProviders(context, flags['no-deps'] ? onlyServices(whole, [name]) : whole, report)
     const found = project.services[name]
     if (!found) throw new ExitError(1, `no such service: ${name}`)
     // Everything but the service itself is as `up` makes it.
-    const others: Project = {
-      ...project,
-      services: Object.fromEntries(Object.entries(project.services).filter(([key]) => key !== name)),
-    }
+    const others = onlyServices(
+      project,
+      Object.keys(project.services).filter((key) => key !== name),
+    )
     const images = await ensureImages(context, project, report, {
       pull: flags.pull,
       build: flags.build,
       quiet: flags['quiet-build'],
     })
+    await refuseMissingExternals(context, project)
     const removesOrphans = flags['remove-orphans']
     const before = await containersOf(api, project.name, { oneOff: true })
     const left =
       removesOrphans || !isOn(environment, 'COMPOSE_IGNORE_ORPHANS')
         ? await handleOrphans(context, project, report, removesOrphans, before)
         : before
-    const converger = new Converger(
-      context,
-      others,
-      report,
-      { recreate: 'changed', scale: new Map(), inheritVolumes: true },
-      images,
-    )
+    const converger = new Converger(context, others, report, { recreate: 'changed', inheritVolumes: true }, images)
     const made = await converger.create(left.filter(({ oneOff }) => !oneOff))
     await converger.start(made)
-    await converger.dependenciesReady(found, made)
+    await waitForDependencies(context, report, { services: others.services, containers: made }, name, found)
     report.release()
     if (isDryRun(context)) return 0
 
     const wantsTty = flags.tty && !flags['no-tty'] && !flags['no-TTY'] && !flags.detach
     const tty = wantsTty && stdin.isTTY === true && stdout.isTTY === true
     const attached = !flags.detach
+    const slug = randomBytes(6).toString('hex')
+    const ownName = flags.name ?? joined(project, name, 'run', slug)
+    const { restart_policy: _, ...deploy } = found.deploy ?? {}
     const service: Service = {
       ...found,
+      container_name: ownName,
+      // Of two mounts with one target, the last one counts.
+      volumes: [...new Map([...(found.volumes ?? []), ...mounts].map((mount) => [mount.target, mount])).values()],
+      ...(found.deploy && { deploy }),
       tty,
       stdin_open: flags.interactive,
       restart: 'no',
@@ -121,8 +129,8 @@ export const run = composeVerb({
         ...found.environment,
         ...variables(flags['env-from-file'], variablesOf(context, flags.env), environment),
       },
-      cap_add: [...(found.cap_add ?? []), ...flags['cap-add']],
-      cap_drop: [...(found.cap_drop ?? []), ...flags['cap-drop']],
+      cap_add: [...(found.cap_add ?? []).filter((one) => !flags['cap-drop'].includes(one)), ...flags['cap-add']],
+      cap_drop: [...(found.cap_drop ?? []).filter((one) => !flags['cap-add'].includes(one)), ...flags['cap-drop']],
       ...(flags.user !== undefined && { user: flags.user }),
       ...(flags.workdir !== undefined && { working_dir: flags.workdir }),
       ports: [
@@ -135,7 +143,6 @@ export const run = composeVerb({
         })),
       ],
     }
-    const slug = randomBytes(6).toString('hex')
     const present = await containersOf(api, project.name)
     const request = containerRequest({
       project,
@@ -148,24 +155,19 @@ export const run = composeVerb({
       labels: {
         ...serviceLabels(project, name, service),
         ...labelsOf([...flags.label, ...flags.labels]),
+        [labelOf.configHash]: serviceHash(service),
         [labelOf.oneOff]: 'True',
         'com.docker.compose.slug': slug,
       },
     })
-    const binds = [...flags.volume, ...flags.volumes]
     const body = {
       ...request,
       AttachStdin: attached && flags.interactive,
       StdinOnce: attached && flags.interactive,
       AttachStdout: attached,
       AttachStderr: attached,
-      HostConfig: {
-        ...request.HostConfig,
-        AutoRemove: flags.rm,
-        ...(binds.length > 0 && { Binds: binds }),
-      },
+      HostConfig: { ...request.HostConfig, AutoRemove: flags.rm },
     }
-    const ownName = flags.name ?? joined(project, name, 'run', slug)
     const { Id: id = '' } = await api.containers.create(body, { name: ownName })
     await copyData(api, id, service, project)
     if (attached)
@@ -180,6 +182,16 @@ export const run = composeVerb({
     return 0
   },
 })
+
+/** A mount of `-v`. Unlike in a file, a relative path starts at the current directory. Throws `invalid`. */
+function mountOf(text: string): VolumeMount {
+  const { source, target = '', ...mount } = parseVolume(text)
+  return {
+    ...mount,
+    ...(source !== undefined && { source: mount.type === 'bind' ? resolve(source) : source }),
+    target: posix.normalize(target).replace(/(?<=.)\/$/, ''),
+  }
+}
 
 /** The variables of files and flags. Flags have priority. */
 function variables(

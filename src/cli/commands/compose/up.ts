@@ -1,15 +1,14 @@
-import { invalid, messageOf } from '#base/errors.js'
+import { invalid } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
 import { AttachedSession } from '../../compose/attached.js'
-import { fulfilled } from '../../compose/conditions.js'
 import { createAll, createFlags, defaultCreateFlags, type Made } from '../../compose/create.js'
 import { LogLines } from '../../compose/log-lines.js'
 import { Report } from '../../compose/report.js'
-import { hasColor, isDryRun } from '../../compose/root-flags.js'
+import { hasColor, isDryRun, isOn } from '../../compose/root-flags.js'
+import { waitUntilReady } from '../../compose/start.js'
 import { projectOf } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
-import { ExitError } from '../../errors.js'
 
 export const create = composeVerb({
   name: 'create',
@@ -85,19 +84,30 @@ export const up = composeVerb({
   usage: '[SERVICE...]',
   maxArgs: Infinity,
   flags: upFlags,
-  async run({ context, args, flags }) {
+  async run({ context, args, flags, given }) {
     refuseContradictions(flags)
-    const made = await createAll(context, 'up', args, flags, {
-      noDeps: flags['no-deps'],
-      timeout: flags.timeout,
-      renew: flags['renew-anon-volumes'],
-      recreateDependencies: flags['always-recreate-deps'],
-      quietBuild: flags['quiet-build'],
-    })
+    const removesOrphans = given.has('remove-orphans')
+      ? flags['remove-orphans']
+      : isOn(context.environment, 'COMPOSE_REMOVE_ORPHANS')
+    const made = await createAll(
+      context,
+      'up',
+      args,
+      { ...flags, 'remove-orphans': removesOrphans },
+      {
+        noDeps: flags['no-deps'],
+        timeout: flags.timeout,
+        renew: flags['renew-anon-volumes'],
+        recreateDependencies: flags['always-recreate-deps'],
+        quietBuild: flags['quiet-build'],
+      },
+    )
     if (flags['no-start']) return 0
     if (flags.detach || flags.wait) {
-      await made.converger.start(made.containers)
-      if (flags.wait) await allReady(context, made, flags['wait-timeout'])
+      const { project, converger, containers, report } = made
+      await converger.start(containers, flags['wait-timeout'])
+      if (flags.wait)
+        await waitUntilReady(context, report, { services: project.services, containers }, flags['wait-timeout'])
       return 0
     }
     if (isDryRun(context)) {
@@ -209,37 +219,3 @@ export const watch = composeVerb({
     await session.run(context.signal)
   },
 })
-
-/** Waits until all containers run, are healthy or, if others wait for their end, have ended. */
-async function allReady(
-  context: Context,
-  { project, containers, report }: Made,
-  seconds: number | undefined,
-): Promise<void> {
-  const limit = seconds ? AbortSignal.timeout(seconds * 1000) : undefined
-  const limited = limit
-    ? (Object.create(context, { signal: { value: AbortSignal.any([context.signal, limit]) } }) as Context)
-    : context
-  const jobs = new Set(
-    Object.values(project.services).flatMap(({ depends_on: dependencies = {} }) =>
-      Object.entries(dependencies).flatMap(([name, { condition }]) =>
-        condition === 'service_completed_successfully' ? [name] : [],
-      ),
-    ),
-  )
-  await Promise.all(
-    [...containers.values()].flat().map(async (container) => {
-      const what = `Container ${container.name}`
-      const isJob = jobs.has(container.service)
-      report.show(what, 'Waiting')
-      try {
-        await fulfilled(limited, container, isJob ? 'service_completed_successfully' : 'running_or_healthy')
-      } catch (thrown) {
-        const why = limit?.aborted ? `application not healthy after ${seconds ?? 0}s` : messageOf(thrown)
-        report.show(what, 'Error', { failed: true, details: why })
-        throw new ExitError(1, why)
-      }
-      report.show(what, isJob ? 'Exited' : 'Healthy')
-    }),
-  )
-}

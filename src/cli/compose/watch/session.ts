@@ -2,10 +2,10 @@ import { lstatSync, readdirSync } from 'node:fs'
 import { join, posix, relative } from 'node:path'
 import { invalid, messageOf } from '#base/errors.js'
 import { onAbort } from '#base/abort.js'
-import type { Project } from '#compose/project.js'
+import { onlyServices, type Project } from '#compose/project.js'
 import type { Context } from '../../context.js'
 import { Converger } from '../converge.js'
-import { onlyServices } from '../create.js'
+import { withScales } from '../create.js'
 import { runHooks } from '../hooks.js'
 import { buildService, ensureImages } from '../images.js'
 import { watchName, type LogLines } from '../log-lines.js'
@@ -127,16 +127,11 @@ export class WatchSession {
     await this.replacing(async () => {
       const images = await ensureImages(context, only, report, { noBuild: true, pull: 'missing' })
       const present = await this.containers(services)
-      const scale = new Map(
-        services.map((service) => [service, Math.max(1, present.filter((one) => one.service === service).length)]),
+      const scales = services.map(
+        (service) => `${service}=${Math.max(1, present.filter((one) => one.service === service).length)}`,
       )
-      const converger = new Converger(
-        context,
-        only,
-        report,
-        { recreate: 'always', scale, inheritVolumes: true },
-        images,
-      )
+      const replace = { recreate: 'always', inheritVolumes: true } as const
+      const converger = new Converger(context, withScales(only, scales), report, replace, images)
       await converger.start(await converger.create(await containersOf(context.api, project.name)))
     })
   }
