@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { requireSingleLines } from '#model/file-lines.js'
 import {
   containerSpec,
   type ContainerSpec,
@@ -20,6 +21,8 @@ export function validateContainer(spec: ContainerSpec): void {
   if (spec.image === '') throw invalid('ContainerSpec: image reference must be provided')
   if (!isImageReference(spec.image)) throw invalid(`ContainerSpec: "${spec.image}" is not a valid repository/tag`)
   containerSpec.validate(spec)
+  requireSingleLines('DNS search domain', spec.dns?.search)
+  requireSingleLines('DNS option', spec.dns?.options)
   validateMounts(spec.mounts)
   if (spec.healthCheck) validateHealthCheck(spec.healthCheck)
   for (const { name, soft, hard } of spec.ulimits) {

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import { invalid, messageOf } from '#base/errors.js'
+import { requireSingleLines } from '#model/file-lines.js'
 import { defaultAddressPools, planSubnets } from '#engine/network/ipam.js'
 import { defaultBridgeSpec } from '#engine/network/predefined.js'
 import { parseSubnet } from '#model/subnet.js'
@@ -49,6 +50,8 @@ export function checkNetworkOptions(config: DaemonConfig): void {
   if (config['bridge-accept-fwmark']) parseMark(config['bridge-accept-fwmark'])
   const server = config.dns.find((one) => isIP(one) === 0)
   if (server !== undefined) throw invalid(`invalid value for --dns: ${server} is not an ip address`)
+  requireSingleLines('value for --dns-search', config['dns-search'])
+  requireSingleLines('value for --dns-opt', config['dns-opt'])
   try {
     const options = networkOptions(config)
     planSubnets({

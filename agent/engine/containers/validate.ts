@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
 import type { ContainerConfig, HostConfig, NetworkingConfig, RestartPolicy } from '#model/engine-api/container.js'
+import { requireSingleLines } from '#model/file-lines.js'
 import { parseExtraHost } from '../network/dns/hosts-file.js'
 import { interfaceSysctls } from '../network/endpoint-options.js'
 import { deviceRules } from '../runtime/bundle/devices.js'
@@ -52,6 +53,11 @@ export function validateConfig(config: ContainerConfig, hostConfig: HostConfig):
   const oom = hostConfig.OomScoreAdj ?? 0
   if (oom < -1000 || oom > 1000) throw invalid(`Invalid value ${oom}, range for oom score adj is [-1000, 1000]`)
   hostConfig.ExtraHosts?.forEach(parseExtraHost)
+  requireSingleLines('extra host', hostConfig.ExtraHosts)
+  requireSingleLines('link', hostConfig.Links)
+  requireSingleLines('DNS server', hostConfig.Dns)
+  requireSingleLines('DNS search domain', hostConfig.DnsSearch)
+  requireSingleLines('DNS option', hostConfig.DnsOptions)
   if ('' in (hostConfig.Annotations ?? {})) {
     throw invalid('invalid Annotations: the empty string is not permitted as an annotation key')
   }
@@ -83,6 +89,7 @@ export function validateNetworking(
   }
   for (const endpoint of Object.values(networking.EndpointsConfig ?? {})) {
     endpoint?.Links?.forEach(parseLink)
+    requireSingleLines('link', endpoint?.Links)
     if (endpoint?.DriverOpts) interfaceSysctls({ driverOptions: endpoint.DriverOpts }, '')
   }
   if (/^container:?$/.test(hostConfig.NetworkMode ?? ''))

@@ -1,0 +1,22 @@
+import { strict as assert } from 'node:assert'
+import { validateConfig } from '#engine/containers/validate.js'
+import { validateContainer } from '#manager/control/container-validate.js'
+import { containerSpec } from '#model/container-spec.js'
+
+describe('settings that are written into /etc/resolv.conf and /etc/hosts', () => {
+  const refusal = /remove the line break or control character/
+
+  it('cannot add lines there in a container', () => {
+    for (const field of ['Dns', 'DnsSearch', 'DnsOptions', 'ExtraHosts', 'Links']) {
+      validateConfig({}, { [field]: ['a b:192.0.2.1'] })
+      assert.throws(() => validateConfig({}, { [field]: ['a\nb:192.0.2.1'] }), refusal, field)
+    }
+  })
+
+  it('cannot add lines there in a service', () => {
+    for (const field of ['search', 'options']) {
+      const dns = { nameservers: [], search: [], options: [], [field]: ['a\nnameserver 192.0.2.1'] }
+      assert.throws(() => validateContainer({ ...containerSpec.zero(), image: 'x', dns }), refusal, field)
+    }
+  })
+})
