@@ -1,5 +1,6 @@
 import { errnoOf, messageOf } from '#base/errors.js'
 import { DaemonError } from '#client/http.js'
+import { escapeInLines } from './terminal-text.js'
 
 /** Ends the command with this exit code. The message is written unchanged to standard error. */
 export class ExitError extends Error {
@@ -23,7 +24,9 @@ export function errorText(thrown: unknown): string {
   // This one word is all that Node.js says about an answer that breaks off.
   if (errnoOf(thrown) === 'ECONNRESET' && messageOf(thrown) === 'aborted')
     return 'the connection broke before the answer was complete'
-  return thrown instanceof DaemonError
-    ? `Error response from daemon: ${thrown.message.replace(dockerCommand, 'skep ')}`
-    : messageOf(thrown)
+  return escapeInLines(
+    thrown instanceof DaemonError
+      ? `Error response from daemon: ${thrown.message.replace(dockerCommand, 'skep ')}`
+      : messageOf(thrown),
+  )
 }

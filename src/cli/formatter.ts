@@ -2,7 +2,8 @@ import { invalid } from '#base/errors.js'
 import type { Context } from './context.js'
 import { flag, UsageError } from '#base/flags.js'
 import { jsonNameOfGoField } from './go-field-names.js'
-import { renderTable } from './table.js'
+import { alignColumns, renderTable } from './table.js'
+import { escapeControls, escapeInLines } from './terminal-text.js'
 import { compileTemplate } from '#base/template/template.js'
 
 /**
@@ -68,9 +69,11 @@ export function printListing<Row>(
   const asTable = /^table\s+/.test(format)
   const template = compile(unescape(asTable ? format.replace(/^table\s+/, '') : format))
   const methods = Object.entries(listing.methods ?? {})
+  // A table is for people, and may have colours of its own. Other templates give programs the values as they are.
+  const shown = <T>(value: T): T | string => (asTable && typeof value === 'string' ? escapeControls(value) : value)
   const callable = (row: Row): Record<string, unknown> => ({
-    ...record(row),
-    ...Object.fromEntries(methods.map(([name, of]) => [name, of(row)])),
+    ...Object.fromEntries(Object.entries(columns).map(([name, { value }]) => [name, shown(value(row))])),
+    ...Object.fromEntries(methods.map(([name, of]) => [name, (argument: unknown) => shown(of(row)(argument))])),
   })
   if (!asTable) {
     for (const row of rows) context.stdout.write(`${template(callable(row))}\n`)
@@ -84,7 +87,7 @@ export function printListing<Row>(
     ),
   }
   const lines = [template(headers), ...rows.map((row) => template(callable(row)))]
-  context.stdout.write(renderTable(lines.map((line) => line.split('\t'))))
+  context.stdout.write(alignColumns(lines.map((line) => line.split('\t'))))
 }
 
 /** Go prints the keys of a map in order. */
@@ -125,7 +128,7 @@ export function printInspect(context: Context, objects: readonly unknown[], form
 
 /** Prints one object with a template, or with `fallback`. */
 export function printOne(context: Context, object: unknown, format: string | undefined, fallback: () => string): void {
-  if (format === undefined || format === '') context.stdout.write(fallback())
+  if (format === undefined || format === '') context.stdout.write(escapeInLines(fallback()))
   else if (format === 'json') context.stdout.write(`${JSON.stringify(object)}\n`)
   else context.stdout.write(`${compile(unescape(format), false)(object)}\n`)
 }

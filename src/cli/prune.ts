@@ -2,6 +2,7 @@ import { createInterface } from 'node:readline'
 import { flag } from '#base/flags.js'
 import type { Context } from './context.js'
 import { filterPair, filterValues } from './formatter.js'
+import { configuredDefaults } from './options/configured.js'
 import { humanSize } from './units.js'
 
 /** The flags of every `prune`. `example` is a filter for that kind. */
@@ -13,9 +14,11 @@ export function pruneFlags(example: string) {
   } as const
 }
 
-/** The filters of a `prune`. */
-export function pruneFilters(options: readonly string[]): Record<string, string[]> {
-  return filterValues(options)
+/** The filters of a `prune`, with those of `config.json`. A flag for a label replaces its opposite there. */
+export function pruneFilters(context: Context, options: readonly string[]): Record<string, string[]> {
+  const opposite = (filter: string): string => filter.replace(/^label(!?)=/, (_, not) => (not ? 'label=' : 'label!='))
+  const configured = configuredDefaults(context)?.pruneFilters ?? []
+  return filterValues([...options, ...configured.filter((filter) => !options.includes(opposite(filter)))])
 }
 
 /** Warns and asks for confirmation. A refusal does not count as a failure. */

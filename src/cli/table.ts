@@ -1,5 +1,15 @@
+import { escapeControls } from './terminal-text.js'
+
+/** A table of texts from elsewhere, with their control characters escaped. */
+export function renderTable(rows: readonly (readonly string[])[], widthMin?: number): string {
+  return alignColumns(
+    rows.map((row) => row.map((cell) => escapeControls(cell))),
+    widthMin,
+  )
+}
+
 /** Aligns columns as Go's tabwriter does for Docker: at least `widthMin` wide, with three spaces between them. */
-export function renderTable(rows: readonly (readonly string[])[], widthMin = 10): string {
+export function alignColumns(rows: readonly (readonly string[])[], widthMin = 10): string {
   const widths: number[] = []
   for (const row of rows) {
     row.forEach((cell, column) => {

@@ -7,6 +7,7 @@ import { filterValues, listFormatHelp, printListing, type Listing } from './form
 import { isWaiting } from './progress/failed-attempts.js'
 import { isWanted } from './progress/task-states.js'
 import { ago, ellipsis, shortId } from './units.js'
+import { withConfiguredFormat } from './options/configured.js'
 
 interface Row {
   id: string
@@ -43,7 +44,7 @@ export async function listTasks(
   await printTasks(context, tasks, new Names(context.api, !flags['no-resolve']), {
     noTrunc: flags['no-trunc'],
     quiet: flags.quiet,
-    format: flags.format,
+    format: withConfiguredFormat(context, 'tasksFormat', flags).format,
   })
   return tasks.length
 }

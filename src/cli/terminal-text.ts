@@ -21,6 +21,38 @@ export function plainLine(line: string): string {
   return (parts.at(-1) ?? '').replaceAll('\t', '    ').replace(controls, '')
 }
 
+const namedEscapes: Readonly<Record<string, string>> = {
+  '\x07': '\\a',
+  '\b': '\\b',
+  '\f': '\\f',
+  '\n': '\\n',
+  '\r': '\\r',
+  '\t': '\\t',
+  '\v': '\\v',
+}
+
+/**
+ * A text from elsewhere, such as a label or a file's name, with its control characters written as in Go's strings
+ * (`\n`, `\x1b`), so that a terminal shows them instead of obeying them. The characters in `kept` stay.
+ */
+export function escapeControls(text: string, kept = ''): string {
+  return text.replace(controls, (character) => {
+    if (kept.includes(character)) return character
+    const hex = character.charCodeAt(0).toString(16)
+    return namedEscapes[character] ?? (character < '\x80' ? `\\x${hex.padStart(2, '0')}` : `\\u${hex.padStart(4, '0')}`)
+  })
+}
+
+/** Escapes the control characters of a page or a message, except for those that lay it out. */
+export function escapeInLines(text: string): string {
+  return escapeControls(text.replaceAll('\r\n', '\n'), '\n\t')
+}
+
+/** A text in quotes, as Go's `strconv.Quote` writes it. */
+export function quoted(text: string): string {
+  return `"${escapeControls(text.replace(/["\\]/g, '\\$&'))}"`
+}
+
 /** The length of the part that is complete: the rest starts a control sequence. */
 export function completeLength(text: string): number {
   const open = openSequence.exec(text.slice(-openCharactersMax))

@@ -17,6 +17,12 @@ const proxyVariables = {
   allProxy: 'ALL_PROXY',
 } as const
 
+/** The keys that stand in for `--format` (docker(1), "Configuration files"). */
+export type FormatKey =
+  | `${'ps' | 'images' | 'networks' | 'plugins' | 'volumes' | 'stats'}Format`
+  | `${'services' | 'serviceInspect' | 'tasks' | 'nodes' | 'secret' | 'config'}Format`
+export type DefaultKey = FormatKey | 'detachKeys'
+
 /** An entry of `auths`. */
 export interface StoredAuth {
   /** `name:password` in base 64. */
@@ -26,7 +32,7 @@ export interface StoredAuth {
 }
 
 /**
- * Docker's `config.json`: credentials of registries, credential helpers and proxies. Unknown keys are kept. Throws
+ * Docker's `config.json`: credentials of registries, credential helpers, proxies and defaults of flags. Unknown keys are kept. Throws
  * `invalid` for a file that cannot be read.
  */
 export class DockerConfigFile {
@@ -50,10 +56,16 @@ export class DockerConfigFile {
     return authsOf(this.content['auths'])
   }
 
-  /** The format of `ps` without `--format`. */
-  get psFormat(): string | undefined {
-    const { psFormat: format } = this.content
-    return typeof format === 'string' && format !== '' ? format : undefined
+  /** The default of a flag. Undefined if it is not set. */
+  defaultOf(key: DefaultKey): string | undefined {
+    const value = this.content[key]
+    return typeof value === 'string' && value !== '' ? value : undefined
+  }
+
+  /** Filters for every `prune`, as `name=value`. */
+  get pruneFilters(): string[] {
+    const { pruneFilters: filters } = this.content
+    return Array.isArray(filters) ? filters.filter((one) => typeof one === 'string') : []
   }
 
   /** The registries that have a credential helper of their own. */

@@ -1,5 +1,5 @@
 import type { OutputStream } from '../context.js'
-import { fitted, plainLine } from '../terminal-text.js'
+import { escapeInLines, fitted, plainLine } from '../terminal-text.js'
 
 /** The content of one line of progress. */
 export interface Progress {
@@ -39,14 +39,14 @@ export class ProgressLines {
     if (!this.out) return
     if (id === undefined) {
       this.end()
-      this.out.write(`${text}\n`)
+      this.out.write(`${escapeInLines(text)}\n`)
       return
     }
     if (!this.out.isTTY) {
       // Skip a state that was already shown.
       if ((bar && bar.current > 0) || this.last.get(id) === text) return
       this.last.set(id, text)
-      this.out.write(`${id}: ${text}\n`)
+      this.out.write(escapeInLines(`${id}: ${text}\n`))
       return
     }
     const { columns = 80, rows = 24 } = this.out

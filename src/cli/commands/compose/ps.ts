@@ -4,10 +4,11 @@ import type { Port } from '#model/engine-api/container.js'
 import type { ProjectContainer } from '../../compose/observed.js'
 import { targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
-import { DockerConfigFile } from '../../credentials/config-file.js'
 import { filterValues, listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { ago, ellipsis, shortId } from '../../units.js'
 import { portsText } from '../container/ports-text.js'
+import { withConfiguredFormat } from '../../options/configured.js'
+import { quoted } from '../../terminal-text.js'
 
 /** Ports as docker compose has them in JSON. */
 function publishers(ports: readonly Port[] = []) {
@@ -40,7 +41,7 @@ function psListing(project: string, nowMs: number, noTrunc: boolean): Listing<Pr
       Image: { header: 'IMAGE', value: ({ summary }) => summary.Image ?? '' },
       Command: {
         header: 'COMMAND',
-        value: ({ summary: { Command: command = '' } }) => JSON.stringify(noTrunc ? command : ellipsis(command, 20)),
+        value: ({ summary: { Command: command = '' } }) => quoted(noTrunc ? command : ellipsis(command, 20)),
       },
       Service: { header: 'SERVICE', value: ({ service }) => service },
       CreatedAt: {
@@ -117,7 +118,7 @@ export const ps = composeVerb({
       return
     }
     const listing = psListing(name, context.clock.nowMs(), flags['no-trunc'])
-    const format = flags.format ?? DockerConfigFile.read(context.environment).psFormat
+    const { format } = withConfiguredFormat(context, 'psFormat', flags)
     if (format !== 'json') {
       printListing(context, shown, listing, { format })
       return

@@ -3,6 +3,7 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { runSession, proxySignals, followSize, exitCodeOf } from '../../streams/session.js'
+import { detachKeysOf } from '../../options/configured.js'
 
 export const attach = verb({
   name: 'attach',
@@ -25,7 +26,7 @@ export const attach = verb({
     const stdin = !flags['no-stdin'] && (config.OpenStdin ?? false)
     if (stdin && tty && !context.stdin.isTTY) throw new ExitError(1, 'the input device is not a TTY')
     using _signals = flags['sig-proxy'] && !tty ? proxySignals(context, id) : undefined
-    const keys = flags['detach-keys']
+    const keys = detachKeysOf(context, flags)
     const wait = await containers.wait(id, 'not-running')
     const attachment = await containers.attach(id, tty, {
       stream: true,

@@ -4,6 +4,7 @@ import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { environmentOf } from '../../options/key-value.js'
 import { runSession, followSize, terminalSize } from '../../streams/session.js'
+import { detachKeysOf } from '../../options/configured.js'
 
 export const exec = verb({
   name: 'exec',
@@ -32,7 +33,7 @@ export const exec = verb({
     // Report a missing container before anything else.
     const { Id: container = ref } = await api.containers.inspect(ref)
     const size = tty ? terminalSize(context) : undefined
-    const keys = flags['detach-keys']
+    const keys = detachKeysOf(context, flags)
     const id = await api.exec.create(container, {
       Cmd: command,
       Tty: tty,

@@ -126,7 +126,7 @@ export const prune = verb({
   async run({ context, flags }) {
     if (!flags.force && !(await confirmed(context, 'WARNING! This will remove all stopped containers.'))) return 0
     const { ContainersDeleted: ids, SpaceReclaimed: bytes } = await context.api.containers.prune(
-      pruneFilters(flags.filter),
+      pruneFilters(context, flags.filter),
     )
     pruned(context, 'Deleted Containers', ids, bytes)
     return 0

@@ -4,6 +4,8 @@ import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
 import { ago, ellipsis, goTime, humanSize, shortId } from '../../units.js'
 import { portsText } from './ports-text.js'
+import { withConfiguredFormat } from '../../options/configured.js'
+import { quoted } from '../../terminal-text.js'
 
 const commandLengthMax = 20
 const mountLengthMax = 15
@@ -17,8 +19,7 @@ function containerListing(noTrunc: boolean, nowMs: number): Listing<ContainerSum
       Image: { header: 'IMAGE', value: (container) => imageText(container, noTrunc) },
       Command: {
         header: 'COMMAND',
-        value: ({ Command: command = '' }) =>
-          `"${cut(command, commandLengthMax).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')}"`,
+        value: ({ Command: command = '' }) => quoted(cut(command, commandLengthMax)),
       },
       CreatedAt: { header: 'CREATED AT', value: ({ Created: created = 0 }) => goTime(created * 1000) },
       RunningFor: { header: 'CREATED', value: ({ Created: created = 0 }) => ago(created * 1000, nowMs) },
@@ -70,7 +71,8 @@ export const ls = verb({
     'no-trunc': flag.bool("Don't truncate output"),
     size: flag.bool('Display total file sizes', { short: 's' }),
   },
-  async run({ context, flags }) {
+  async run({ context, flags: given }) {
+    const flags = withConfiguredFormat(context, 'psFormat', given)
     const limit = flags.latest && flags.last === -1 ? 1 : flags.last
     // Only if they are shown, because the daemon reads every file for the sizes.
     const size = flags.size || (!flags.quiet && /\.Size\b/.test(flags.format ?? ''))

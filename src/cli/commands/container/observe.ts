@@ -6,6 +6,7 @@ import { inspectEach } from '../../each.js'
 import { inspectFormatHelp, printInspect } from '../../formatter.js'
 import { timeQuery } from '../../options/formats.js'
 import { writeOutput } from '../../streams/write-all.js'
+import { escapeControls } from '../../terminal-text.js'
 
 export const top = verb({
   name: 'top',
@@ -37,7 +38,7 @@ export const diff = verb({
   async run({ context, args: [ref = ''] }) {
     if (ref === '') throw invalid('Container name cannot be empty')
     for (const { Kind: kind = 0, Path: path = '' } of await context.api.containers.changes(ref)) {
-      context.stdout.write(`${changeLetters[kind] ?? '?'} ${path}\n`)
+      context.stdout.write(`${changeLetters[kind] ?? '?'} ${escapeControls(path)}\n`)
     }
   },
 })

@@ -6,6 +6,7 @@ import { errorText, ExitError } from '../../errors.js'
 import { runSession, proxySignals, followSize, terminalSize, exitCodeOf } from '../../streams/session.js'
 import { bodyOf, createContainer, pullFlags, withHelp } from './create.js'
 import { createFlags, type CreateBody } from './create-flags.js'
+import { detachKeysOf } from '../../options/configured.js'
 
 const runFlags = {
   ...createFlags,
@@ -70,7 +71,7 @@ export async function runAttached(
   } = body
   using _signals = flags['sig-proxy'] ? proxySignals(context, id) : undefined
   const attached = stdin || stdout || stderr
-  const keys = flags['detach-keys']
+  const keys = detachKeysOf(context, flags)
   const [attachment, wait] = await Promise.all([
     attached
       ? api.containers.attach(id, tty, {

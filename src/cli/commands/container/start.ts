@@ -4,6 +4,7 @@ import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { errorText, ExitError } from '../../errors.js'
 import { runSession, proxySignals, followSize, exitCodeOf } from '../../streams/session.js'
+import { detachKeysOf } from '../../options/configured.js'
 
 const startFlags = {
   attach: flag.bool('Attach STDOUT/STDERR and forward signals', { short: 'a' }),
@@ -46,7 +47,7 @@ async function startAttached(context: Context, ref: string, flags: FlagValues<ty
   const stdin = flags.interactive && (config.OpenStdin ?? false)
   if (stdin && tty && !context.stdin.isTTY) throw new ExitError(1, 'the input device is not a TTY')
   using _signals = tty ? undefined : proxySignals(context, id)
-  const keys = flags['detach-keys']
+  const keys = detachKeysOf(context, flags)
   const attachment = await containers.attach(id, tty, {
     stream: true,
     stdin,

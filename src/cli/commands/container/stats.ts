@@ -7,6 +7,7 @@ import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { binarySize, humanSize, shortId } from '../../units.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 /** One line of the table. Unknown figures are undefined. */
 interface StatsRow {
@@ -57,7 +58,8 @@ export const stats = verb({
     'no-stream': flag.bool('Disable streaming stats and only pull the first result'),
     'no-trunc': flag.bool('Do not truncate output'),
   },
-  async run({ context, args, flags }) {
+  async run({ context, args, flags: given }) {
+    const flags = withConfiguredFormat(context, 'statsFormat', given)
     const { containers } = context.api
     const listing = statsListing(flags['no-trunc'])
     const rows = new Map<string, StatsRow>()

@@ -22,6 +22,8 @@ import { reviewOnRequest } from '../../stack/review.js'
 import { naturalOrder } from '../../table.js'
 import { ago, goTimeOf } from '../../units.js'
 import { labelsText } from '../container/ls.js'
+import { withConfiguredFormat } from '../../options/configured.js'
+import { escapeControls } from '../../terminal-text.js'
 
 type Kind = 'secret' | 'config'
 
@@ -86,7 +88,12 @@ function dataNoun(kind: Kind): Noun {
     async run({ context, flags }) {
       const objects: (Secret | Config)[] = await clientOf(context, kind).list(filterValues(flags.filter))
       objects.sort((a, b) => naturalOrder(a.Spec?.Name ?? '', b.Spec?.Name ?? ''))
-      printListing(context, objects, listingOf(kind, context.clock.nowMs()), flags)
+      printListing(
+        context,
+        objects,
+        listingOf(kind, context.clock.nowMs()),
+        withConfiguredFormat(context, `${kind}Format`, flags),
+      )
     },
   })
   const rm = verb({
@@ -211,7 +218,7 @@ function prettyData(
   const lines = [
     `ID:\t\t\t${id}`,
     `Name:\t\t\t${spec.Name ?? ''}`,
-    ...(labels.length > 0 ? ['Labels:', ...labels.map(([key, value]) => ` - ${key}=${value}`)] : []),
+    ...(labels.length > 0 ? ['Labels:', ...labels.map(([key, value]) => escapeControls(` - ${key}=${value}`))] : []),
     ...(kind === 'secret' ? [`Driver:\t\t\t${driver}`] : []),
     `Created at:            \t${goTimeOf(created)}`,
     `Updated at:            \t${goTimeOf(updated)}`,

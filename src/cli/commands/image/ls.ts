@@ -7,6 +7,7 @@ import { splitReference } from '../../image-name.js'
 import { printImageTree } from './tree.js'
 import { countsText } from './scan.js'
 import { ago, goTime, humanSize, shortId } from '../../units.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 interface Row {
   image: ImageSummary
@@ -79,12 +80,13 @@ export const ls = verb({
       return
     }
     const images = await context.api.images.list({ filters, ...(flags.all && { all: true }) })
-    const digests = flags.digests || /\.Digest\b/.test(flags.format ?? '')
+    const shown = withConfiguredFormat(context, 'imagesFormat', flags)
+    const digests = flags.digests || /\.Digest\b/.test(shown.format ?? '')
     const listing = listingOf(flags['no-trunc'], context.clock.nowMs())
     const usual = flags.digests ? ['Repository', 'Tag', 'Digest', 'ID', 'CreatedSince', 'Size'] : listing.table
     const table = images.some((image) => image.Skep) ? [...usual, 'Vulnerabilities'] : usual
     const rows = images.flatMap((image) => rowsOf(image, digests))
-    printListing(context, flags.quiet ? distinct(rows) : rows, { ...listing, table }, flags)
+    printListing(context, flags.quiet ? distinct(rows) : rows, { ...listing, table }, shown)
   },
 })
 

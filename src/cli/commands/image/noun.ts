@@ -146,7 +146,7 @@ const prune = verb({
       ? 'WARNING! This will remove all images without at least one container associated to them.'
       : 'WARNING! This will remove all dangling images.'
     if (!flags.force && !(await confirmed(context, question))) return 0
-    const filters = { ...pruneFilters(flags.filter), dangling: [String(!flags.all)] }
+    const filters = { ...pruneFilters(context, flags.filter), dangling: [String(!flags.all)] }
     const { ImagesDeleted: items, SpaceReclaimed: bytes } = await context.api.images.prune(filters)
     pruned(
       context,

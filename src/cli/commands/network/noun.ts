@@ -17,6 +17,7 @@ import { goTimeOf, shortId } from '../../units.js'
 import { labelsText } from '../container/ls.js'
 import { create } from './create.js'
 import { trace } from './trace.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 function listingOf(noTrunc: boolean): Listing<Network> {
   return {
@@ -55,7 +56,12 @@ const ls = verb({
   async run({ context, flags }) {
     const networks = await context.api.networks.list(filterValues(flags.filter))
     networks.sort((a, b) => naturalOrder(a.Name ?? '', b.Name ?? ''))
-    printListing(context, networks, listingOf(flags['no-trunc']), flags)
+    printListing(
+      context,
+      networks,
+      listingOf(flags['no-trunc']),
+      withConfiguredFormat(context, 'networksFormat', flags),
+    )
   },
 })
 
@@ -155,7 +161,7 @@ const prune = verb({
       !(await confirmed(context, 'WARNING! This will remove all custom networks not used by at least one container.'))
     )
       return 0
-    const { NetworksDeleted: names } = await context.api.networks.prune(pruneFilters(flags.filter))
+    const { NetworksDeleted: names } = await context.api.networks.prune(pruneFilters(context, flags.filter))
     pruned(context, 'Deleted Networks', names)
     return 0
   },

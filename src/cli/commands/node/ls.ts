@@ -3,6 +3,7 @@ import { shortOfSpace } from '#model/node.js'
 import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 interface Row {
   node: Node
@@ -56,7 +57,7 @@ export const ls = verb({
         trustRoot: info.Swarm?.Cluster?.TLSInfo?.TrustRoot,
       }))
       .sort((a, b) => naturalOrder(a.node.Description?.Hostname ?? '', b.node.Description?.Hostname ?? ''))
-    printListing(context, rows, listing, flags)
+    printListing(context, rows, listing, withConfiguredFormat(context, 'nodesFormat', flags))
   },
 })
 

@@ -10,6 +10,7 @@ import { listTasks, taskFlags } from '../../task-table.js'
 import { availabilityOf } from '../swarm/noun.js'
 import { ls } from './ls.js'
 import { prettyNode } from './pretty.js'
+import { escapeInLines } from '../../terminal-text.js'
 
 const inspect = verb({
   name: 'inspect',
@@ -25,7 +26,7 @@ const inspect = verb({
     if (flags.pretty && flags.format !== undefined) throw invalid('--format is incompatible with human friendly format')
     const get = (ref: string): Promise<Node> => context.api.nodes.inspect(ref)
     return inspectEach(context, args, get, (found) => {
-      if (flags.pretty) context.stdout.write(found.map(prettyNode).join('\n'))
+      if (flags.pretty) context.stdout.write(escapeInLines(found.map(prettyNode).join('\n')))
       else printInspect(context, found, flags.format)
     })
   },

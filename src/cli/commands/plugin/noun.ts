@@ -21,6 +21,7 @@ import { showProgress } from '../../progress/image-progress.js'
 import { ellipsis, shortId } from '../../units.js'
 import { packFiles } from '../../archive/pack.js'
 import { install, upgrade } from './install.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 const create = verb({
   name: 'create',
@@ -99,7 +100,7 @@ const ls = verb({
           ? { plugin, id: plugin.Id, description }
           : { plugin, id: shortId(plugin.Id), description: ellipsis(description, descriptionLength) }
       })
-    printListing(context, rows, listing, flags)
+    printListing(context, rows, listing, withConfiguredFormat(context, 'pluginsFormat', flags))
   },
 })
 

@@ -5,6 +5,7 @@ import { verb } from '../../command.js'
 import { inspectEach } from '../../each.js'
 import { inspectFormatHelp, printInspect } from '../../formatter.js'
 import { prettyService } from './pretty.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 export const inspect = verb({
   name: 'inspect',
@@ -19,14 +20,15 @@ export const inspect = verb({
   async run({ context, args, flags }) {
     const { api, stdout } = context
     if (flags.pretty && flags.format !== undefined) throw invalid('--format is incompatible with human friendly format')
-    const pretty = flags.pretty || flags.format === 'pretty'
+    const { format } = withConfiguredFormat(context, 'serviceInspectFormat', flags)
+    const pretty = flags.pretty || format === 'pretty'
     const get = (ref: string): Promise<SwarmService> =>
       api.services.inspect(ref, { insertDefaults: pretty }).catch((thrown: unknown) => {
         throw kindOf(thrown) === ErrorKind.notFound ? notFound(`Error: no such service: ${ref}`, thrown) : thrown
       })
     return inspectEach(context, args, get, async (found) => {
       if (!pretty) {
-        printInspect(context, found, flags.format)
+        printInspect(context, found, format)
         return
       }
       const networks = new Map((await api.networks.list()).map((network) => [network.Id ?? '', network.Name ?? '']))

@@ -4,6 +4,7 @@ import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
 import { shortId } from '../../units.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 /** The table of `service ls` and `stack services`. */
 export const serviceListing: Listing<SwarmService> = {
@@ -30,7 +31,7 @@ export const ls = verb({
   async run({ context, flags }) {
     const services = await context.api.services.list({ status: true, filters: filterValues(flags.filter) })
     services.sort((a, b) => naturalOrder(a.Spec?.Name ?? '', b.Spec?.Name ?? ''))
-    printListing(context, services, serviceListing, flags)
+    printListing(context, services, serviceListing, withConfiguredFormat(context, 'servicesFormat', flags))
   },
 })
 

@@ -2,6 +2,7 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
 import { goDuration } from '#base/human-duration.js'
 import { ago, binarySize } from '../../units.js'
+import { escapeInLines } from '../../terminal-text.js'
 
 /** The output of `service inspect --pretty`, without unset values. */
 export function prettyService(service: SwarmService, networks: ReadonlyMap<string, string>, nowMs: number): string {
@@ -66,7 +67,7 @@ class Page {
   }
 
   text(): string {
-    return `${this.lines.join('\n')}\n`
+    return escapeInLines(`${this.lines.join('\n')}\n`)
   }
 }
 

@@ -9,6 +9,7 @@ import { removeStack } from '../../stack/remove.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { serviceListing } from '../service/ls.js'
 import { config, deploy } from './deploy.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 interface Row {
   name: string
@@ -61,7 +62,7 @@ const services = verb({
       context,
       found.sort((a, b) => naturalOrder(a.Spec?.Name ?? '', b.Spec?.Name ?? '')),
       serviceListing,
-      flags,
+      withConfiguredFormat(context, 'servicesFormat', flags),
     )
   },
 })

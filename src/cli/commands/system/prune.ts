@@ -19,7 +19,7 @@ export const prune = verb({
       ...(flags.volumes ? ['  - all anonymous volumes not used by at least one container'] : []),
       flags.all ? '  - all images without at least one container associated to them' : '  - all dangling images',
     ]
-    const filters = pruneFilters(flags.filter)
+    const filters = pruneFilters(context, flags.filter)
     if (flags.volumes && filters.until) throw invalid('ERROR: The "until" filter is not supported with "--volumes"')
     const chosen = Object.entries(filters)
       .flatMap(([key, values]) => values.map((value) => `  - ${key}=${value}\n`))

@@ -17,6 +17,7 @@ import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { humanSize } from '../../units.js'
 import { labelsText } from '../container/ls.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
+import { withConfiguredFormat } from '../../options/configured.js'
 
 const create = verb({
   name: 'create',
@@ -136,7 +137,12 @@ const ls = verb({
     const all = await context.api.volumes.list(filterValues(flags.filter))
     const volumes = flags.cluster ? all.filter(({ ClusterVolume: cluster }) => cluster) : all
     volumes.sort((a, b) => naturalOrder(a.Name ?? '', b.Name ?? ''))
-    printListing(context, volumes, flags.cluster ? clusterListing : volumeListing, flags)
+    printListing(
+      context,
+      volumes,
+      flags.cluster ? clusterListing : volumeListing,
+      withConfiguredFormat(context, 'volumesFormat', flags),
+    )
   },
 })
 
@@ -169,7 +175,7 @@ const prune = verb({
       !(await confirmed(context, `WARNING! This will remove ${which} not used by at least one container.`))
     )
       return 0
-    const filters = { ...pruneFilters(flags.filter), ...(flags.all && { all: ['true'] }) }
+    const filters = { ...pruneFilters(context, flags.filter), ...(flags.all && { all: ['true'] }) }
     const { VolumesDeleted: names, SpaceReclaimed: bytes } = await context.api.volumes.prune(filters)
     pruned(context, 'Deleted Volumes', names, bytes)
     return 0
