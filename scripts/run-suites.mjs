@@ -157,7 +157,16 @@ function ended(child, report, limitMs) {
 const endToEndBesideOthers = [
   [
     ...['churn', 'autolock', 'network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
-    ...['root-rotation', 'membership', 'addresses', 'docker-answers', 'ipam-plugin', 'host-troubles', 'tutorial'],
+    ...[
+      'root-rotation',
+      'membership',
+      'addresses',
+      'docker-answers',
+      'ipam-plugin',
+      'host-troubles',
+      'image-policies',
+      'tutorial',
+    ],
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],

@@ -158,6 +158,34 @@ describe('signature policies', () => {
       await host.pull(name)
     })
 
+    it('hold an image to the name of its container after the tag has moved, and name the pull that helps', async () => {
+      const kv = new MemoryKeyValue()
+      const before = await RegistryHost.open(systemClock, { kv })
+      await before.pull(name)
+      const use = { ref: name, id: before.store.find(name).id }
+      addSignature(team.privateKey, digest, name)
+      registry.addImage('team/web', '1', { layers: [[{ name: 'hello', content: 'newer' }]] })
+      await before.pull(name)
+      before.registries[Symbol.dispose]()
+      const rule = { type: 'sigstoreSigned', keyPath: join(folder, 'team.pub') }
+      const trust = trustOf(readPolicy(write({ default: [rule] })))
+      host = await RegistryHost.open(systemClock, { kv, root: before.root, trust })
+      const { signal } = new AbortController()
+      const byDigest = `${registry.host}/team/web@${digest}`
+      await assert.rejects(host.gate.admit(use, signal), { message: new RegExp(`has moved, pull ${byDigest}$`) })
+      await host.pull(byDigest)
+      await host.gate.admit(use, signal)
+      await assert.rejects(host.gate.admitForRun({ ref: name }, signal), { kind: 'forbidden' })
+    })
+
+    it('refuse a removed image only under a limit of vulnerabilities', async () => {
+      await open()
+      const { signal } = new AbortController()
+      const use = { ref: 'gone:1', id: digest }
+      await host.gate.admit(use, signal)
+      await assert.rejects(host.gate.admit({ ...use, limit: 'low' }, signal), /was removed, so it cannot be checked/)
+    })
+
     it('can reject a registry, also for images that are here already', async () => {
       host = await RegistryHost.open(systemClock)
       await host.pull(name)

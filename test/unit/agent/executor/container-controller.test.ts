@@ -176,6 +176,33 @@ describe('the container controller', () => {
     assert.deepEqual(pulled, ['app:1'])
   })
 
+  it('pulls an image whose signature is not verified, before each start', async () => {
+    const pulled: (string | undefined)[] = []
+    let isVerified = false
+    deps.gate = { lacksProof: () => !isVerified }
+    deps.puller = {
+      pull: async (_ref, auth) => {
+        pulled.push(auth)
+        isVerified = true
+      },
+    }
+    const controller = controllerOf(taskOf('t', {}, { registryAuth: 'secret' }))
+    await controller.prepare(never)
+    // The daemon restarts with another key.
+    isVerified = false
+    await controller.start(never, () => undefined)
+    engine.exit(name, 1)
+    isVerified = false
+    assert.equal(await controller.restart(never), true)
+    assert.deepEqual(pulled, ['secret', 'secret', 'secret'])
+
+    isVerified = false
+    await controllerOf(taskOf('u', {}, { pullPolicy: 'never' })).prepare(never)
+    assert.equal(pulled.length, 3)
+    deps.puller = { pull: () => Promise.reject(new Error('connection refused')) }
+    await assert.rejects(controllerOf(taskOf('v')).prepare(never), /signature of app:1 cannot be verified: connection/)
+  })
+
   it('runs hooks after the start and before the stop', async () => {
     const hook = (command: string) => ({ command: [command], user: '', privileged: false, dir: '', env: [] })
     const hooks = { postStart: [hook('warm'), hook('tell')], preStop: [hook('leave'), hook('never')] }
