@@ -1,5 +1,5 @@
 const containerd = 'skep runs containers without containerd'
-const realTime = 'only the first version of control groups has such limits; set them for a container with `skep update`'
+const realTime = 'only cgroup v1 has such limits; set them for a container with `skep update`'
 
 /** Settings of dockerd that skepd does not have, by flag or key, with the reason or an alternative. */
 export const unsupportedSettings: Readonly<Record<string, string>> = {
