@@ -4,6 +4,7 @@ import { refuseDemotedManagers, refuseWorkerInRaft } from '#manager/demoted-mana
 import type { Manager } from '#manager/manager.js'
 import type { Member } from '#manager/raft/membership.js'
 import { toWire } from '#manager/raft/transport/message-codec.js'
+import type { NodeRole } from '#model/node.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '#test/support/eventually.js'
 import { controlService } from '#wire/control-service.js'
@@ -23,6 +24,13 @@ const callOf = (nodeId: string): CallContext => ({
   signal: new AbortController().signal,
   forwardedBy: undefined,
 })
+
+const memberOf = ({ raft }: Manager): Member => raft.members().find(({ raftId }) => raftId === raft.raftId) as Member
+const setRole = (leader: Manager, nodeId: string, role: NodeRole): Promise<void> =>
+  leader.store.update((tx) => {
+    const node = tx.get('node', nodeId) ?? assert.fail('the node is missing')
+    tx.update('node', { ...node, spec: { ...node.spec, role } })
+  })
 
 describe('a demoted manager with its old certificate', () => {
   const called: string[] = []
@@ -66,8 +74,6 @@ describe('managers, after one of them was demoted,', function () {
 
   before(async () => {
     const { managers, cluster } = await startManagers(scope, 3)
-    const memberOf = ({ raft }: Manager): Member =>
-      raft.members().find(({ raftId }) => raftId === raft.raftId) as Member
     leader = await eventually('a leader', () => managers.find(({ isLeader }) => isLeader))
     const [other, demoted] = managers.filter((one) => one !== leader) as [Manager, Manager]
     follower = other
@@ -78,10 +84,7 @@ describe('managers, after one of them was demoted,', function () {
     const { clusterId } = identity.current()
     asLeader = { caller: { nodeId: members.leader.nodeId, role: 'manager', clusterId }, remoteAddress: '' }
     await clientOf(controlService, pool.to(members.leader.address), asLeader).getNode({ ref: nodeId })
-    await leader.store.update((tx) => {
-      const node = tx.get('node', nodeId) ?? assert.fail('the node is missing')
-      tx.update('node', { ...node, spec: { ...node.spec, role: 'worker' } })
-    })
+    await setRole(leader, nodeId, 'worker')
     await eventually('it has left', () => [leader, follower].every(({ raft }) => raft.members().length === 2))
   })
   after(() => scope[Symbol.asyncDispose]())
@@ -134,5 +137,33 @@ describe('managers, after one of them was demoted,', function () {
     assert.throws(check(members.leader.nodeId), { kind: 'forbidden' })
     assert.doesNotThrow(check(undefined))
     assert.doesNotThrow(check(nodeId))
+  })
+})
+
+describe('a follower that was away', () => {
+  it('follows a leader that it knows as a worker', async function () {
+    this.timeout(120_000)
+    await using scope = new Scope()
+    const { managers, cluster, start } = await startManagers(scope, 4)
+    const leader = await eventually('a leader', () => managers.find(({ isLeader }) => isLeader))
+    const [other, away, demoted] = managers.filter((one) => one !== leader) as [Manager, Manager, Manager]
+    const [{ nodeId }, { nodeId: awayId }] = [memberOf(demoted), memberOf(away)]
+    const roleAt = ({ store }: Manager): string | undefined => store.view().get('node', nodeId)?.spec.role
+    await setRole(leader, nodeId, 'worker')
+    await eventually('it has left', () => away.raft.members().length === 3)
+    for (const one of [away, demoted]) await one[Symbol.asyncDispose]()
+
+    await setRole(leader, nodeId, 'manager')
+    const [promoted] = await start('promoted', {
+      identity: await cluster.identity(nodeId, 'manager'),
+      start: { kind: 'join', managers: [memberOf(leader).address] },
+    })
+    await eventually('it votes', () => leader.raft.members().filter(({ learner }) => !learner).length === 4)
+    await leader.raft.transferLeadership(promoted.raft.raftId)
+    await eventually('it leads', () => promoted.isLeader && other.raft.leader()?.nodeId === nodeId)
+
+    const [back] = await start(`m${managers.indexOf(away)}`, { identity: await cluster.identity(awayId, 'manager') })
+    await eventually('the follower has caught up', () => roleAt(back) === 'manager')
+    assert.equal(back.raft.leader()?.nodeId, nodeId)
   })
 })

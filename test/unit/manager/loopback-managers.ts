@@ -15,11 +15,14 @@ import { freePort } from '../../support/free-port.js'
 import { node } from '../../support/objects.js'
 import { TestCluster } from '../wire/test-cluster.js'
 
+/** Starts a manager with the directory and address of this name, and returns it with the address. */
+type StartManager = (name: string, over: Pick<ManagerOptions, 'identity' | 'start'>) => Promise<[Manager, string]>
+
 /** Real managers over loopback, the first of which founds the cluster. */
 export async function startManagers(
   scope: Scope,
   count: number,
-): Promise<{ managers: Manager[]; cluster: TestCluster }> {
+): Promise<{ managers: Manager[]; cluster: TestCluster; start: StartManager }> {
   const ids = idSource(systemRng)
   const dir = await mkdtemp(join(tmpdir(), 'skep-reads-'))
   scope.defer(() => rm(dir, { recursive: true, force: true }))
@@ -35,8 +38,10 @@ export async function startManagers(
   })
   const { certPem, keyPem } = founded.cluster.rootCa
   const cluster = new TestCluster({ certPem, keyPem }, founded.cluster.id)
-  const start = async (name: string, over: Pick<ManagerOptions, 'identity' | 'start'>): Promise<[Manager, string]> => {
-    const address = `127.0.0.1:${await freePort()}`
+  const addresses = new Map<string, string>()
+  const start: StartManager = async (name, over) => {
+    const address = addresses.get(name) ?? `127.0.0.1:${await freePort()}`
+    addresses.set(name, address)
     const common = { clock: systemClock, rng: systemRng, log: nullLogger, ids }
     const manager = scope.use(
       await Manager.start({
@@ -63,5 +68,5 @@ export async function startManagers(
     managers.push((await start(`m${n}`, { identity: await cluster.identity(id, 'manager'), start: joins }))[0])
     await eventually('the new manager votes', () => first.raft.members().filter((one) => !one.learner).length === n + 1)
   }
-  return { managers, cluster }
+  return { managers, cluster, start }
 }
