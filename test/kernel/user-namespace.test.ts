@@ -1,6 +1,16 @@
 import { strict as assert } from 'node:assert'
-import { chmodSync, chownSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import {
+  chmodSync,
+  chownSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from 'node:fs'
+import { basename, join } from 'node:path'
+import { Readable } from 'node:stream'
 import { encodeHeader, endOfArchive, paddingFor, tarEntry } from '#base/tar/writer.js'
 import { mountDiscarding } from '#engine/build/discarded-changes.js'
 import { createUserNamespace } from '#engine/containers/user-namespaces.js'
@@ -99,6 +109,69 @@ describe('containers with users of their own', function () {
       HostConfig: { Mounts },
     })
     assert.match(shown, /^text-\S+ +1 65534 +65534 /)
+  })
+
+  describe('and a volume that shows files of the host', () => {
+    let source: string
+    beforeEach(() => {
+      source = mkdtempSync(join(folder, 'of-host-'))
+      chmodSync(source, 0o777)
+    })
+    const volumeOf = (options: Record<string, string>, more: { Subpath?: string } = {}, Target = '/host') => ({
+      Type: 'volume' as const,
+      Source: basename(source),
+      Target,
+      VolumeOptions: { DriverConfig: { Name: 'local', Options: options }, ...more },
+    })
+    const ownersOf = (path: string): number[] => [lstatSync(path).uid, lstatSync(path).gid]
+
+    for (const [what, type, Subpath] of [
+      ['that binds a directory', 'none', undefined],
+      ['with a subpath', 'none', 'part'],
+      ['that binds under the type tmpfs', 'tmpfs', undefined],
+    ] as const)
+      it(`are not the host's root in a volume ${what}`, async () => {
+        const place = join(source, Subpath ?? '')
+        mkdirSync(place, { recursive: true })
+        chmodSync(place, 0o777)
+        writeFileSync(join(place, 'private'), 'text', { mode: 0o600 })
+        const Mounts = [volumeOf({ type, o: 'bind', device: source }, Subpath && { Subpath })]
+        await run('! cat /host/private 2>/dev/null && touch /host/made', { HostConfig: { Mounts } })
+        assert.deepEqual(ownersOf(join(place, 'made')), [700_000, 800_000])
+      })
+
+    it('own what the image puts into it', async () => {
+      const Mounts = [volumeOf({ type: 'none', o: 'bind', device: source }, {}, '/etc')]
+      assert.match(await run('echo >> /etc/passwd; ls -ln /etc/passwd', { HostConfig: { Mounts } }), / 0 +0 /)
+      assert.deepEqual(ownersOf(join(source, 'passwd')), [700_000, 800_000])
+    })
+
+    it('own what is copied into it or into a bind mount while they are stopped', async () => {
+      const Mounts = [
+        volumeOf({ type: 'none', o: 'bind', device: source }),
+        { Type: 'bind' as const, Source: source, Target: '/bound' },
+        { Type: 'volume' as const, Source: 'below', Target: '/host/plain' },
+      ]
+      const { Id: id = '' } = await host.engine.create('stopped', {
+        Image: 'busybox',
+        Cmd: ['true'],
+        HostConfig: { Mounts },
+      })
+      mkdirSync(join(source, 'plain'))
+      for (const [place, onHost, owners] of [
+        ['/host', source, [700_000, 800_000]],
+        ['/bound', source, [700_000, 800_000]],
+        ['/host/plain', join(folder, dataName, 'volumes/below/_data'), [0, 0]],
+      ] as const) {
+        const name = `in-${basename(place)}`
+        const archive = Readable.from([encodeHeader(tarEntry({ name, uid: 0, gid: 0 })), endOfArchive()])
+        await host.engine.writeArchive(id, place, archive, { keepKinds: false, ownedByUser: false }, never)
+        assert.deepEqual(ownersOf(join(onHost, name)), owners)
+        const { chunks } = await host.engine.readArchive(id, `${place}/${name}`)
+        assert.equal((await entriesOf(chunks)).get(name)?.uid, 0)
+      }
+      await remove(id)
+    })
   })
 
   it('have devices, memory file systems, limits and a console', async () => {

@@ -8,6 +8,7 @@ import { UserNamespace } from '../kernel/user-namespace.js'
 import { writableCgroups } from '../runtime/bundle/process.js'
 import { findProgram } from '../runtime/programs.js'
 import type { Container } from './container.js'
+import type { ContainerRecord, MountRecord } from './container-record.js'
 import type { EngineContext } from './context.js'
 
 /** As many as the users of a distribution need, up to "nobody" (65534). */
@@ -72,6 +73,28 @@ export async function openUserNamespace(
   if (donor) return namespaceOf(donor, others)
   const mapping = record.ownUsers ?? context.settings.idMapping
   return mapping && createUserNamespace(mapping, context.paths.execRoot)
+}
+
+/** The users that a container gets at its next start. Undefined for the host's. */
+export function plannedUsers(context: EngineContext, record: ContainerRecord): IdMapping | undefined {
+  if (!isRemapped(context, record.hostConfig)) return undefined
+  const seen = new Set<ContainerRecord>()
+  for (let one: ContainerRecord | undefined = record; one && !seen.has(one); ) {
+    if (one.ownUsers) return one.ownUsers
+    seen.add(one)
+    const [ref]: (string | undefined)[] = joined(one.hostConfig)
+    one = ref === undefined ? undefined : context.store.findIfThere(ref)?.record
+  }
+  return context.settings.idMapping
+}
+
+/**
+ * Whether the files of a mount keep the owners that they have on the host. All other files are stored with the owners
+ * that containers see. If files of the host were shown in that way, a container's root would be the host's root there.
+ */
+export function hasHostOwners({ volumes, paths }: EngineContext, { type, name = '', source }: MountRecord): boolean {
+  if (type === 'volume') return !volumes.isPrivate(name)
+  return type === 'bind' && !paths.ownFiles.some((folder) => source.startsWith(`${folder}/`))
 }
 
 /** Throws `invalid` or `internal` with the remedy if this host cannot do it. */

@@ -262,6 +262,14 @@ export class VolumeStore {
     return record?.driver === localDriver && !needsMount(record)
   }
 
+  /** Whether only containers put files into it: a plain folder or a new tmpfs. Others may show files of the host. */
+  isPrivate(name: string): boolean {
+    const record = this.records.get(name)
+    if (record?.driver !== localDriver) return false
+    const wanted = parseMountOptions(record.options)
+    return !wanted || (wanted.type === 'tmpfs' && (wanted.flags & MountFlag.bind) === 0)
+  }
+
   /** The container no longer uses the volume: unmounts it after the last one. May be repeated. */
   async release(name: string, containerId: string): Promise<void> {
     const driver = await this.letGo(name, containerId)

@@ -6,6 +6,7 @@ import { kindOf, unavailable } from '#base/errors.js'
 import type { Container } from '../container.js'
 import type { ContainerRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
+import { hasHostOwners, plannedUsers } from '../user-namespaces.js'
 import { keptEtcFiles } from './etc-files.js'
 import type { TreePlan } from './tree-files.js'
 import { makeWorkingFolder } from './working-folder.js'
@@ -141,7 +142,14 @@ async function openStopped(
       }
       const { root: source, path } = folder
       const { destination: target, subpath } = mount
-      covers.push({ target, source, ...(path !== '' && { path }), ...(subpath && { subpath }) })
+      const users = hasHostOwners(context, mount) ? plannedUsers(context, record) : undefined
+      covers.push({
+        target,
+        source,
+        ...(path !== '' && { path }),
+        ...(subpath && { subpath }),
+        ...(users && { users }),
+      })
     }
     return { plan: planOf(container, ref, { root, covers }), running: false, [Symbol.asyncDispose]: close }
   } catch (thrown) {

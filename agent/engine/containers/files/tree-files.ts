@@ -20,8 +20,11 @@ export interface TreePlan {
   process?: ProcessIdentity
   /** Its users, if they are others on the host. */
   users?: IdMapping
-  /** The mounts of a stopped container: `subpath` of `path` below the host's folder `source`. */
-  covers: readonly { target: string; source: string; path?: string; subpath?: string }[]
+  /**
+   * The mounts of a stopped container: `subpath` of `path` below the host's folder `source`. `users` is set where
+   * its files have the host's owners, and the container's users are others.
+   */
+  covers: readonly { target: string; source: string; path?: string; subpath?: string; users?: IdMapping }[]
   /** The read-only paths, and the writable ones below them. */
   writable: { root: boolean; mounts: readonly { destination: string; readWrite: boolean }[] }
 }
@@ -49,7 +52,8 @@ export async function* readTree(
   using place = lookUpWhole(tree, path, plan.name)
   yield describe(tree, path, place)
   approach?.(`${textOf(place.path)}/`)
-  yield* packPlace(tree, place, byteString(baseName(path)))
+  const users = usersAt(plan, textOf(place.path))
+  yield* packPlace({ ...tree, ...(users && { users }) }, place, byteString(baseName(path)))
 }
 
 /**
@@ -70,11 +74,11 @@ export async function writeTree(
   refuseReadOnly(plan, textOf(place.path))
   if (!archive) return
   approach?.(`${textOf(place.path)}/`)
-  const { users } = plan
+  const users = usersAt(plan, textOf(place.path))
   await unpackArchive({ ...archive, folder: place.folder.child('.'), ...(users && { users }) }, signal)
 }
 
-function openTree({ name, root: path, process, covers, users }: TreePlan, approach?: Approach): Tree & Disposable {
+function openTree({ name, root: path, process, covers }: TreePlan, approach?: Approach): Tree & Disposable {
   const held: Disposable[] = []
   const close = (): void => {
     for (const one of held.splice(0)) one[Symbol.dispose]()
@@ -95,7 +99,6 @@ function openTree({ name, root: path, process, covers, users }: TreePlan, approa
     return {
       root,
       covers: new Map(sources),
-      ...(users && { users }),
       ...(approach && { approach }),
       [Symbol.dispose]: close,
     }
@@ -103,6 +106,14 @@ function openTree({ name, root: path, process, covers, users }: TreePlan, approa
     close()
     throw thrown
   }
+}
+
+/** The users whose ids on the host the files at a resolved path have. */
+function usersAt({ users, covers }: TreePlan, path: string): IdMapping | undefined {
+  const [covering] = covers
+    .filter(({ target }) => path === target || path.startsWith(`${target}/`))
+    .sort((a, b) => b.target.length - a.target.length)
+  return users ?? covering?.users
 }
 
 /** `path` is resolved, so that the mount which contains it is known. */

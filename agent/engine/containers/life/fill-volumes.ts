@@ -3,6 +3,8 @@ import { kindOf } from '#base/errors.js'
 import type { Container } from '../container.js'
 import type { MountRecord } from '../container-record.js'
 import type { EngineContext } from '../context.js'
+import { createUserNamespace, hasHostOwners, plannedUsers } from '../user-namespaces.js'
+import type { UserNamespace } from '../../kernel/user-namespace.js'
 import type { VolumeFolder } from '../../volume/volume-folder.js'
 import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
 
@@ -12,8 +14,27 @@ import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
  */
 export async function fillVolumes(context: EngineContext, { id, record }: Container): Promise<void> {
   const waiting = record.mounts.filter(({ copyUp, name }) => copyUp && name !== undefined)
+  const users = plannedUsers(context, record)
+  const ofHost = users ? waiting.filter((mount) => hasHostOwners(context, mount)) : []
+  await fillFromRoot(
+    context,
+    id,
+    waiting.filter((mount) => !ofHost.includes(mount)),
+  )
+  if (!users || ofHost.length === 0) return
+  // With the image's own owners, a setuid program in it would belong to the host's root.
+  using namespace = await createUserNamespace(users, context.paths.execRoot)
+  await fillFromRoot(context, id, ofHost, namespace)
+}
+
+async function fillFromRoot(
+  context: EngineContext,
+  id: string,
+  waiting: readonly MountRecord[],
+  user?: UserNamespace,
+): Promise<void> {
   if (waiting.length === 0) return
-  const rootfs = await context.rootfs.mount(id)
+  const rootfs = await context.rootfs.mount(id, user)
   try {
     for (const mount of waiting) {
       const { name = '' } = mount
@@ -27,7 +48,7 @@ export async function fillVolumes(context: EngineContext, { id, record }: Contai
 }
 
 /**
- * Does the same for one volume, which is mounted at `folder`. The container does not run, and its root is at `rootfs`.
+ * Fills one volume, which is mounted at `folder`. The container does not run, and its root is at `rootfs`.
  */
 export async function fillVolume(
   context: EngineContext,

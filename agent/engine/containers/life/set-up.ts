@@ -24,7 +24,7 @@ import type { EngineContext } from '../context.js'
 import { giveEtcFiles, updateLinkedHosts, writeEtcFiles } from '../files/etc-files.js'
 import { reachNamedPaths } from '../files/named-paths.js'
 import { planNetwork } from '../net/network-plan.js'
-import { openUserNamespace } from '../user-namespaces.js'
+import { hasHostOwners, openUserNamespace } from '../user-namespaces.js'
 import { signalNumber } from '../signals.js'
 import { containerSpec } from './container-spec.js'
 import { whileSourcesAnswer } from './silent-sources.js'
@@ -154,17 +154,17 @@ const mounts: SetUpStep = {
   },
 }
 
-/** The path with the owners of the container's users, for volumes and for files that the daemon wrote. */
+/** The path with the owners of the container's users, for private volumes and for files that the daemon wrote. */
 async function sourceForUsers(
-  { paths }: EngineContext,
+  context: EngineContext,
   { id }: Container,
   { staged, mounts: { length } }: StartDraft,
   { mount, source, isFolder }: { mount: MountRecord; source: string; isFolder: boolean },
 ): Promise<string> {
-  if (!staged) return source
+  // The mount of an image has these owners already.
+  if (!staged || mount.image || hasHostOwners(context, mount)) return source
   if (mount.type === 'volume') return staged.mapped(source, isFolder)
-  const isOurs = paths.ownFiles.some((folder) => source.startsWith(`${folder}/`))
-  return isOurs ? staged.mapped(source, isFolder, join(paths.bundle(id), `file-${length}`)) : source
+  return staged.mapped(source, isFolder, join(context.paths.bundle(id), `file-${length}`))
 }
 
 /** Mounted on the host, because a mount cannot be taken from another mount namespace. */

@@ -76,6 +76,8 @@ export interface VolumeProvider {
   acquire(name: string, containerId: string, place?: VolumePlace): Promise<VolumeFolder>
   /** Whether it is a folder in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean
+  /** Whether only containers put files into it, so that it cannot show files of the host. */
+  isPrivate(name: string): boolean
   /** The container no longer uses it. May be repeated. */
   release(name: string, containerId: string): Promise<void>
   /**
