@@ -184,7 +184,7 @@ const endToEnd = (name, shared, files) => suite(name, shared, 'test/e2e', 180_00
 /** The newest line with long-term support. */
 const newestNodeVersion = '26.15.1'
 
-/** Tests the API's server and client with another Node.js, because they depend on details of its HTTP parser. */
+/** Tests the API's server, its client and V8's flags with another Node.js, because they rely on its internals. */
 async function withNewestNode(name, shared) {
   let node
   try {
@@ -194,7 +194,10 @@ async function withNewestNode(name, shared) {
     failures.push(`${name}: cannot download Node.js ${newestNodeVersion}: ${thrown.message}`)
     return
   }
-  await suite(name, shared, 'test/unit', 20_000, { node, files: ['api/**/*.test.ts', 'client/**/*.test.ts'] })
+  await suite(name, shared, 'test/unit', 20_000, {
+    node,
+    files: ['api/**/*.test.ts', 'client/**/*.test.ts', 'sys/v8-flags.test.ts'],
+  })
 }
 
 const all = {
