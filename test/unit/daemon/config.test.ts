@@ -147,7 +147,7 @@ describe('the daemon’s configuration', () => {
   })
 
   it('accepts the settings that the manual gives for the CIS benchmark', () => {
-    const manual = readFileSync(join(import.meta.dirname, '../../../docs/security.md'), 'utf8')
+    const manual = readFileSync(join(import.meta.dirname, '../../../docs/cis-benchmark.md'), 'utf8')
     const [, settings = ''] = /```json\n(\{\n {2}"icc"[^]*?)```/.exec(manual) ?? []
     const { icc, 'no-new-privileges': restricted, 'userns-remap': remap } = load(settings)
     assert.deepEqual([icc, restricted, remap], [false, true, 'default'])
