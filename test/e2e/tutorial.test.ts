@@ -8,8 +8,11 @@ import { eventually } from '../support/eventually.js'
 import { startWithPublicImages } from '../support/public-images.js'
 import { printLogs } from './support.js'
 
-/** A reader types slower than a swarm settles, so commands that change nothing may be repeated. */
-const readOnly = /^(curl -s http|skep \w+ (ls|ps|inspect) )/
+/**
+ * A reader types slower than a swarm settles. So commands that change nothing are repeated, and so is the removal of a
+ * volume or secret that is still in use.
+ */
+const repeatable = /^(curl -s http|skep (\w+ (ls|ps|inspect)|(volume|secret) rm) )/
 
 describe('the manual, followed on three fresh hosts', function () {
   this.timeout(300_000)
@@ -56,7 +59,7 @@ describe('the manual, followed on three fresh hosts', function () {
     const commands = readCommands(readFileSync(join(repositoryRoot, page), 'utf8'))
     assert.ok(commands.length > 0, `${page} has commands`)
     for (const command of commands) {
-      if (!readOnly.test(`${command.command} `)) await check(command)
+      if (!repeatable.test(`${command.command} `)) await check(command)
       else await eventually('the output is as shown', () => check(command), { timeoutMs: 30_000, everyMs: 250 })
     }
   }
