@@ -31,6 +31,21 @@ describe('builds of a context that the daemon knows', function () {
   })
   after(() => scope[Symbol.asyncDispose]())
 
+  it('leave out the cache for the stages of a filter only', async () => {
+    const api = new EngineApi(new Client({ host: daemon.host }))
+    const content = 'FROM scratch AS one\nLABEL stage=1\nFROM scratch AS two\nLABEL stage=2\n'
+    const cachedStages = async (nocachefilter: string[]): Promise<string[]> => {
+      const context = Readable.from([tarOf({ name: 'Dockerfile', content })], { objectMode: false })
+      let text = ''
+      for await (const line of await api.build.build(context, { contextkey: 'f'.repeat(64), nocachefilter }))
+        text += line.stream ?? ''
+      return [...text.matchAll(/stage=(\d)\s+---> Using cache/g)].map(([, stage = '']) => stage)
+    }
+    await cachedStages([])
+    assert.deepEqual(await cachedStages([]), ['1', '2'])
+    assert.deepEqual(await cachedStages(['ONE']), ['2'])
+  })
+
   it('need its files only once', async () => {
     const api = new EngineApi(new Client({ host: daemon.host }))
     let sent = 0

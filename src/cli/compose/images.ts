@@ -1,13 +1,12 @@
-import { Readable } from 'node:stream'
 import { ErrorKind, invalid, kindOf, messageOf } from '#base/errors.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import type { Context } from '../context.js'
-import { ExitError } from '../errors.js'
 import { pullImage } from '../progress/image-progress.js'
+import { allServices, buildOrder } from './build-order.js'
+import { buildService } from './build-service.js'
 import { imageName } from './names.js'
-import { Report } from './report.js'
-import { isDryRun } from './root-flags.js'
+import type { Report } from './report.js'
 
 export interface ImageOptions {
   /** Build those with a `build` section, even if they are there. */
@@ -67,24 +66,20 @@ export async function ensureImages(
   )
   await look(toPull.keys())
 
+  /** By image: the first service that builds it. */
+  const toBuild = new Map<string, string>()
+  for (const { name, service, image, policy } of wanted) {
+    const isHere = local.get(image) !== undefined
+    const mustBuild = options.noBuild !== true && (options.build === true || policy === 'build')
+    if (!service.build || toBuild.has(image) || (isHere && !mustBuild)) continue
+    if (options.noBuild === true) throw invalid(`image ${image} of service ${name} is not here: leave out --no-build`)
+    toBuild.set(image, name)
+  }
   const built = new Set<string>()
   // One after the other: each has the terminal for its display, and steps they share are built once.
-  for (const name of Object.keys(project.services)) {
-    const one = wanted.find((other) => other.name === name)
-    if (!one?.service.build) continue
-    const { image, policy } = one
-    const mustBuild = options.build === true || policy === 'build'
-    if (built.has(image) || (!mustBuild && local.get(image) !== undefined)) continue
-    if (options.noBuild === true) {
-      if (local.get(image) !== undefined) continue
-      throw invalid(`image ${image} of service ${name} is not here: leave out --no-build`)
-    }
-    for (const base of [...buildBases(project, name), name]) {
-      const own = imageName(project, base, allServices(project)[base] ?? {})
-      if (base !== name && built.has(own)) continue
-      await buildService(context, project, base, { quiet: options.quiet ?? false })
-      built.add(own)
-    }
+  for (const name of buildOrder(project, [...toBuild.values()])) {
+    await buildService(context, project, name, { quiet: options.quiet ?? false })
+    built.add(imageName(project, name, allServices(project)[name] ?? {}))
   }
   await look(built)
   return new Map(
@@ -136,30 +131,6 @@ export function mustPull(policy: string, image: LocalImage | undefined, nowMs: n
   return periodMs !== undefined && nowMs > image.taggedMs + periodMs
 }
 
-/** Images may build on those of services that are not started. */
-function allServices({ services, disabled }: Project): Record<string, Service> {
-  return { ...disabled, ...services }
-}
-
-/**
- * The services whose images the image of one builds on (`additional_contexts: {base: "service:base"}`), each after its
- * own.
- */
-export function buildBases(project: Project, name: string): string[] {
-  const services = allServices(project)
-  const ordered = new Set<string>()
-  const visit = (one: string, path: readonly string[]): void => {
-    for (const context of Object.values(services[one]?.build?.additional_contexts ?? {})) {
-      const base = context.startsWith('service:') ? context.slice('service:'.length) : ''
-      if (!Object.hasOwn(services, base) || ordered.has(base) || path.includes(base)) continue
-      visit(base, [...path, base])
-      ordered.add(base)
-    }
-  }
-  visit(name, [name])
-  return [...ordered]
-}
-
 /** Pulls an image with a line of its own. An optional one can be built instead. */
 export async function pullOne(
   context: Context,
@@ -177,103 +148,4 @@ export async function pullOne(
     throw thrown
   }
   report.show(`Image ${image}`, 'Pulled')
-}
-
-export interface BuildOptions {
-  quiet?: boolean
-  noCache?: boolean
-  pull?: boolean
-  push?: boolean
-  arguments?: readonly string[]
-  progress?: string
-  /** Further flags of `skep build`. */
-  more?: readonly string[]
-}
-
-/** Builds the image of a service with `skep build`, which knows all about it. */
-export async function buildService(
-  context: Context,
-  project: Project,
-  name: string,
-  options: BuildOptions,
-): Promise<void> {
-  const service = allServices(project)[name]
-  const build = service?.build
-  if (!service || !build) return
-  const { context: folder = '.', dockerfile_inline: inline } = build
-  const each = (flag: string, values: Iterable<string> = []): string[] => [...values].flatMap((value) => [flag, value])
-  const pairs = (values: Readonly<Record<string, string | null>> = {}): string[] =>
-    Object.entries(values).map(([key, value]) => (value === null ? key : `${key}=${value}`))
-  const words = [
-    ...each('--tag', [imageName(project, name, service), ...(build.tags ?? [])]),
-    ...(inline === undefined
-      ? each('--file', [dockerfilePath(folder, build.dockerfile ?? 'Dockerfile')])
-      : ['--file', '-']),
-    ...each('--build-arg', [...pairs(build.args), ...(options.arguments ?? [])]),
-    ...each('--label', pairs(build.labels)),
-    ...each('--cache-from', build.cache_from),
-    ...each('--cache-to', build.cache_to),
-    ...each('--build-context', pairs(withImages(project, build.additional_contexts))),
-    ...each(
-      '--add-host',
-      Object.entries(build.extra_hosts ?? {}).flatMap(([host, all]) => all.map((one) => `${host}:${one}`)),
-    ),
-    ...each('--ssh', pairs(build.ssh)),
-    ...each('--secret', secretsOf(project, build.secrets)),
-    ...(build.target === undefined ? [] : ['--target', build.target]),
-    ...(build.network === undefined ? [] : ['--network', build.network]),
-    ...(build.shm_size === undefined ? [] : ['--shm-size', String(build.shm_size)]),
-    ...(build.no_cache === true || options.noCache === true ? ['--no-cache'] : []),
-    ...(build.pull === true || options.pull === true ? ['--pull'] : []),
-    ...each(
-      '--platform',
-      build.platforms ? [build.platforms.join(',')] : service.platform === undefined ? [] : [service.platform],
-    ),
-    ...(options.push === true ? ['--push'] : []),
-    ...(options.quiet === true ? ['--quiet'] : []),
-    ...(options.progress === undefined ? [] : ['--progress', options.progress]),
-    ...(options.more ?? []),
-    folder,
-  ]
-  const image = imageName(project, name, service)
-  const report = new Report(context, 'build')
-  report.show(`Image ${image}`, 'Building')
-  report.release()
-  if (!isDryRun(context)) {
-    // Most commands build nothing, and the builder takes longer to load than they run.
-    const { build: buildVerb } = await import('../commands/image/build.js')
-    // Docker compose shows builds on standard output.
-    const shown = Object.create(context, {
-      stderr: { value: context.stdout },
-      // Secrets may be variables of the project's files.
-      environment: { value: { ...Object.fromEntries(project.environment), ...context.environment } },
-      ...(inline !== undefined && { stdin: { value: Readable.from([Buffer.from(inline)]) } }),
-    }) as Context
-    const code = await buildVerb.invoke(shown, words, 'skep build')
-    if (code !== 0) throw new ExitError(code, `cannot build the image of service ${name}`)
-  }
-  report.show(`Image ${image}`, 'Built')
-}
-
-/** A Dockerfile is relative to the folder that is built, not to the current one. */
-function dockerfilePath(folder: string, file: string): string {
-  return file.startsWith('/') || /^[a-z]+:\/\/|^git@/.test(folder) ? file : `${folder}/${file}`
-}
-
-function secretsOf(project: Project, references: readonly { source?: string; target?: string }[] = []): string[] {
-  return references.map(({ source = '', target = source }) => {
-    const { file, environment } = project.secrets[source] ?? {}
-    return `id=${target},${file === undefined ? `env=${environment ?? ''}` : `src=${file}`}`
-  })
-}
-
-/** Contexts in which another service stands for its image. */
-function withImages(project: Project, contexts: Readonly<Record<string, string>> = {}): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(contexts).map(([name, context]) => {
-      const other = context.startsWith('service:') ? context.slice('service:'.length) : undefined
-      const image = other === undefined ? '' : imageName(project, other, allServices(project)[other] ?? {})
-      return [name, other === undefined ? context : `docker-image://${image}`]
-    }),
-  )
 }

@@ -2,6 +2,7 @@ import { notFound } from '#base/errors.js'
 import { clusterOnlyKeys } from '#compose/cluster-keys.js'
 import { refuseJobs } from '#compose/jobs.js'
 import { loadProject, type Project, type ProjectOptions } from '#compose/project.js'
+import { readTextStream } from '#sys/read-text.js'
 import type { Context } from '../context.js'
 import { containersOf, type ProjectContainer } from './observed.js'
 import { isRemote, remoteFiles } from './remote/fetch.js'
@@ -36,11 +37,7 @@ export async function projectOf(
     ...(isRemote(flags.file[0] ?? '') && { namedAfter: folder ?? process.cwd() }),
     interpolate: true,
     resolvePaths: true,
-    stdin: async () => {
-      const chunks: Buffer[] = []
-      for await (const chunk of stdin) chunks.push(chunk as Buffer)
-      return Buffer.concat(chunks).toString('utf8')
-    },
+    stdin: () => readTextStream(stdin, 'standard input'),
     onMissing: (variable) => stderr.write(`The "${variable}" variable is not set. Defaulting to a blank string.\n`),
     ...options,
   })

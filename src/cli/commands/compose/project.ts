@@ -1,5 +1,7 @@
 import { flag } from '#base/flags.js'
-import { buildBases, buildService, localImage, mustPull, pullOne } from '../../compose/images.js'
+import { buildOrder } from '../../compose/build-order.js'
+import { buildService } from '../../compose/build-service.js'
+import { localImage, mustPull, pullOne } from '../../compose/images.js'
 import { composeVersion } from '../../compose/names.js'
 import { Report } from '../../compose/report.js'
 import { projectOf } from '../../compose/target.js'
@@ -37,7 +39,7 @@ const build = composeVerb({
     const named = Object.entries(selected.services).flatMap(([name, { build: own }]) =>
       own && (args.length === 0 || flags['with-dependencies'] || args.includes(name)) ? [name] : [],
     )
-    const wanted = [...new Set(named.flatMap((name) => [...buildBases(selected, name), name]))]
+    const wanted = buildOrder(selected, named)
     if (wanted.length === 0) context.stderr.write('No services to build\n')
     const progress = flags.progress ?? rootFlags(context).progress
     for (const name of wanted)
