@@ -10,6 +10,7 @@ import { TimeSlice } from '../kernel/time-slice.js'
 import { HeldFolder, type Tree } from '../snapshot/held-folder.js'
 import { byteString, type ByteString } from '../snapshot/paths.js'
 import { TarError, TarType } from '#base/tar/header.js'
+import { DiskReserve, withinReserve } from '../snapshot/disk-reserve.js'
 import { TarReader } from '../snapshot/tar/reader.js'
 import { NotCachedError } from './build-options.js'
 import { ContextIndex } from './context-index.js'
@@ -71,7 +72,8 @@ export class BuildContext implements AsyncDisposable {
     for (const path of base?.archives ?? []) earlierBytes += (await stat(path)).size
     const spool = await open(join(folder, archiveName), 'wx', 0o600)
     try {
-      const reader = new TarReader(spooled(await decompressedArchive(archive), spool), contextLimits)
+      const data = withinReserve(await decompressedArchive(archive), new DiskReserve(folder), 'build context')
+      const reader = new TarReader(spooled(data, spool), contextLimits)
       let keptBytes = 0
       for (let entry = await reader.next(); entry; entry = await reader.next()) {
         signal.throwIfAborted()

@@ -6,6 +6,7 @@ import { HeldFolder, type Place, type Tree } from '../snapshot/held-folder.js'
 import { packPlace } from '../snapshot/pack.js'
 import { byteString, osPath, textOf, type ByteString } from '../snapshot/paths.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
+import { DiskReserve } from '../snapshot/disk-reserve.js'
 import { TarReader } from '../snapshot/tar/reader.js'
 import { tarEntry } from '#base/tar/writer.js'
 import { TimeSlice } from '../kernel/time-slice.js'
@@ -166,7 +167,7 @@ export async function copySources(
     options,
   )
   using shared = options.shared && new SharedTree(root.child('.'))
-  const writer = new TreeWriter(shared ?? root.child('.'), WhiteoutMode.plain)
+  const writer = new TreeWriter(shared ?? root.child('.'), WhiteoutMode.plain).keeping(new DiskReserve(rootFolder))
   const slice = new TimeSlice()
   const { owner, skip } = options
   const folderMode = parentMode(options.chmod)

@@ -7,6 +7,7 @@ import { invalid, notFound } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { TimeSlice } from '../kernel/time-slice.js'
 import type { WrittenFiles } from '../snapshot/file-records.js'
+import { DiskReserve, withinReserve } from '../snapshot/disk-reserve.js'
 import { hexOf, isDigest, type Digest } from './descriptor.js'
 
 /** The size of writes, for fewer uses of the thread pool. */
@@ -106,14 +107,20 @@ export class ContentStore {
     return readFile(this.path(digest))
   }
 
-  /** Receives a blob. Throws `invalid` if it does not match, and keeps nothing of it then, or if the source fails. */
+  /**
+   * Receives a blob. Throws `invalid` if it does not match, and keeps nothing of it then, or if the source fails.
+   * Throws `internal` if it does not fit on the disk.
+   */
   async ingest(source: AsyncIterable<Uint8Array>, expected: Expected = {}): Promise<Ingested> {
+    const reserve = new DiskReserve(this.incoming)
+    const name = expected.digest ?? 'image content'
+    reserve.admitFile(name, expected.size ?? 0)
     const path = this.newPath()
     const file = await open(path, 'wx', 0o600)
     try {
       const { digest, size } = await writeHashed(
         file,
-        source,
+        withinReserve(source, reserve, name),
         Math.min(expected.bytesMax ?? Infinity, expected.size ?? Infinity),
       )
       if (expected.size !== undefined && size !== expected.size) {

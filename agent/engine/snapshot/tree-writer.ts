@@ -4,6 +4,7 @@ import {
   constants,
   fchmodSync,
   fchownSync,
+  ftruncateSync,
   futimesSync,
   lchownSync,
   linkSync,
@@ -28,12 +29,14 @@ import { makeNode, NodeKind } from '../kernel/mknod.js'
 import { openPathOnly } from '../kernel/files.js'
 import { isInUserNamespace } from '../kernel/own-users.js'
 import { overlayXattrPrefix, setXattr } from '../kernel/xattr.js'
+import type { DiskReserve } from './disk-reserve.js'
 import { setXattrs } from './entry-xattrs.js'
 import { osPath, type ByteString } from './paths.js'
 import { PrivateTree, type TreePaths } from './tree-paths.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
 import { shown } from './tar/reader.js'
+import { isHole } from './tar/sparse.js'
 import type { TimeSlice } from '../kernel/time-slice.js'
 
 /** Marks in a layer's archive (OCI image specification, "Whiteouts"). */
@@ -79,6 +82,7 @@ export class TreeWriter {
   /** Set at the end, because creating files in a folder changes its time. */
   private readonly folderTimes = new Map<ByteString, number>()
   private readonly paths: TreePaths
+  private reserve: DiskReserve | undefined
 
   /**
    * The caller disposes of `paths`. If the root is given as text, nobody else may write to it. `creator` makes the files,
@@ -92,11 +96,18 @@ export class TreeWriter {
     this.paths = typeof root === 'string' ? new PrivateTree(root) : root
   }
 
+  /** From now on, `add` throws `internal` for an entry that would use up the reserve. */
+  keeping(reserve: DiskReserve): this {
+    this.reserve = reserve
+    return this
+  }
+
   /**
    * Creates the entry. `content` returns a file's parts. Throws `TarError` if the entry leads outside of the root, or
    * refers to something that does not exist.
    */
   async add(entry: TarEntry, content: () => Promise<Buffer | undefined>): Promise<void> {
+    this.reserve?.admitFile(entry.name, entry.size - (entry.holeBytes ?? 0))
     const parts = components(entry.name)
     const base = parts.pop()
     if (base === undefined) {
@@ -191,13 +202,18 @@ export class TreeWriter {
   private async makeFile(path: ByteString, entry: TarEntry, content: () => Promise<Buffer | undefined>): Promise<void> {
     const fd = await this.replacing(path, () => openSync(this.os(path), createExclusive, 0o600))
     try {
-      for (let piece = await content(); piece; piece = await content()) {
-        for (let written = 0; written < piece.length; ) {
-          const left = piece.length - written
-          if (left <= inlineWriteBytesMax) written += writeSync(fd, piece, written, left)
-          else written += (await writeAsync(fd, piece, written, left, null)).bytesWritten
+      let position = 0
+      for (let chunk = await content(); chunk; position += chunk.length, chunk = await content()) {
+        if (isHole(chunk)) continue
+        this.reserve?.admitBytes(entry.name, chunk.length)
+        for (let written = 0; written < chunk.length; ) {
+          const left = chunk.length - written
+          if (left <= inlineWriteBytesMax) written += writeSync(fd, chunk, written, left, position + written)
+          else written += (await writeAsync(fd, chunk, written, left, position + written)).bytesWritten
         }
       }
+      // The file may end with a hole.
+      if (entry.holeBytes) ftruncateSync(fd, position)
       fchownSync(fd, entry.uid, entry.gid)
       // After chown, which removes setuid and capabilities.
       fchmodSync(fd, entry.mode)

@@ -1,3 +1,4 @@
+import { DiskReserve } from './disk-reserve.js'
 import { TarReader, layerLimits, type TarLimits } from './tar/reader.js'
 import { byteString, type ByteString } from './paths.js'
 import { TimeSlice } from '../kernel/time-slice.js'
@@ -21,7 +22,8 @@ export interface UnpackResult {
 
 /**
  * Unpacks an uncompressed tar stream into an existing folder to which nobody else may write, and reads the stream to
- * its end. Throws `TarError` for malformed archives. The caller removes what was unpacked until then.
+ * its end. Throws `TarError` for malformed archives, and `internal` for one that does not fit on the disk. The caller
+ * removes what was unpacked until then.
  */
 export async function unpackTar(
   source: AsyncIterable<Uint8Array>,
@@ -29,7 +31,7 @@ export async function unpackTar(
   options: UnpackOptions,
 ): Promise<UnpackResult> {
   const reader = new TarReader(source, options.limits ?? layerLimits)
-  const writer = new TreeWriter(byteString(folder), options.whiteouts)
+  const writer = new TreeWriter(byteString(folder), options.whiteouts).keeping(new DiskReserve(folder))
   const slice = new TimeSlice()
   let entries = 0
   let bytes = 0

@@ -32,6 +32,8 @@ export interface TarEntry {
   gid: number
   /** The size of the content. 0 for everything but files. */
   size: number
+  /** For a sparse file, the part of `size` that the archive does not store. */
+  holeBytes?: number
   /** Seconds since the epoch, with a fraction if the archive has one. */
   mtimeSeconds: number
   /** For device nodes. Otherwise 0. */

@@ -22,10 +22,10 @@ export interface TarLimits {
   extendedHeaderBytesMax: number
 }
 
-/** Enough for all real images, but not for archives that are made to fill a disk. */
+/** Above the largest images of models, and sparse files such as /var/log/lastlog. `DiskReserve` protects the disk. */
 export const layerLimits: TarLimits = {
   entriesMax: 5_000_000,
-  contentBytesMax: 256 * 1024 ** 3,
+  contentBytesMax: 2 * 1024 ** 4,
   pathBytesMax: 4096,
   extendedHeaderBytesMax: 1024 * 1024,
 }
@@ -222,10 +222,7 @@ export class TarReader {
     }
     // Some programs write a size for links and folders, which never have content.
     if (entry.type !== TarType.file) entry.size = 0
-    this.contentBytes += entry.size
-    if (this.contentBytes > limits.contentBytesMax) {
-      throw new TarError(`${shown(entry.name)}: the content takes more than ${limits.contentBytesMax} bytes`)
-    }
+    this.countContent(entry, entry.size)
     this.contentLeft = entry.size
     this.paddingLeft = padding(entry.size)
   }
@@ -233,11 +230,16 @@ export class TarReader {
   /** Makes a sparse file's content whole. */
   private expand(entry: TarEntry, map: SparseMap): TarEntry {
     this.sparse = new SparseContent(map, this.contentLeft)
-    this.contentBytes += map.fileBytes - entry.size
+    entry.holeBytes = map.fileBytes - this.contentLeft
+    this.countContent(entry, map.fileBytes - entry.size)
     entry.size = map.fileBytes
-    if (this.contentBytes > this.limits.contentBytesMax)
-      throw new TarError(`${shown(entry.name)}: the content takes more than ${this.limits.contentBytesMax} bytes`)
     return entry
+  }
+
+  private countContent({ name }: TarEntry, bytes: number): void {
+    const max = this.limits.contentBytesMax
+    if ((this.contentBytes += bytes) > max)
+      throw new TarError(`${shown(name)}: the content takes more than ${max} bytes: keep large files in a volume`)
   }
 
   private async paxMap(name: string, records: ReadonlyMap<string, Buffer>): Promise<SparseMap> {

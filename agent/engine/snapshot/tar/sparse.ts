@@ -13,7 +13,12 @@ export interface SparseMap {
 const partsMax = 1_000_000
 /** The digits of the largest number with 64 bits. */
 const digitsMax = 20
-const zeros = Buffer.alloc(64 * 1024)
+const zeros = Buffer.alloc(1024 * 1024)
+
+/** Whether a chunk of a file's content stands for a hole, which need not be written. */
+export function isHole(chunk: Buffer): boolean {
+  return chunk.buffer === zeros.buffer
+}
 
 /** The map in PAX records, version 0.1. Undefined if the content starts with it, as in version 1.0. */
 export function paxSparseMap(records: ReadonlyMap<string, Buffer>): SparseMap | undefined {

@@ -41,6 +41,12 @@ describe('a Dockerfile', () => {
     assert.equal(copy?.original, 'COPY --from=x --chown=1:2 a b')
   })
 
+  it('may have any number of comments', () => {
+    // Copying the earlier comments for each one would take hours here.
+    const { stages } = parseDockerfile(`${'# c\n'.repeat(1_000_000)}FROM scratch`)
+    assert.equal(stages[0]?.from.comments.length, 1_000_000)
+  })
+
   it('can name another escape character', () => {
     const { escape, stages } = parseDockerfile('# escape=`\nFROM a\nRUN b `\n c\n')
     assert.equal(escape, '`')

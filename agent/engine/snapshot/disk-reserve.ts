@@ -1,0 +1,71 @@
+import { statfsSync } from 'node:fs'
+import { internal } from '#base/errors.js'
+import { shown } from './tar/reader.js'
+
+/** The share of the free space and of the free inodes that is left to containers and the daemon's own state. */
+const reservedShare = 0.1
+const reservedBytesMax = 5 * 1024 ** 3
+/** Others write to the disk too, so its free space is read again after this much. */
+const checkEveryBytes = 16 * 1024 * 1024
+/** What a file takes besides its content: an inode, a place in its directory, the rest of its last block. */
+const entryBytes = 4096
+
+/**
+ * Keeps an archive from filling a disk. The ratio of compression is no measure for that: real layers have gigabytes of
+ * zeros. The reserve is a share of what is free at the start, so that a small image still fits on a crowded disk.
+ */
+export class DiskReserve {
+  private readonly reservedBytes: number
+  private readonly reservedInodes: number
+  /** What may be written before the next check. */
+  private allowedBytes = 0
+
+  constructor(private readonly folder: string | Buffer) {
+    const { bavail, bsize, ffree } = statfsSync(folder)
+    this.reservedBytes = Math.min(reservedBytesMax, Math.floor(bavail * bsize * reservedShare))
+    this.reservedInodes = Math.floor(ffree * reservedShare)
+  }
+
+  /** Call it before a file is created, with its size if that is known. Throws `internal` if it does not fit. */
+  admitFile(name: string, bytes: number): void {
+    this.require(name, bytes + entryBytes)
+    this.allowedBytes -= entryBytes
+  }
+
+  /** Call it before each write. Throws `internal` if it does not fit. */
+  admitBytes(name: string, bytes: number): void {
+    this.require(name, bytes)
+    this.allowedBytes -= bytes
+  }
+
+  private require(name: string, bytes: number): void {
+    if (bytes <= this.allowedBytes) return
+    const { bavail, bsize, files, ffree } = statfsSync(this.folder)
+    const freeBytes = bavail * bsize
+    // File systems that make inodes on demand report none.
+    const inodes = files === 0 ? Infinity : ffree - this.reservedInodes
+    if (inodes <= 0)
+      throw noSpace(`${shown(name)} needs an inode, and the disk's last ${ffree} are kept for containers`)
+    if (bytes > freeBytes - this.reservedBytes)
+      throw noSpace(
+        `${shown(name)} needs ${bytes} more bytes, and the disk has ${freeBytes} free, of which ${this.reservedBytes} are kept for containers`,
+      )
+    this.allowedBytes = Math.min(checkEveryBytes, freeBytes - this.reservedBytes, inodes * entryBytes)
+  }
+}
+
+function noSpace(cause: string): Error {
+  return internal(`no space left on device: ${cause}: free space with "skep system prune", or enlarge the disk`)
+}
+
+/** The chunks of a file of unknown size, each after it was admitted. */
+export async function* withinReserve(
+  chunks: AsyncIterable<Uint8Array>,
+  reserve: DiskReserve,
+  name: string,
+): AsyncGenerator<Uint8Array, void, undefined> {
+  for await (const chunk of chunks) {
+    reserve.admitBytes(name, chunk.length)
+    yield chunk
+  }
+}
