@@ -88,6 +88,29 @@ describe('addresses of nodes', function () {
     await lab.close()
   })
 
+  it('may be any of loopback, for a swarm of one host', async () => {
+    lab = await startLab(1)
+    const host = lab.host(1)
+    await host.docker('swarm', 'init', '--listen-addr', '127.0.0.2:2477', '--advertise-addr', '127.0.0.2')
+    await host.docker(
+      'service',
+      'create',
+      '-d',
+      '--no-resolve-image',
+      '--name',
+      'web',
+      '--init',
+      '-p',
+      '8080:80',
+      'web:1',
+    )
+    await converged(host, 'web', 1)
+    await eventually(
+      'the port answers',
+      async () => (await lab.outside.http(`http://${host.ipv4}:8080/`)).status === 200,
+    )
+  })
+
   it('may be translated one to one, and be named again when the public one changes', async () => {
     lab = await startLab(2)
     const [manager, worker] = [lab.host(1), lab.host(2)]

@@ -45,9 +45,9 @@ export function hostAddresses(links: Links): Address[] {
   return links.addresses().filter(({ index }) => index !== copies)
 }
 
-/** Whether this host has the address. */
+/** Whether this host has the address. Loopback has all of 127.0.0.0/8, and lists one address. */
 export function hasAddress(links: Links, address: string): boolean {
-  return hostAddresses(links).some((one) => one.address === address)
+  return address.startsWith('127.') || hostAddresses(links).some((one) => one.address === address)
 }
 
 /**
