@@ -49,7 +49,7 @@ describe('builds, by the docker client', function () {
         'VOLUME /data',
         'RUN echo "$GREETING $COLOUR" > greeting && \\',
         '    # in between',
-        '    echo more >> greeting && mkdir /data && echo kept > /data/file',
+        '    echo more >> greeting && touch /data/file',
         'RUN ["sh", "-c", "echo $0 exec > /exec", "as"]',
         'USER nobody',
         'EXPOSE 80 53/udp',
@@ -75,9 +75,9 @@ describe('builds, by the docker client', function () {
         'sh',
         'made:1',
         '-c',
-        'cat inner/file /texts/one.txt /texts/two.txt /data/file /exec; pwd; id -un; echo $SIZE',
+        'cat inner/file /texts/one.txt /texts/two.txt /exec; pwd; id -un; echo $SIZE',
       ),
-      'inner12kept\nas exec\n/srv/app\nnobody\nvery large',
+      'inner12as exec\n/srv/app\nnobody\nvery large',
     )
     const config = JSON.parse(
       await host.docker('image', 'inspect', '--format', '{{json .Config}}', 'made:1'),
@@ -226,6 +226,37 @@ describe('builds, by the docker client', function () {
     assert.equal(await host.docker('ps', '-aq'), '')
   })
 
+  it('keeps the rules of the classic builder apart from those of BuildKit, also with the steps of the other', async () => {
+    const lines = [
+      ...['FROM busybox', 'ENV WHO=env', 'ARG WHO=arg', 'RUN echo $WHO > /seen', 'LABEL who=$WHO'],
+      ...['USER 7', 'WORKDIR /made', 'USER 0', 'COPY none* file /made/'],
+      ...['VOLUME /data', 'RUN [ -d /data ] && echo mounted >> /seen; mkdir -p /data; touch /data/written'],
+    ]
+    const folder = context({ Dockerfile: lines.join('\n'), file: 'x' })
+    const result = async (): Promise<string[]> => {
+      const files = await run('rules', 'sh', '-c', 'cat /seen; stat -c %u /made; ls /data')
+      return [await host.docker('inspect', '-f', '{{.Config.Labels.who}}', 'rules'), ...files.split('\n')]
+    }
+    const volumes = await host.docker('volume', 'ls', '-q')
+    await build(folder, '-t', 'rules')
+    assert.deepEqual(await result(), ['env', 'env', 'mounted', '0'])
+    assert.equal(await host.docker('volume', 'ls', '-q'), volumes)
+    await host.skep('build', '-t', 'rules', folder)
+    assert.deepEqual(await result(), ['arg', 'arg', '7', 'written'])
+
+    // With the same steps below, only the builder tells these apart.
+    for (const [rest, check, classic, buildKit] of [
+      ['USER 7\nWORKDIR /made', 'stat -c %u /made', '0', '7'],
+      ['VOLUME /tmp\nRUN touch /tmp/written', 'ls /tmp', '', 'written'],
+    ] as const) {
+      const same = context({ Dockerfile: `FROM busybox\n${rest}` })
+      await host.skep('build', '-t', 'rules', same)
+      assert.equal(await run('rules', 'sh', '-c', check), buildKit)
+      await build(same, '-t', 'rules')
+      assert.equal(await run('rules', 'sh', '-c', check), classic)
+    }
+  })
+
   it('keeps the details of the classic builder', async () => {
     const inspect = async (dockerfile: string, field: string): Promise<string> => {
       await build(context({ Dockerfile: dockerfile, file: 'x' }), '-t', 'detail')
@@ -234,7 +265,7 @@ describe('builds, by the docker client', function () {
     const path = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
     assert.equal(await inspect('FROM scratch\nENV A=b C=$PATH', 'Config.Env'), `["PATH=${path}","A=b","C=${path}"]`)
     assert.equal(await inspect('FROM scratch\nENV PATH=/x', 'Config.Env'), '["PATH=/x"]')
-    assert.equal(await inspect('FROM scratch\nENV A=b', 'Config.WorkingDir'), '"/"')
+    assert.equal(await inspect('FROM scratch\nENV A=b', 'Config.WorkingDir'), '""')
     assert.equal(await inspect('FROM scratch\nMAINTAINER me', 'Config.Cmd'), 'null')
     assert.equal(await inspect('FROM scratch\nCMD ["a"]\nENTRYPOINT ["b"]\nCMD []', 'Config.Cmd'), 'null')
     assert.equal(
@@ -249,6 +280,8 @@ describe('builds, by the docker client', function () {
     for (const [dockerfile, pattern] of [
       ['FROM busybox\nARG =foo', /ARG names can not be blank/],
       ['FROM busybox\nRUN touch /foo\nVOLUME /foo', /file exists/],
+      ['FROM busybox\nCOPY none* /to/', /COPY failed: no source files were specified/],
+      ['FROM busybox\nCOPY * /to', /more than one source file, the destination must be a directory/],
       ['FROM busybox\nADD cut.tar /', /ADD failed: .*cut off/],
       ['FROM busybox\nCOPY --from=localhost:1/none /a /a', /invalid from flag value localhost:1\/none: /],
     ] as const) {

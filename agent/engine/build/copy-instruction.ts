@@ -70,6 +70,10 @@ async function copy(stage: StageBuilder, instruction: Instruction): Promise<void
   const described = []
   for (const { source, patterns } of items)
     described.push(await source.describe(patterns, { keepParents, excludes: excluded }))
+  // BuildKit lets wildcards match nothing, and copies several matches over each other. The classic builder refuses both.
+  const matches = described.reduce((sum, one) => sum + one.matches, 0)
+  if (matches === 0 && !stage.isBuildKit) throw invalid('no source files were specified')
+  const several = (stage.isBuildKit ? expanded.length : matches) > 1
   const shownFlags = [...(chown === '' ? [] : [`--chown=${chown}`]), ...(chmod === '' ? [] : [`--chmod=${chmod}`])]
   const digests = described.map(({ kind, digest }) => `${kind}:${digest}`)
   // BuildKit lists here-documents after the files.
@@ -85,7 +89,6 @@ async function copy(stage: StageBuilder, instruction: Instruction): Promise<void
   // As in BuildKit, a linked layer is made without the files below, and replaces links and files that are in its way.
   // Names of owners and modes such as `u+x` need these files.
   const linked = flags.get('link') === 'true' && chmod === '' && /^\d*(:\d*)?$/.test(chown)
-  const several = expanded.length > 1
   const sources = items.map(({ source, unpack }) => ({ unpack, keepsOwners: source.keepsOwners }))
   const line = {
     classic: `/bin/sh -c #(nop) ${[keyword, ...shownFlags, ...digests].join(' ')} in ${target} `,

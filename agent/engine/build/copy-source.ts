@@ -74,6 +74,7 @@ export class ContextSource implements CopySource {
     const kind = paths.length > 1 ? 'multi' : index.isFolder(paths[0] ?? '') ? 'dir' : 'file'
     return {
       kind,
+      matches: paths.length,
       digest: keyed(digest, [...wordsOf(excludes), ...(keepParents ? [...patterns, ...paths.map(textOf), above] : [])]),
     }
   }
@@ -194,6 +195,7 @@ export class FolderSource implements CopySource {
     if (this.digest === undefined)
       return this.files.describe({ from: this.folder, patterns, keepParents, excludes }, this.signal)
     return {
+      matches: 1,
       kind: 'dir',
       digest: keyed(this.digest, [JSON.stringify({ patterns, excludes, keepParents })]),
     }

@@ -62,6 +62,7 @@ export interface DescribeJob {
 /** The matches of COPY's patterns in a source, to look a step up in the cache. */
 export interface Described {
   kind: 'file' | 'dir' | 'multi'
+  matches: number
   /** Hexadecimal digits, which depend on names, modes and content. */
   digest: string
 }
@@ -121,6 +122,7 @@ export const filesHere: BuildFiles = {
       const kind = sources.length > 1 ? 'multi' : sources[0]?.place.folder ? 'dir' : 'file'
       return {
         kind,
+        matches: sources.length,
         digest: keyed(
           await hashSources(sources, { skip: skipOf(excludes), owners: keepOwners }, signal),
           wordsOf(excludes),

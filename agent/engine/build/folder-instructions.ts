@@ -11,7 +11,8 @@ export async function workingFolderInstruction(stage: StageBuilder, given: strin
   // BuildKit keeps an absolute path as it is written.
   const written = stage.isBuildKit && given.startsWith('/') ? given : folder
   stage.config.WorkingDir = written
-  const { User: user = '' } = stage.config
+  // The classic builder gives new folders to root.
+  const user = stage.isBuildKit ? (stage.config.User ?? '') : ''
   const { epochMs } = stage.around.args
   const inputs = { folder, user, epochMs }
   const line = { classic: `/bin/sh -c #(nop) WORKDIR ${folder}`, words: `WORKDIR ${written}`, inputs }

@@ -39,11 +39,12 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
   )
   const devices = instruction.devices.map(parseRunDevice)
   const { declared, proxies } = stage.args.environment()
-  const prefix = declared.map(([name, value]) => `${name}=${value}`)
-  // An ENV of the image replaces the client's proxy.
-  const proxyEnv = proxies
-    .filter(([name]) => !stage.config.Env?.some((one) => one.startsWith(`${name}=`)))
-    .map(([name, value]) => `${name}=${value}`)
+  const hasNoEnv = ([name]: [string, string]): boolean => !stage.config.Env?.some((one) => one.startsWith(`${name}=`))
+  // An ENV of the image replaces the client's proxy, and in the classic builder also an ARG.
+  const prefix = (stage.isBuildKit ? declared : declared.filter(hasNoEnv)).map((pair) => pair.join('='))
+  const proxyEnv = proxies.filter(hasNoEnv).map((pair) => pair.join('='))
+  // The classic builder mounts the image's volumes: their directories exist, and what is written there is not kept.
+  const volumes = stage.isBuildKit ? [] : Object.keys(stage.config.Volumes ?? {}).sort()
   const networkMode = network !== undefined && network !== 'default' && { NetworkMode: network }
   const { Entrypoint, Cmd } = image.config.config ?? {}
   const inputs = {
@@ -53,6 +54,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
     scripts: scripts.map(({ name, content }) => [name, content]),
     mounts: await mountInputs(mounts, (from) => around.sourceOf(from)),
     devices,
+    volumes,
     host: hostInputs({ ...options.hostConfig, ...networkMode }),
   }
   const withArgs = (args: readonly string[]): string =>
@@ -96,7 +98,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
       HostConfig: hostConfig,
     }),
     undefined,
-    { temporary: true, withoutImageVolumes: true },
+    { temporary: true, withoutImageVolumes: stage.isBuildKit },
   )
   // Commands mostly need the processor, so the disk can write the steps before meanwhile.
   store.snapshots.beginSyncOfLayers()

@@ -92,8 +92,9 @@ export class StageBuilder {
     this.args = around.args.stage(around.parentArgs)
     // As in BuildKit, variables of the image replace the ARGs that the stage below declared after them.
     for (const one of image?.config.config?.Env ?? []) this.args.replace(one.replace(/=.*$/s, ''))
-    // Like BuildKit, an empty image has a working directory.
-    this.config = structuredClone(image ? (image.config.config ?? {}) : { WorkingDir: '/' })
+    // BuildKit gives an empty image a working directory.
+    const empty = this.isBuildKit ? { WorkingDir: '/' } : {}
+    this.config = structuredClone(image ? (image.config.config ?? {}) : empty)
     if (variableOf(this.config.Env ?? [], 'PATH') === undefined)
       this.config.Env = [...(this.config.Env ?? []), defaultPath]
     this.author = image?.config.author
@@ -251,7 +252,7 @@ export class StageBuilder {
     this.moveTo(made)
   }
 
-  /** BuildKit has other words for the history. */
+  /** BuildKit has other words for the history than the classic builder, and some other rules. */
   get isBuildKit(): boolean {
     return this.around.options.steps === true
   }
@@ -271,8 +272,14 @@ export class StageBuilder {
     return pairLine('ENV', pairs)
   }
 
-  /** As in BuildKit, the later one of ARG and ENV counts. Each ENV replaces earlier ARGs. */
-  readonly lookUp: LookUp = (name) => this.args.get(name) ?? variableOf(this.config.Env ?? [], name)
+  /**
+   * In BuildKit, the later one of ARG and ENV counts: each ENV replaces earlier ARGs. In the classic builder, ENV always
+   * counts (github.com/moby/moby, daemon/builder/dockerfile/evaluator.go).
+   */
+  readonly lookUp: LookUp = (name) => {
+    const [argument, variable] = [this.args.get(name), variableOf(this.config.Env ?? [], name)]
+    return this.isBuildKit ? (argument ?? variable) : (variable ?? argument)
+  }
 
   expand(word: string): string {
     return expand(word, this.lookUp, this.around.escape, this.around.args.budget)

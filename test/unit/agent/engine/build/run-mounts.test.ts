@@ -48,7 +48,7 @@ describe('the cache mounts of a RUN', () => {
     writeFileSync(join(stage, 'secret'), 'x', { mode: 0o600 })
     const source = {
       keepsOwners: true,
-      describe: () => Promise.resolve({ kind: 'dir', digest: '1' }),
+      describe: () => Promise.resolve({ kind: 'dir', matches: 1, digest: '1' }),
       hold: () => Promise.resolve({ root: stage, [Symbol.asyncDispose]: () => Promise.resolve() }),
     } as unknown as CopySource
     await using prepared = await prepare(['target=/a,from=stage'], source)
