@@ -111,7 +111,7 @@ describe('the container controller', () => {
   it('reports a container when it runs, healthy or not, or has failed to start', async () => {
     const controller = controllerOf(taskOf('t', {}, { healthCheck: check }))
     await controller.prepare(never)
-    assert.deepEqual(await controller.observe(), {})
+    assert.deepEqual([controller.containerId, await controller.observe()], [engine.find(name).id, {}])
     let shown: unknown
     const abort = new AbortController()
     const start = controller.start(
