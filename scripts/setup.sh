@@ -8,7 +8,7 @@
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
-# tests also get four programs from conda-forge, in .cache. It changes no
+# tests also get five programs from conda-forge, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
 # install, and stops if a program is missing.
 set -euo pipefail
@@ -143,6 +143,13 @@ fi
 if [ $with_test = 1 ] && [ ! -x .cache/docker-29/bin/docker ] && command -v micromamba >/dev/null 2>&1; then
   say "installing Docker 29's client from conda-forge into .cache/docker-29"
   micromamba create -y -q -p "$PWD/.cache/docker-29" -c conda-forge docker-cli=29.5.2 >/dev/null ||
+    say "it could not be installed"
+fi
+
+# The docker compose that `skep compose` is compared with. That test is skipped without it.
+if [ $with_test = 1 ] && [ ! -x .cache/compose-5/bin/docker-compose ] && command -v micromamba >/dev/null 2>&1; then
+  say "installing docker compose from conda-forge into .cache/compose-5"
+  micromamba create -y -q -p "$PWD/.cache/compose-5" -c conda-forge docker-compose=5.5.1 >/dev/null ||
     say "it could not be installed"
 fi
 

@@ -1,0 +1,37 @@
+import { subtract, type Outcomes } from './compare.js'
+
+/** A difference from docker compose that is meant, or that is left to chance in docker compose. */
+export interface KnownDifference {
+  name: string
+  /** Whether it explains these lines of `findDifferences`. */
+  explains(outcomes: Outcomes, lines: readonly string[]): boolean
+}
+
+/** Whether skep removed or emptied a volume that docker compose kept. No known difference excuses that. */
+export function losesData({ before, docker, skep }: Outcomes): boolean {
+  const volumes = before.filter((line) => line.startsWith('volume ') && docker.state.includes(line))
+  return subtract(volumes, skep.state).length > 0
+}
+
+export const knownDifferences: readonly KnownDifference[] = [
+  {
+    // At the first error docker compose cancels the calls that are under way, so chance decides which take effect.
+    // skep finishes the services that do not depend on the failed one.
+    name: 'how far a failing command gets',
+    explains: ({ docker, skep }) => docker.code === 1 && skep.code === 1,
+  },
+  {
+    // When `run` replaces a changed dependency, docker compose gives it empty anonymous volumes. skep hands them on,
+    // as `up` does in both programs: a database should not come back empty because somebody ran a command beside it.
+    name: 'run keeps the anonymous volumes of a dependency',
+    explains: ({ step, docker }, lines) =>
+      step.verb === 'run' &&
+      docker.output.includes('Recreated') &&
+      lines.every((line) => / mounts .* at \/(data|cache)|: volume /.test(line)),
+  },
+  {
+    // docker compose fails to replace a network if a container of one of its services is not in it yet.
+    name: 'a network is replaced although a container is not in it',
+    explains: ({ docker }) => docker.code === 1 && docker.output.includes('is not connected to network'),
+  },
+]

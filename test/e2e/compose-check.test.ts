@@ -1,0 +1,28 @@
+import { strict as assert } from 'node:assert'
+import { existsSync } from 'node:fs'
+import { checkSeed, dockerCompose, startCheckLab } from '../compose-check/check.js'
+import type { Lab } from '../lab/lab.js'
+
+/** `npm run compose-check` plays many seeds. */
+const seeds = [2, 3, 4]
+
+describe('skep compose beside docker compose', function () {
+  this.timeout(180_000)
+  let lab: Lab | undefined
+
+  before(async function () {
+    if (!existsSync(dockerCompose)) {
+      console.warn('SKIPPED: docker compose 5 is missing; install micromamba and run scripts/setup.sh --test')
+      this.skip()
+    }
+    lab = await startCheckLab(1)
+  })
+  after(() => lab?.close())
+
+  for (const seed of seeds)
+    it(`leaves the same containers, volumes and networks after each command of seed ${seed}`, async () => {
+      const { failure, endedBy } = await checkSeed(lab as Lab, seed)
+      if (failure !== undefined) assert.fail(failure)
+      assert.equal(endedBy, undefined)
+    })
+})
