@@ -198,14 +198,14 @@ export class ClusterNetworking implements Disposable {
         key: 'published ports',
         trouble: 'cannot reconcile published ports',
         leads: true,
-        again: () => this.bringIngress(),
+        again: () => this.reconcileIngress(),
       },
-      () => this.bringIngress(touched),
+      () => this.reconcileIngress(touched),
     )
   }
 
   /** Without an update, applies everything. */
-  private async bringIngress(touched?: Touched): Promise<void> {
+  private async reconcileIngress(touched?: Touched): Promise<void> {
     if (await this.canIngress()) await (touched ? this.ingress.update(touched) : this.ingress.again())
   }
 

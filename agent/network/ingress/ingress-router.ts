@@ -77,22 +77,22 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     if (ingress && near && ingress.ipv4Address !== '') this.near.set(containerId, ingress.ipv4Address, near)
     else this.near.delete(containerId)
     // Prepare answers first: they need their route as soon as a flow arrives.
-    if (this.loaded) this.near.bring()
+    if (this.loaded) this.near.reconcile()
     this.callers.set(containerId, endpoints)
-    this.bringCallers()
+    this.syncCallers()
   }
 
   removed(containerId: string): void {
     this.tasks.delete(containerId)
-    if (this.near.delete(containerId) && this.loaded) this.near.bring()
+    if (this.near.delete(containerId) && this.loaded) this.near.reconcile()
     this.callers.delete(containerId)
-    this.bringCallers()
+    this.syncCallers()
   }
 
   /** Applies the tables to ports and entries. Rejects with the kernel's error. */
   update(touched: Touched): Promise<void> {
     if (touched.peers) this.tasks.update()
-    return this.bringNow(
+    return this.reconcileIf(
       (table) =>
         touched.networks.has(table.network.id) || touched.services.has(table.network.id) || this.held.incomplete,
     )
@@ -101,7 +101,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   /** Applies everything, after a failure. Rejects with the kernel's error. */
   again(): Promise<void> {
     this.tasks.update()
-    return this.bringNow(() => true)
+    return this.reconcileIf(() => true)
   }
 
   /** Restores the device and the rules, after another program changed them or the host's address. */
@@ -111,7 +111,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
         const table = this.ingressNetwork()
         if (!this.loaded || !table) return
         this.loaded = false
-        await this.bring(table)
+        await this.reconcilePorts(table)
       })
       .catch((err: unknown) => this.given.log.error('cannot restore the rules of published ports', { err }))
   }
@@ -135,13 +135,13 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     return this.work.run(() => this.takeDown())
   }
 
-  private bringNow(concerns: (table: ClusterNetwork) => boolean): Promise<void> {
+  private reconcileIf(concerns: (table: ClusterNetwork) => boolean): Promise<void> {
     return this.work.run(async () => {
       const table = this.ingressNetwork()
       if (!table) {
         if (this.loaded) this.takeDown()
       } else if (!this.loaded || concerns(table)) {
-        await this.bring(table)
+        await this.reconcilePorts(table)
         this.tasks.updatePorts()
       }
     })
@@ -167,7 +167,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     return [...this.controller.tables.networks.values()].find(({ network }) => network.spec.ingress)
   }
 
-  private async bring(table: ClusterNetwork): Promise<void> {
+  private async reconcilePorts(table: ClusterNetwork): Promise<void> {
     const { dataPath } = this.controller
     const published = this.portsOf(table)
     if (!dataPath || dataPath.port === 0) return
@@ -186,7 +186,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
       this.table.change(gone, come)
     }
     this.loaded = true
-    if (fresh) this.near.bring()
+    if (fresh) this.near.reconcile()
     this.forgetFlows(wanted)
     this.ports.clear()
     for (const [key, port] of wanted) this.ports.set(key, port)
@@ -206,7 +206,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     }
   }
 
-  private bringCallers(): void {
+  private syncCallers(): void {
     if (!this.loaded) return
     try {
       this.table.changeElements((name) => this.callers.changes(name, false))

@@ -54,7 +54,7 @@ export class NearRoutes {
   /**
    * Updates the routes to the current tasks. A failure is only logged, because packets then use the ingress network.
    */
-  bring(): void {
+  reconcile(): void {
     try {
       const present = (this.present ??= this.begin())
       const wanted = new Map(

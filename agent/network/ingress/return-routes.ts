@@ -126,13 +126,13 @@ export class EntryRoutes {
     const task = this.tasks.get(containerId)
     if (!task) return
     try {
-      this.bring(task)
+      this.reconcileTask(task)
     } catch (err) {
       this.given.log.error('answers of a task to published ports cannot be routed', { container: containerId, err })
     }
   }
 
-  private bring(task: Task): void {
+  private reconcileTask(task: Task): void {
     const { path, ingress, outside, own, routed } = task
     const nodes = this.given.nodes()
     // Unknown yet: after a start of the daemon, the rules stay until the managers send them.
@@ -177,9 +177,9 @@ export class EntryRoutes {
     task.closed = ([4, 6] as const).filter(
       (family) => (family === 4 || ipv6) && !outside.some((one) => one.includes(':') === (family === 6)),
     )
-    this.bringPorts(task, links, index)
+    this.syncDatagramRules(task, links, index)
     const entries = nodes.map((node) => ({ mac: macOfNode(node), mark: markOfNode(node), zone: zoneOfNode(node) }))
-    this.bringRules(task, netns, {
+    this.syncRules(task, netns, {
       device,
       addresses,
       outside,
@@ -190,7 +190,7 @@ export class EntryRoutes {
   }
 
   /** Existing flows continue: there is a table at every moment, and an equal one is not replaced. */
-  private bringRules(task: Task, netns: Netns, rules: Omit<TaskIngress, 'apart'>): void {
+  private syncRules(task: Task, netns: Netns, rules: Omit<TaskIngress, 'apart'>): void {
     const text = JSON.stringify(rules)
     if (task.rules === text) return
     task.rules = undefined
@@ -228,7 +228,7 @@ export class EntryRoutes {
    * An answer to a datagram needs a route before it gets a mark. Tasks have a default route of a family only if one of
    * their networks provides it. Otherwise, this adds one for answers from the service's published ports only.
    */
-  private bringPorts(task: Task, links: Links, index: number): void {
+  private syncDatagramRules(task: Task, links: Links, index: number): void {
     const wanted = this.portsOf(task)
     const batch = new LinkBatch()
     if (wanted.size > 0)

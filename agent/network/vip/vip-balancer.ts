@@ -150,7 +150,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
   private async settleAll(containerId: string, client: Client, slice: TimeSlice): Promise<void> {
     try {
       while (client.pending.size > 0 || (client.failure && !client.loaded)) {
-        if (client.loaded) this.bring(client, client.loaded)
+        if (client.loaded) this.applyPending(client, client.loaded)
         else this.begin(client)
         const pause = slice.pause()
         if (pause) await pause
@@ -199,7 +199,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
   }
 
   /** Applies the managers' current tables to a part of the pending changes. */
-  private bring(client: Client, loaded: Map<string, VirtualIp>): void {
+  private applyPending(client: Client, loaded: Map<string, VirtualIp>): void {
     const gone: VirtualIp[] = []
     const come: VirtualIp[] = []
     const shrunk: VirtualIp[] = []

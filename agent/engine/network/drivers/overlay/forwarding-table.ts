@@ -50,7 +50,7 @@ export class ForwardingTable {
     if (this.locals.get(key)?.mac !== place.mac) this.deleteLocal(key)
     this.locals.set(key, place)
     this.localByMac.set(place.mac, place)
-    this.bring([place.mac])
+    this.syncEntries([place.mac])
   }
 
   /** False if the key is unknown. */
@@ -59,7 +59,7 @@ export class ForwardingTable {
     if (!place) return false
     this.locals.delete(key)
     if (this.localByMac.get(place.mac) === place) this.localByMac.delete(place.mac)
-    this.bring([place.mac])
+    this.syncEntries([place.mac])
     return true
   }
 
@@ -106,7 +106,7 @@ export class ForwardingTable {
       if (macs.length > 0) {
         attempt(() => {
           refused.push(...macs)
-          this.bring(macs)
+          this.syncEntries(macs)
           refused.length -= macs.length
         })
       } else if (this.informed && this.stale.size > 0) attempt(() => this.sweep())
@@ -130,7 +130,7 @@ export class ForwardingTable {
     return macs
   }
 
-  private bring(macs: readonly string[]): void {
+  private syncEntries(macs: readonly string[]): void {
     const batch = new LinkBatch()
     const known = new Map<string, Neighbour | undefined>()
     for (const mac of macs) {

@@ -177,7 +177,7 @@ export class Encryption implements Disposable {
     for (const line of refused) this.given.log.warn(line)
     if (this.tunnels.length > 0) this.keepForAMoment(usable)
     this.nodes = usable
-    if (this.tunnels.length > 0) await this.exclusively(() => this.bring())
+    if (this.tunnels.length > 0) await this.exclusively(() => this.reconcileTunnels())
   }
 
   /** Closes sockets and timers. Tunnels and their flows continue. */
@@ -214,7 +214,7 @@ export class Encryption implements Disposable {
       keys: this.tunnels.map(({ key, name }) => `${key.publicKey} on ${name}`),
     })
     this.listener?.announce()
-    await this.bring()
+    await this.reconcileTunnels()
   }
 
   private async openTunnel(stored: StoredKey): Promise<void> {
@@ -273,7 +273,7 @@ export class Encryption implements Disposable {
   /**
    * Updates interfaces, routes and paths to the current nodes. New ones are added first, and unused ones removed last.
    */
-  private async bring(): Promise<void> {
+  private async reconcileTunnels(): Promise<void> {
     try {
       if (this.informed) {
         const peers = this.peers()
@@ -398,7 +398,8 @@ export class Encryption implements Disposable {
   private async look(): Promise<void> {
     if (!this.wanted) return
     if (this.tunnels.length === 0 || this.tunnels.length < this.store.keys.length) return this.begin()
-    if ([...this.leaving.values()].some(({ untilMs }) => untilMs <= this.given.clock.monotonicMs())) await this.bring()
+    if ([...this.leaving.values()].some(({ untilMs }) => untilMs <= this.given.clock.monotonicMs()))
+      await this.reconcileTunnels()
     else if (this.informed) await this.choose()
     const { step } = this.rotationStep()
     if (step === 'begin') await this.beginRotation()
@@ -451,7 +452,7 @@ export class Encryption implements Disposable {
     await this.store.save([...this.store.keys, key])
     await this.openTunnel(key)
     // Our interfaces accept all peers before another node learns the key.
-    await this.bring()
+    await this.reconcileTunnels()
     this.listener?.announce()
   }
 

@@ -109,11 +109,11 @@ export class Tunnel implements OpenTunnel {
   }
 
   async add(wanted: readonly Peer[]): Promise<void> {
-    await this.bring(wanted, true)
+    await this.syncPeers(wanted, true)
   }
 
   async keepOnly(wanted: readonly Peer[]): Promise<void> {
-    await this.bring(wanted, false)
+    await this.syncPeers(wanted, false)
   }
 
   get isQuiet(): boolean {
@@ -131,7 +131,7 @@ export class Tunnel implements OpenTunnel {
     this.device.close()
   }
 
-  private async bring(wanted: readonly Peer[], keepStale: boolean): Promise<void> {
+  private async syncPeers(wanted: readonly Peer[], keepStale: boolean): Promise<void> {
     const { peers } = this
     try {
       if (peers) await this.change(peers, wanted, keepStale)
