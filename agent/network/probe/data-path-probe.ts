@@ -97,7 +97,7 @@ export class DataPathProbe implements Disposable {
   private timer: Timer | undefined
   private periods = 0
   private lastPeriodMs = -Infinity
-  private nextLookMs: number
+  private nextCheckMs: number
   private answersLeft = answersPerSecond
   private answersFrom = 0
   private reported = ''
@@ -112,7 +112,7 @@ export class DataPathProbe implements Disposable {
     /** The socket's descriptor, for a process that answers in this one's place. */
     readonly descriptor: number,
   ) {
-    this.nextLookMs = given.clock.monotonicMs() + firstPeriodMs
+    this.nextCheckMs = given.clock.monotonicMs() + firstPeriodMs
   }
 
   /** Resolves when this node answers others. Throws EADDRNOTAVAIL if this host does not have the address. */
@@ -171,13 +171,13 @@ export class DataPathProbe implements Disposable {
     if (this.closed) return
     this.timer?.cancel()
     const open = [...this.peers.values()].some(({ asked, reach }) => asked !== undefined || reach.isDoubtful)
-    const untilLookMs = Math.max(0, this.nextLookMs - this.given.clock.monotonicMs())
-    const waitMs = open ? Math.min(attemptMs, untilLookMs) : untilLookMs
+    const untilCheckMs = Math.max(0, this.nextCheckMs - this.given.clock.monotonicMs())
+    const waitMs = open ? Math.min(attemptMs, untilCheckMs) : untilCheckMs
     const dueMs = this.given.clock.monotonicMs() + waitMs
-    this.timer = this.given.clock.setTimer(waitMs, () => this.turn(this.given.clock.monotonicMs() - dueMs))
+    this.timer = this.given.clock.setTimer(waitMs, () => this.onTimer(this.given.clock.monotonicMs() - dueMs))
   }
 
-  private turn(lateMs: number): void {
+  private onTimer(lateMs: number): void {
     const nowMs = this.given.clock.monotonicMs()
     for (const peer of this.peers.values()) {
       const { asked, reach } = peer
@@ -188,14 +188,14 @@ export class DataPathProbe implements Disposable {
       this.settle(peer)
       if (late || reach.isDoubtful) this.ask(peer)
     }
-    if (nowMs >= this.nextLookMs) this.look(nowMs)
+    if (nowMs >= this.nextCheckMs) this.checkPeers(nowMs)
     this.report()
     this.schedule()
   }
 
-  private look(nowMs: number): void {
-    this.nextLookMs = nowMs + busyPeriodMs
-    this.know()
+  private checkPeers(nowMs: number): void {
+    this.nextCheckMs = nowMs + busyPeriodMs
+    this.syncPeers()
     // A node that never answered may have a closed port. Report it early, before it is needed.
     const isNew = [...this.peers.values()].some(({ period }) => period === 0)
     if (isNew || this.given.isBusy() || nowMs - this.lastPeriodMs >= idlePeriodMs) this.beginPeriod(nowMs)
@@ -212,7 +212,7 @@ export class DataPathProbe implements Disposable {
   }
 
   /** Updates the nodes from the managers' list. */
-  private know(): void {
+  private syncPeers(): void {
     const present = new Map([...this.given.peers()].map((place) => [place.nodeId as string, place]))
     for (const [id, peer] of this.peers) if (!isAskable(present.get(id), this.given.nodeId)) this.forget(id, peer)
     for (const [id, place] of present) {

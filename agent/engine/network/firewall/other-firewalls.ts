@@ -60,7 +60,7 @@ export class OtherFirewalls implements Disposable {
   private timer: Timer | undefined
   /** When the timer ends. */
   private dueMs = Infinity
-  private lookedMs = -Infinity
+  private lastCheckMs = -Infinity
   /** Whether nftables has to be looked at too. Its firewalls are asked by programs that are slow to start. */
   private nftChanged = true
   private closed = false
@@ -83,14 +83,14 @@ export class OtherFirewalls implements Disposable {
 
   /** Opens them, and opens them again when they forget it. */
   start(): Promise<void> {
-    this.lookIn(roundMs)
+    this.scheduleCheck(roundMs)
     return this.open()
   }
 
   /** To be called when another program changed nftables. */
   changed(): void {
     this.nftChanged = true
-    this.lookIn(Math.max(settleMs, this.lookedMs + restMs - this.given.clock.monotonicMs()))
+    this.scheduleCheck(Math.max(settleMs, this.lastCheckMs + restMs - this.given.clock.monotonicMs()))
   }
 
   /** Takes the rules away, to uninstall. */
@@ -111,21 +111,21 @@ export class OtherFirewalls implements Disposable {
   }
 
   /** Keeps an earlier look that is due. */
-  private lookIn(inMs: number): void {
+  private scheduleCheck(inMs: number): void {
     const dueMs = this.given.clock.monotonicMs() + inMs
     if (this.closed || this.dueMs <= dueMs) return
     this.timer?.cancel()
     this.dueMs = dueMs
     this.timer = this.given.clock.setTimer(inMs, () => {
       this.dueMs = Infinity
-      void this.open().then(() => this.lookIn(roundMs))
+      void this.open().then(() => this.scheduleCheck(roundMs))
     })
   }
 
   private open(): Promise<void> {
     return this.work.run(async () => {
       if (this.closed) return
-      this.lookedMs = this.given.clock.monotonicMs()
+      this.lastCheckMs = this.given.clock.monotonicMs()
       const withNft = this.nftChanged
       this.nftChanged = false
       try {

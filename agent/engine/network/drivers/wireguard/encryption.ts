@@ -42,7 +42,7 @@ export interface EncryptionListener {
 
 /** How often a failed encryption set-up is retried while a network needs it. */
 const repairMs = 5_000
-const lookAgainMs = 500
+const handoverCheckPeriodMs = 500
 const nudgeMs = 200
 const usualIdleMs = 30_000
 const announceMsMax = 5_000
@@ -235,7 +235,7 @@ export class Encryption implements Disposable {
       if (this.closed || !this.tunnels.includes(tunnel)) return
       log.error('the WireGuard program ended and is started again', { interface: tunnel.name })
       this.tunnels = this.tunnels.filter((one) => one !== tunnel)
-      this.tick(0)
+      this.scheduleCheck(0)
     })
   }
 
@@ -282,11 +282,11 @@ export class Encryption implements Disposable {
         const kept = [...peers, ...this.leavingPeers()]
         for (const tunnel of this.tunnels) await tunnel.keepOnly(kept)
       }
-      this.schedule()
+      this.scheduleNextStep()
       if (this.tunnels.some(({ isQuiet }) => isQuiet)) this.nudgeLater()
     } catch (err) {
       this.given.log.error('cannot update the paths of encrypted networks', { err })
-      this.tick(repairMs)
+      this.scheduleCheck(repairMs)
     }
   }
 
@@ -368,34 +368,37 @@ export class Encryption implements Disposable {
   }
 
   /** Checks again when a change is possible. */
-  private schedule(): void {
+  private scheduleNextStep(): void {
     const step = this.rotationStep()
     const waitMs = step.step === 'wait' ? step.forMs : 0
     const names = this.tunnels.map(({ key }) => key.publicKey)
     const leavingMs = Math.min(
       ...[...this.leaving.values()].map(({ untilMs }) => untilMs - this.given.clock.monotonicMs()),
     )
-    this.tick(
+    this.scheduleCheck(
       Math.max(
         0,
-        Math.min(leavingMs, isUnderWay(names, this.nodes, this.paths) ? Math.min(lookAgainMs, waitMs) : waitMs),
+        Math.min(
+          leavingMs,
+          isUnderWay(names, this.nodes, this.paths) ? Math.min(handoverCheckPeriodMs, waitMs) : waitMs,
+        ),
       ),
     )
   }
 
-  private tick(afterMs: number): void {
+  private scheduleCheck(afterMs: number): void {
     this.ticker?.cancel()
     if (this.closed || !this.wanted) return
     this.ticker = this.given.clock.setTimer(Math.min(afterMs, timerMsMax), () => {
-      this.exclusively(() => this.look()).catch((err: unknown) => {
+      this.exclusively(() => this.checkTunnels()).catch((err: unknown) => {
         if (this.closed) return
         this.given.log.error('encrypted networks do not work on this node', { err })
-        this.tick(repairMs)
+        this.scheduleCheck(repairMs)
       })
     })
   }
 
-  private async look(): Promise<void> {
+  private async checkTunnels(): Promise<void> {
     if (!this.wanted) return
     if (this.tunnels.length === 0 || this.tunnels.length < this.store.keys.length) return this.begin()
     if ([...this.leaving.values()].some(({ untilMs }) => untilMs <= this.given.clock.monotonicMs()))
@@ -405,7 +408,7 @@ export class Encryption implements Disposable {
     if (step === 'begin') await this.beginRotation()
     else if (step === 'withdraw') this.withdraw()
     else if (step === 'finish') await this.finishRotation()
-    this.schedule()
+    this.scheduleNextStep()
   }
 
   private rotationStep(): ReturnType<typeof nextStep> {

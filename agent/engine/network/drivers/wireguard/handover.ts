@@ -116,7 +116,7 @@ export type RotationStep =
   | { step: 'finish' }
   | { step: 'wait'; forMs: number }
 
-const lookAgainMs = 500
+const rotationCheckPeriodMs = 500
 
 /** The next step of a key change. */
 export function nextStep(rotation: Rotation, { periodMs, graceMs }: RotationTimes, nowMs: number): RotationStep {
@@ -126,9 +126,9 @@ export function nextStep(rotation: Rotation, { periodMs, graceMs }: RotationTime
     return leftMs <= 0 ? { step: 'begin' } : { step: 'wait', forMs: leftMs }
   }
   if (!announced || !(independent || withdrawn) || settledAtMs === undefined)
-    return { step: 'wait', forMs: lookAgainMs }
+    return { step: 'wait', forMs: rotationCheckPeriodMs }
   const leftMs = settledAtMs + graceMs - nowMs
-  if (leftMs > 0) return { step: 'wait', forMs: Math.min(leftMs, lookAgainMs) }
+  if (leftMs > 0) return { step: 'wait', forMs: Math.min(leftMs, rotationCheckPeriodMs) }
   return { step: withdrawn ? 'finish' : 'withdraw' }
 }
 
