@@ -101,7 +101,7 @@ export class ClusterNetworking implements Disposable {
       const touched = tables.apply(kind, rows)
       await slice.pause()
       // Add routes first, so that flows go to a backend only when it can be reached.
-      if (touched.peers) await this.attempt(this.encryptionPart, () => this.tellEncryption())
+      if (touched.peers) await this.attempt(this.encryptionPart, () => this.syncEncryptedNodes())
       for (const id of touched.networks) {
         const moves = touched.moves.filter(({ networkId }) => networkId === id)
         await this.attempt(this.waysOf(id), () => (touched.whole.has(id) ? this.forward(id) : this.move(id, moves)))
@@ -227,7 +227,7 @@ export class ClusterNetworking implements Disposable {
       key: 'encryption',
       trouble: 'cannot reconcile encrypted networks',
       leads: false,
-      again: () => this.tellEncryption(),
+      again: () => this.syncEncryptedNodes(),
     }
   }
 
@@ -338,7 +338,7 @@ export class ClusterNetworking implements Disposable {
   }
 
   /** The rows of the nodes tell who is on encrypted networks. */
-  private async tellEncryption(): Promise<void> {
+  private async syncEncryptedNodes(): Promise<void> {
     const { encryption, tables, dataPath } = this.given.controller
     const nodes = [...tables.peers.values()].flatMap(({ nodeId, address, encryption: offered }) =>
       offered ? [{ nodeId, address, keys: offered.keys }] : [],

@@ -189,18 +189,18 @@ export class ContainerConnections {
       return
     }
     const retired = endpoints.retire(endpoint)
-    let isTold = true
+    let isPluginNotified = true
     await networks.attempt(network, async () => {
       try {
         await act()
         if (network.pools) await ipamPlugins?.release(network, endpoint)
       } catch (thrown) {
-        isTold = kindOf(thrown) !== 'unavailable'
+        isPluginNotified = kindOf(thrown) !== 'unavailable'
         throw thrown
       }
     })
     await retired
-    if (isTold) await endpoints.delete(endpoint)
+    if (isPluginNotified) await endpoints.delete(endpoint)
   }
 
   /** Applies the links between containers on a network to its endpoints, and logs a failure. */

@@ -60,11 +60,11 @@ export class ContainerSandboxes {
    */
   leavePlugins(containerId: string): Promise<unknown> | undefined {
     const { networks, endpoints } = this.given
-    const told = endpoints.ofContainer(containerId).flatMap((endpoint) => {
+    const notifications = endpoints.ofContainer(containerId).flatMap((endpoint) => {
       const network = endpoint.plugin && networks.get(endpoint.networkId)
       return (network && networks.driverOf(network).leaving?.(endpoint)) ?? []
     })
-    return told.length > 0 ? Promise.all(told) : undefined
+    return notifications.length > 0 ? Promise.all(notifications) : undefined
   }
 
   /** Removes the container's ports, endpoints and namespace, if there are any. */

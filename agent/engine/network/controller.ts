@@ -197,7 +197,7 @@ export class NetworkController implements Disposable {
     for (const endpoint of this.endpoints.all()) {
       if (!this.endpoints.sandbox(endpoint.containerId)) remove([endpoint], this.connections.remove(endpoint))
     }
-    this.tellPlugins()
+    this.resyncPlugins()
     for (const containerId of this.namespaces.list())
       if (!this.endpoints.sandbox(containerId)) this.namespaces.remove(containerId)
     work.push(
@@ -434,9 +434,9 @@ export class NetworkController implements Disposable {
   }
 
   /** Tells plugins in the background what an earlier daemon could not tell them, and what they do not keep. */
-  private tellPlugins(): void {
+  private resyncPlugins(): void {
     const { networks, endpoints, connections, plugins } = this
-    for (const endpoint of endpoints.untold) {
+    for (const endpoint of endpoints.pendingRemovals) {
       const network = networks.get(endpoint.networkId)
       void connections.retire(endpoint, () =>
         network ? networks.driverOf(network).forgot?.(network, endpoint) : undefined,
@@ -450,7 +450,7 @@ export class NetworkController implements Disposable {
     const { containerId, mode } = sandbox
     try {
       this.sandboxes.adopt(sandbox)
-      if (mode.kind === 'own') this.watchers.tell(this.dns, containerId)
+      if (mode.kind === 'own') this.watchers.notify(this.dns, containerId)
     } catch (err) {
       this.given.log.error('the network of a running container could not be restored; restart the container', {
         container: containerId,

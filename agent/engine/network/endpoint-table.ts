@@ -8,11 +8,11 @@ export class EndpointTable {
   private readonly byNetwork = new Map<string, Endpoint[]>()
   private readonly sandboxes = new Map<string, Sandbox>()
   /** Endpoints that an earlier daemon removed, without being able to tell their plugins. */
-  readonly untold: readonly Endpoint[]
+  readonly pendingRemovals: readonly Endpoint[]
 
   constructor(private readonly store: NetworkStore) {
     const stored = [...store.list('endpoint/')].map(({ value }) => value as Endpoint)
-    this.untold = stored.filter(({ leaving }) => leaving)
+    this.pendingRemovals = stored.filter(({ leaving }) => leaving)
     for (const endpoint of stored) if (!endpoint.leaving) this.index(endpoint)
     for (const { value } of store.list('sandbox/')) {
       const sandbox = value as Sandbox

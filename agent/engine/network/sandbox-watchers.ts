@@ -36,15 +36,15 @@ export class SandboxWatchers {
   follow(watcher: SandboxWatcher): void {
     this.add(watcher)
     for (const { containerId, mode } of this.endpoints.allSandboxes()) {
-      if (mode.kind === 'own' && this.namespaces.exists(containerId)) this.tell(watcher, containerId)
+      if (mode.kind === 'own' && this.namespaces.exists(containerId)) this.notify(watcher, containerId)
     }
   }
 
   changed(containerId: string): void {
-    for (const watcher of this.watchers) this.tell(watcher, containerId)
+    for (const watcher of this.watchers) this.notify(watcher, containerId)
   }
 
-  tell(watcher: SandboxWatcher, containerId: string): void {
+  notify(watcher: SandboxWatcher, containerId: string): void {
     watcher.changed(
       containerId,
       this.namespaces.path(containerId),

@@ -36,7 +36,7 @@ const firstPeriodMs = 1_000
 /** A node that does not answer in this time is probed again. */
 const attemptMs = 500
 /** How long a node must be silent before users are warned. */
-const tellAfterMs = 10_000
+const warnAfterMs = 10_000
 /** The most answers in a second, which bounds the cost of a flood. */
 const answersPerSecond = 500
 
@@ -133,7 +133,7 @@ export class DataPathProbe implements Disposable {
     socket.on('error', (err) => given.log.debug('the data path probe had an error', { err }))
     await new Promise<void>((resolve) => socket.bind({ fd }, resolve))
     const probe = new DataPathProbe(given, socket, socket.address().port, fd)
-    socket.on('message', (message, from) => probe.hear(message, from))
+    socket.on('message', (message, from) => probe.onMessage(message, from))
     probe.schedule()
     return probe
   }
@@ -144,7 +144,7 @@ export class DataPathProbe implements Disposable {
     let answering = 0
     for (const [id, { reach }] of this.peers) {
       if (reach.silentSinceMs === undefined) answering += reach.hasAnswered ? 1 : 0
-      else if (nowMs - reach.silentSinceMs >= tellAfterMs) silent.push(id)
+      else if (nowMs - reach.silentSinceMs >= warnAfterMs) silent.push(id)
     }
     return { silent: silent.sort(), answering }
   }
@@ -242,7 +242,7 @@ export class DataPathProbe implements Disposable {
   private askAlone(peer: Peer, asked: Asked, bytes: Buffer): void {
     const { address, probePort = 0, nodeId } = peer.place
     const socket = (asked.socket = createSocket(socketType(this.given)))
-    socket.on('message', (answered, from) => this.hear(answered, from))
+    socket.on('message', (answered, from) => this.onMessage(answered, from))
     socket.on('error', (thrown) => {
       if (errnoOf(thrown) === 'ECONNREFUSED') this.answered(peer, asked.number)
     })
@@ -275,7 +275,7 @@ export class DataPathProbe implements Disposable {
     peer.asked = undefined
   }
 
-  private hear(bytes: Buffer, from: RemoteInfo): void {
+  private onMessage(bytes: Buffer, from: RemoteInfo): void {
     if (this.closed || bytes.length !== messageBytes || !bytes.subarray(0, magic.length).equals(magic)) return
     const number = bytes.subarray(magic.length + 1, magic.length + 9)
     const nodeId = bytes
@@ -286,7 +286,7 @@ export class DataPathProbe implements Disposable {
       // A probe for another node means that the sender has a wrong address. Do not answer, so that this is noticed.
       if (nodeId === this.given.nodeId && this.mayAnswer())
         this.socket.send(message(answer, number, nodeId), from.port, from.address, () => undefined)
-      return this.heardFrom(from.address)
+      return this.onProbeFrom(from.address)
     }
     if (bytes[magic.length] === managerCallKind && nodeId === this.given.nodeId)
       return this.given.onManagerCall?.(from.address, number.readUInt16BE())
@@ -295,7 +295,7 @@ export class DataPathProbe implements Disposable {
   }
 
   /** A node that sends a probe can be reached again: if it was lost, probe it at once. */
-  private heardFrom(address: string): void {
+  private onProbeFrom(address: string): void {
     for (const peer of this.peers.values()) {
       if (peer.asked || peer.reach.silentSinceMs === undefined || peer.place.address !== address) continue
       this.ask(peer)

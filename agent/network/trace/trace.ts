@@ -263,8 +263,8 @@ function portsOf({ ports }: NetworkService): AskedPort[] {
       { protocol, port: targetPort },
     ]),
   )
-  const canTell = ports.some(({ protocol }) => protocol !== 'sctp')
-  return [...(canTell ? [] : [{ protocol: 'tcp', port: 0 }]), ...asked.values()]
+  const isCheckable = ports.some(({ protocol }) => protocol !== 'sctp')
+  return [...(isCheckable ? [] : [{ protocol: 'tcp', port: 0 }]), ...asked.values()]
 }
 
 /** Uses the container's own name server. Without a container, the answer that one would get. */

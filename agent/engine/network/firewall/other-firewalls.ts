@@ -134,7 +134,7 @@ export class OtherFirewalls implements Disposable {
           if (await this.openIptables(variant.program)) passed.add(variant.program)
         if (withNft) {
           if (await this.openFirewalld()) passed.add('firewalld')
-          this.tellOfOthers()
+          this.warnOfDroppingChains()
         }
         for (const name of passed)
           if (!this.passed.has(name)) this.given.log.info('another firewall lets packets of containers pass', { name })
@@ -152,7 +152,7 @@ export class OtherFirewalls implements Disposable {
   }
 
   /** Tables that an administrator wrote are not changed, but a firewall that drops everything is named. */
-  private tellOfOthers(): void {
+  private warnOfDroppingChains(): void {
     const { kernel, log } = this.given
     const dropping = new Set<string>()
     for (const { chain } of kernel.nft.list('list chains')) {

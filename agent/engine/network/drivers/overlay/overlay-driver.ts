@@ -226,7 +226,7 @@ export class OverlayDriver implements NetworkDriver {
     if (active) closeActive(active)
     this.active.delete(networkId)
     removeSegment(join(this.folder, networkId))
-    this.encryption.letGo(networkId)
+    this.encryption.release(networkId)
   }
 
   private activate(network: StoredNetwork): Active {

@@ -70,8 +70,8 @@ export class IpamPlugins {
       const subnet = config.find((one) => one.subnet === pool.subnet)
       const addresses = [subnet?.gateway ?? '', ...Object.values(subnet?.auxiliaryAddresses ?? {})]
       for (const address of addresses.filter((one) => one !== ''))
-        if (!(await this.tell(driver, (plugin) => plugin.releaseAddress(pool.id, address)))) return
-      if (!(await this.tell(driver, (plugin) => plugin.releasePool(pool.id)))) return
+        if (!(await this.tryRelease(driver, (plugin) => plugin.releaseAddress(pool.id, address)))) return
+      if (!(await this.tryRelease(driver, (plugin) => plugin.releasePool(pool.id)))) return
     }
   }
 
@@ -108,7 +108,7 @@ export class IpamPlugins {
     const { driver } = network.ipam
     for (const address of [endpoint.ipv4Address, endpoint.ipv6Address]) {
       const pool = address === '' ? undefined : poolOf(network, address)
-      if (pool && !(await this.tell(driver, (plugin) => plugin.releaseAddress(pool.id, address))))
+      if (pool && !(await this.tryRelease(driver, (plugin) => plugin.releaseAddress(pool.id, address))))
         throw new StatusError(ErrorKind.unavailable, `plugin ${driver} does not answer`)
     }
   }
@@ -192,7 +192,7 @@ export class IpamPlugins {
   }
 
   /** Gives something back. A failure changes nothing here. False if the plugin does not answer. */
-  private async tell(driver: string, release: (plugin: IpamCalls) => Promise<void>): Promise<boolean> {
+  private async tryRelease(driver: string, release: (plugin: IpamCalls) => Promise<void>): Promise<boolean> {
     try {
       await release(this.plugin(driver))
       return true

@@ -36,7 +36,7 @@ export class NetworkPlugins {
   async examine(name: string, spec: NetworkSpec): Promise<NewNetworkFacts> {
     try {
       const facts = await this.driver(name).examine(spec)
-      if (facts.acrossHosts) await this.inform(name)
+      if (facts.acrossHosts) await this.announceNode(name)
       return facts
     } catch (thrown) {
       // Names come from users: keep only those of plugins.
@@ -50,15 +50,15 @@ export class NetworkPlugins {
     const before = this.nodeAddress
     if (before === address) return
     this.nodeAddress = address
-    const told = [...this.informed]
+    const notified = [...this.informed]
     this.informed.clear()
     await Promise.all([
-      ...told.map((name) => before !== undefined && this.driver(name).discover(before, false)),
-      ...[...used].map((name) => this.inform(name, true)),
+      ...notified.map((name) => before !== undefined && this.driver(name).discover(before, false)),
+      ...[...used].map((name) => this.announceNode(name, true)),
     ])
   }
 
-  private async inform(name: string, ask = false): Promise<void> {
+  private async announceNode(name: string, ask = false): Promise<void> {
     const { nodeAddress } = this
     if (nodeAddress === undefined || this.informed.has(name)) return
     const driver = this.driver(name)

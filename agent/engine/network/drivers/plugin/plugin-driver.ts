@@ -87,7 +87,7 @@ export class PluginDriver implements NetworkDriver {
       await this.call('CreateNetwork', request, longMs)
     } catch (thrown) {
       // It may have made the network after all. It does not answer, so do not wait for it again.
-      if (kindOf(thrown) === ErrorKind.unavailable) void this.tell('DeleteNetwork', { NetworkID: network.id })
+      if (kindOf(thrown) === ErrorKind.unavailable) void this.notify('DeleteNetwork', { NetworkID: network.id })
       throw thrown
     }
   }
@@ -203,8 +203,8 @@ export class PluginDriver implements NetworkDriver {
     if (this.left.has(endpoint.endpointId)) return
     this.left.set(endpoint.endpointId, true)
     const answered =
-      (!endpoint.plugin?.leads || (await this.tell('RevokeExternalConnectivity', idsOf(endpoint)))) &&
-      (await this.tell('Leave', idsOf(endpoint)))
+      (!endpoint.plugin?.leads || (await this.notify('RevokeExternalConnectivity', idsOf(endpoint)))) &&
+      (await this.notify('Leave', idsOf(endpoint)))
     this.left.set(endpoint.endpointId, answered)
   }
 
@@ -252,12 +252,12 @@ export class PluginDriver implements NetworkDriver {
   /** Tells the plugin this node's address in its swarm, as long as it is in one. */
   async discover(address: string, isNew: boolean): Promise<void> {
     const node = { Address: address, BindAddress: address, Self: true }
-    await this.tell(isNew ? 'DiscoverNew' : 'DiscoverDelete', { DiscoveryType: nodeDiscovery, DiscoveryData: node })
+    await this.notify(isNew ? 'DiscoverNew' : 'DiscoverDelete', { DiscoveryType: nodeDiscovery, DiscoveryData: node })
   }
 
   private async undo(endpoint: Endpoint, joined: boolean): Promise<void> {
-    if (joined) await this.tell('Leave', idsOf(endpoint))
-    await this.tell('DeleteEndpoint', idsOf(endpoint))
+    if (joined) await this.notify('Leave', idsOf(endpoint))
+    await this.notify('DeleteEndpoint', idsOf(endpoint))
   }
 
   private moveIn(device: string, endpoint: Endpoint, sandbox: OpenSandbox): void {
@@ -281,7 +281,7 @@ export class PluginDriver implements NetworkDriver {
   }
 
   /** Calls a method whose failure changes nothing here. False if the plugin does not answer. */
-  private async tell(method: string, body: unknown): Promise<boolean> {
+  private async notify(method: string, body: unknown): Promise<boolean> {
     try {
       await this.call(method, body)
       return true

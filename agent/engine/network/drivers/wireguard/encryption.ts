@@ -144,7 +144,7 @@ export class Encryption implements Disposable {
   }
 
   /** The network no longer needs encryption. */
-  letGo(networkId: string): void {
+  release(networkId: string): void {
     if (this.users.delete(networkId)) this.awaitUsers()
   }
 

@@ -313,13 +313,13 @@ describe('the encryption of a node', () => {
   it('ends some time after its last use, and deletes its keys', async () => {
     const [one] = await startTwo()
     members = [one]
-    one.encryption.letGo('secret')
+    one.encryption.release('secret')
     await clock.advance(29_000)
     assert(existsSync(one.keyFile))
     one.encryption.hold('secret')
     await clock.advance(60_000)
     assert(existsSync(one.keyFile))
-    one.encryption.letGo('secret')
+    one.encryption.release('secret')
     await eventually('it has ended', async () => {
       await clock.advance(10_000)
       return !existsSync(one.keyFile)
