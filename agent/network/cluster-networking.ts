@@ -58,7 +58,7 @@ export class ClusterNetworking implements Disposable {
     controller.tables.troubles = () => this.repairs.troubles
     controller.watch(this.balancer)
     controller.watch(this.ingress)
-    controller.encryption.listen({ announce: () => given.announce?.(), moved: () => this.forwardEncrypted() })
+    controller.encryption.listen({ announce: () => given.announce?.(), moved: () => this.syncEncryptedRemotes() })
   }
 
   /** Sets this node's addresses on the data path, as in `DataPath`. Called again when they change. */
@@ -74,7 +74,7 @@ export class ClusterNetworking implements Disposable {
     const { controller } = this.given
     const { tables } = controller
     await this.ingress.end()
-    tables.lose(new Set())
+    tables.setLostNodes(new Set())
     const touched = tables.apply('complete', [])
     await this.balancer.update(touched.services)
     for (const id of touched.gone) {
@@ -104,14 +104,16 @@ export class ClusterNetworking implements Disposable {
       if (touched.peers) await this.attempt(this.encryptionPart, () => this.syncEncryptedNodes())
       for (const id of touched.networks) {
         const moves = touched.moves.filter(({ networkId }) => networkId === id)
-        await this.attempt(this.waysOf(id), () => (touched.whole.has(id) ? this.forward(id) : this.move(id, moves)))
+        await this.attempt(this.waysOf(id), () =>
+          touched.whole.has(id) ? this.syncRemotes(id) : this.moveRemotes(id, moves),
+        )
       }
       if (touched.peers)
         for (const [id, { network }] of tables.networks)
           if (network.spec.ingress && !touched.whole.has(id)) await this.attempt(this.waysOf(id))
-      await this.lead(touched)
+      await this.updateBalancing(touched)
       await this.forgetNetworks(touched)
-      for (const id of touched.networks) this.arrived(id)
+      for (const id of touched.networks) this.wakeTableWaiters(id)
     })
   }
 
@@ -119,13 +121,13 @@ export class ClusterNetworking implements Disposable {
    * Sets the nodes that do not answer on the data path. New flows go to tasks on other nodes if there are any; existing
    * flows stay.
    */
-  async lose(nodeIds: ReadonlySet<string>): Promise<void> {
-    await this.work.run(() => this.lead(this.given.controller.tables.lose(nodeIds)))
+  async setLostNodes(nodeIds: ReadonlySet<string>): Promise<void> {
+    await this.work.run(() => this.updateBalancing(this.given.controller.tables.setLostNodes(nodeIds)))
   }
 
   /** Resolves when this node balances new flows by the tables, or has failed to for so long that nobody should wait. */
-  led(): Promise<void> {
-    return this.repairs.led()
+  waitUntilBalanced(): Promise<void> {
+    return this.repairs.waitUntilBalanced()
   }
 
   /** The parts of this node's networks that could not be updated, and are retried. */
@@ -149,12 +151,12 @@ export class ClusterNetworking implements Disposable {
       })
       return network.spec.name
     }
-    if (!tables.networks.has(network.id)) await this.arrival(network)
+    if (!tables.networks.has(network.id)) await this.waitForTable(network)
     const stored = storedNetwork(network)
     using limit = new TimeLimit(this.given.clock, nameWaitMs, () =>
       unavailable(`waiting for the tasks of an earlier network ${stored.name} on this node to end`),
     )
-    await controller.networks.nameLeft(stored, limit.signal)
+    await controller.networks.waitUntilNameIsFree(stored, limit.signal)
     if (isPluginDriver(stored.driver)) {
       await controller.networks.ensureByPlugin(stored)
       return network.spec.name
@@ -178,18 +180,18 @@ export class ClusterNetworking implements Disposable {
     this.ingress[Symbol.dispose]()
   }
 
-  private attempt(part: Part, act = part.again): Promise<void> {
+  private attempt(part: Part, act = part.applyAll): Promise<void> {
     return this.repairs.attempt(part, act)
   }
 
   /** Updates the virtual IPs and published ports of these services. */
-  private async lead(touched: Touched): Promise<void> {
+  private async updateBalancing(touched: Touched): Promise<void> {
     await this.attempt(
       {
         key: 'virtual IPs',
         trouble: 'virtual IPs of containers could not be set',
-        leads: true,
-        again: () => this.balancer.again(),
+        balancesFlows: true,
+        applyAll: () => this.balancer.retryFailed(),
       },
       () => this.balancer.update(touched.services),
     )
@@ -197,8 +199,8 @@ export class ClusterNetworking implements Disposable {
       {
         key: 'published ports',
         trouble: 'cannot reconcile published ports',
-        leads: true,
-        again: () => this.reconcileIngress(),
+        balancesFlows: true,
+        applyAll: () => this.reconcileIngress(),
       },
       () => this.reconcileIngress(touched),
     )
@@ -206,7 +208,7 @@ export class ClusterNetworking implements Disposable {
 
   /** Without an update, applies everything. */
   private async reconcileIngress(touched?: Touched): Promise<void> {
-    if (await this.canIngress()) await (touched ? this.ingress.update(touched) : this.ingress.again())
+    if (await this.prepareIngress()) await (touched ? this.ingress.update(touched) : this.ingress.applyAll())
   }
 
   /** Updates the routes to remote endpoints of a network. */
@@ -217,8 +219,8 @@ export class ClusterNetworking implements Disposable {
       network: name,
       networkId: id,
       trouble: 'not everything on a network can be reached',
-      leads: false,
-      again: () => this.forward(id),
+      balancesFlows: false,
+      applyAll: () => this.syncRemotes(id),
     }
   }
 
@@ -226,18 +228,18 @@ export class ClusterNetworking implements Disposable {
     return {
       key: 'encryption',
       trouble: 'cannot reconcile encrypted networks',
-      leads: false,
-      again: () => this.syncEncryptedNodes(),
+      balancesFlows: false,
+      applyAll: () => this.syncEncryptedNodes(),
     }
   }
 
-  private async arrival({ id, spec }: Network): Promise<void> {
+  private async waitForTable({ id, spec }: Network): Promise<void> {
     const waiting = this.awaited.get(id) ?? new Set()
     let arrived = (): void => undefined
-    const arrival = new Promise<void>((resolve) => (arrived = resolve))
+    const waitForTable = new Promise<void>((resolve) => (arrived = resolve))
     this.awaited.set(id, waiting.add(arrived))
     try {
-      await withTimeout(this.given.clock, tableWaitMs, arrival, () =>
+      await withTimeout(this.given.clock, tableWaitMs, waitForTable, () =>
         unavailable(`waiting for the managers to tell who is on network ${spec.name}`),
       )
     } finally {
@@ -246,13 +248,13 @@ export class ClusterNetworking implements Disposable {
     }
   }
 
-  private arrived(networkId: string): void {
+  private wakeTableWaiters(networkId: string): void {
     if (!this.given.controller.tables.networks.has(networkId)) return
     for (const resolve of this.awaited.get(networkId) ?? []) resolve()
     this.awaited.delete(networkId)
   }
 
-  private async forward(networkId: string): Promise<void> {
+  private async syncRemotes(networkId: string): Promise<void> {
     const { controller } = this.given
     const { tables } = controller
     const table = tables.networks.get(networkId)
@@ -281,7 +283,7 @@ export class ClusterNetworking implements Disposable {
   }
 
   /** Only a few endpoints changed: skip the others. */
-  private async move(networkId: string, moves: Touched['moves']): Promise<void> {
+  private async moveRemotes(networkId: string, moves: Touched['moves']): Promise<void> {
     if (isPluginDriver(this.given.controller.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
     const gone = moves.flatMap(({ before }) => (before ? this.placeOf(before) : []))
     const come = moves.flatMap(({ after }) => (after ? this.placeOf(after) : []))
@@ -310,7 +312,7 @@ export class ClusterNetworking implements Disposable {
   }
 
   /** False if the ingress network is encrypted, has published ports, and this host cannot encrypt. */
-  private async canIngress(): Promise<boolean> {
+  private async prepareIngress(): Promise<boolean> {
     const { networks, tables } = this.given.controller
     const table = [...tables.networks.values()].find(
       ({ network: { spec } }) => spec.ingress && isEncrypted(spec.driver.options),
@@ -332,7 +334,7 @@ export class ClusterNetworking implements Disposable {
     }
   }
 
-  private async forwardEncrypted(): Promise<void> {
+  private async syncEncryptedRemotes(): Promise<void> {
     for (const [id, { network }] of this.given.controller.tables.networks)
       if (isEncrypted(network.spec.driver.options)) await this.attempt(this.waysOf(id))
   }

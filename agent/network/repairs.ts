@@ -16,9 +16,9 @@ export interface Part {
   /** The network's id. Without one, all networks may be affected. */
   networkId?: string
   /** Whether it balances new flows. If so, a stopping task waits for it, for a limited time. */
-  leads: boolean
+  balancesFlows: boolean
   /** Applies all of the tables to it. Rejects with the kernel's error. */
-  again: () => Promise<void> | void
+  applyAll: () => Promise<void> | void
 }
 
 interface Failing {
@@ -83,7 +83,7 @@ export class Repairs implements Disposable {
       else log.debug(`${part.trouble}: ${messageOf(err)}`, context)
       const failing = present ?? this.begin(part)
       failing.reason = messageOf(err)
-      this.later(part, failing)
+      this.scheduleRetry(part, failing)
     }
   }
 
@@ -99,7 +99,7 @@ export class Repairs implements Disposable {
   }
 
   /** Resolves when new flows follow the current tables, or after the longest wait. */
-  async led(): Promise<void> {
+  async waitUntilBalanced(): Promise<void> {
     await Promise.all([...this.failing.values()].map(({ ended }) => ended))
   }
 
@@ -110,12 +110,12 @@ export class Repairs implements Disposable {
   }
 
   private begin(part: Part): Failing {
-    const { key, leads } = part
+    const { key, balancesFlows } = part
     const { clock, rng } = this.given
     let end: () => void = () => undefined
     const ended = new Promise<void>((resolve) => (end = resolve))
-    if (!leads) end()
-    const bound = leads ? clock.setTimer(leadsMaxMs, end) : undefined
+    if (!balancesFlows) end()
+    const bound = balancesFlows ? clock.setTimer(leadsMaxMs, end) : undefined
     const failing: Failing = {
       part,
       reason: '',
@@ -130,11 +130,11 @@ export class Repairs implements Disposable {
   }
 
   /** An update in between is also a try, and does not delay the next one. */
-  private later(part: Part, failing: Failing): void {
+  private scheduleRetry(part: Part, failing: Failing): void {
     failing.retry ??= this.given.clock.setTimer(failing.backoff.nextMs(), () => {
       failing.retry = undefined
       void this.given.exclusively(async () => {
-        if (!this.closed && this.failing.get(part.key) === failing) await this.attempt(part, part.again)
+        if (!this.closed && this.failing.get(part.key) === failing) await this.attempt(part, part.applyAll)
       })
     })
   }

@@ -119,7 +119,7 @@ export class LocalAgent implements AgentSide {
           deps.parts.attached.reachable()
           await this.dataPath.sessionBegun()
         }),
-      led: () => this.cluster.led(),
+      led: () => this.cluster.waitUntilBalanced(),
     }
     deps.parts.attached.serve(attachedContainers(deps.parts.engine, (taskId) => this.worker?.has(taskId) ?? false))
   }
@@ -277,7 +277,7 @@ export class LocalAgent implements AgentSide {
       { nodes: [...nodeIds] },
     )
     this.applying
-      .run(() => this.cluster.lose(nodeIds))
+      .run(() => this.cluster.setLostNodes(nodeIds))
       .catch((err: unknown) => log.error('new connections may go to nodes that do not answer', { err }))
   }
 

@@ -183,7 +183,7 @@ describe('balancing of the routing mesh in the kernel', function () {
       await once(one.socket, 'connect')
       begun.push(one)
     }
-    await cluster?.lose(new Set(['n2']))
+    await cluster?.setLostNodes(new Set(['n2']))
     assert.deepEqual(await seen(), ['near'])
     // New tables are applied as before, and the information about nodes is kept.
     await mesh.both('complete', [...mesh.rows(), ...mesh.placesOf('other', 2, 11), ...mesh.placesOf('near', 1, 12)])
@@ -193,9 +193,9 @@ describe('balancing of the routing mesh in the kernel', function () {
       'flows that had begun are answered by all',
       () => new Set(begun.map(({ got }) => got.split(' ')[0])).size === 3 && begun.every(({ got }) => got !== ''),
     )
-    await cluster?.lose(new Set(['n1', 'n2']))
+    await cluster?.setLostNodes(new Set(['n1', 'n2']))
     assert.deepEqual(await seen(), ['near', 'other', 'web'], 'nobody is left')
-    await cluster?.lose(new Set())
+    await cluster?.setLostNodes(new Set())
     assert.deepEqual(await seen(), ['near', 'other', 'web'])
   })
 

@@ -114,7 +114,7 @@ describe('overlay networks in the kernel', function () {
       /^on node h1: not everything on a network can be reached: .*; it is tried again$/,
     )
     assert.match((await hosts.ask(d, '10.0.9.4', 80)) ?? '', /^e /)
-    await one.cluster?.led()
+    await one.cluster?.waitUntilBalanced()
     await one.apply('incremental', [place('x', '10.0.1.9', two)])
     assert.deepEqual(one.cluster?.incomplete, [])
   })
@@ -129,7 +129,7 @@ describe('overlay networks in the kernel', function () {
     })
     await one.apply('incremental', [place('c', '10.0.1.5', two, { serving: false })])
     assert.deepEqual(one.cluster?.incomplete, ['virtual IPs'])
-    await one.cluster?.led()
+    await one.cluster?.waitUntilBalanced()
     assert.deepEqual(one.cluster?.incomplete, [])
     for (let i = 0; i < 5; i++) assert.match((await hosts.ask(a, '10.0.1.2', 80)) ?? '', /^b /)
   })

@@ -55,7 +55,7 @@ export class ContainerConnections {
     try {
       this.join(network, endpoint)
       this.setSysctls(endpoint)
-      linked.follow(network)
+      linked.reconcile(network)
       moved = ports.move(sandbox)
     } catch (thrown) {
       await saved
@@ -67,7 +67,7 @@ export class ContainerConnections {
     if (moved || wasNone) await endpoints.saveSandbox(sandbox)
     try {
       watchers.changed(containerId)
-      await Promise.all([driver.joined?.(network), watchers.ready(containerId)])
+      await Promise.all([driver.waitUntilReachable?.(network), watchers.ready(containerId)])
       await this.choosePublisher(containerId)
     } catch (thrown) {
       await this.remove(endpoint)
@@ -117,12 +117,13 @@ export class ContainerConnections {
     for (const endpoint of all) {
       const { plugin } = endpoint
       const network = networks.get(endpoint.networkId)
-      const leads = chosen.includes(endpoint)
-      if (!plugin || !network || (leads === (plugin.leads ?? false) && !(leads && portsChanged))) continue
+      const hasDefaultRoute = chosen.includes(endpoint)
+      if (!plugin || !network || (hasDefaultRoute === (plugin.leads ?? false) && !(hasDefaultRoute && portsChanged)))
+        continue
       const bindings = endpoints.sandbox(containerId)?.bindings ?? []
-      await networks.driverOf(network).lead?.(endpoint, leads ? bindings : undefined)
+      await networks.driverOf(network).setExternalConnectivity?.(endpoint, hasDefaultRoute ? bindings : undefined)
       if (endpoints.find(containerId, network.id) === endpoint)
-        await endpoints.replace({ ...endpoint, plugin: { ...plugin, leads } })
+        await endpoints.replace({ ...endpoint, plugin: { ...plugin, leads: hasDefaultRoute } })
     }
   }
 
@@ -207,7 +208,7 @@ export class ContainerConnections {
   async applyLinks(networkId: string): Promise<void> {
     const { networks, linked } = this.given
     const network = networks.get(networkId)
-    if (network) await networks.attempt(network, () => linked.follow(network))
+    if (network) await networks.attempt(network, () => linked.reconcile(network))
   }
 
   /** The record of a new endpoint, with its addresses and the names of its devices. */
@@ -297,7 +298,7 @@ export class ContainerConnections {
     await saved
     // The container may have ended meanwhile.
     if (endpoints.find(containerId, network.id)?.endpointId !== endpoint.endpointId) {
-      await networks.attempt(network, () => networks.driverOf(network).forgot?.(network, made))
+      await networks.attempt(network, () => networks.driverOf(network).cleanUpEndpoint?.(network, made))
       throw conflict(`container ${settings.containerName} ended while it was connected to network ${network.name}`)
     }
     await endpoints.replace(made)

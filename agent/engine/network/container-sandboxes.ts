@@ -62,7 +62,7 @@ export class ContainerSandboxes {
     const { networks, endpoints } = this.given
     const notifications = endpoints.ofContainer(containerId).flatMap((endpoint) => {
       const network = endpoint.plugin && networks.get(endpoint.networkId)
-      return (network && networks.driverOf(network).leaving?.(endpoint)) ?? []
+      return (network && networks.driverOf(network).beforeLeave?.(endpoint)) ?? []
     })
     return notifications.length > 0 ? Promise.all(notifications) : undefined
   }
@@ -90,7 +90,7 @@ export class ContainerSandboxes {
       ...connected.map((endpoint) => {
         const network = networks.get(endpoint.networkId)
         return connections.retire(endpoint, () =>
-          network ? networks.driverOf(network).forgot?.(network, endpoint) : undefined,
+          network ? networks.driverOf(network).cleanUpEndpoint?.(network, endpoint) : undefined,
         )
       }),
       endpoints.deleteSandbox(containerId),

@@ -439,7 +439,7 @@ export class NetworkController implements Disposable {
     for (const endpoint of endpoints.pendingRemovals) {
       const network = networks.get(endpoint.networkId)
       void connections.retire(endpoint, () =>
-        network ? networks.driverOf(network).forgot?.(network, endpoint) : undefined,
+        network ? networks.driverOf(network).cleanUpEndpoint?.(network, endpoint) : undefined,
       )
     }
     for (const network of networks.all())

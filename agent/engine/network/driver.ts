@@ -72,14 +72,14 @@ export interface NetworkDriver {
   /** Connects a container's namespace. `endpoint` has its addresses and device names. */
   join(network: StoredNetwork, endpoint: Endpoint, sandbox: OpenSandbox): void
   /** Resolves when the container can reach everything on the network. Without it, that is right after `join`. */
-  joined?(network: StoredNetwork): Promise<void>
+  waitUntilReachable?(network: StoredNetwork): Promise<void>
   /**
    * The endpoint has the container's default route from now on, and publishes its ports, which may have changed. Without
    * `bindings`, it has it no more.
    */
-  lead?(endpoint: Endpoint, bindings: readonly PortBinding[] | undefined): Promise<void>
+  setExternalConnectivity?(endpoint: Endpoint, bindings: readonly PortBinding[] | undefined): Promise<void>
   /** Called while the container's namespace still has the endpoint's interface. Never rejects. */
-  leaving?(endpoint: Endpoint): Promise<void>
+  beforeLeave?(endpoint: Endpoint): Promise<void>
   /** Called before a namespace is removed, for what the next container may need before the kernel has removed it. */
   release?(endpoint: Endpoint, sandbox: OpenSandbox): void
   /** Removes the endpoint's devices from a namespace that stays. `inSandbox` does nothing if the namespace is gone. */
@@ -89,7 +89,7 @@ export interface NetworkDriver {
     inSandbox: (act: (sandbox: OpenSandbox) => void) => void,
   ): Promise<void>
   /** Removes the rest of an endpoint whose namespace is gone. Rejects with `unavailable` to be called again later. */
-  forgot?(network: StoredNetwork, endpoint: Endpoint): void | Promise<void>
+  cleanUpEndpoint?(network: StoredNetwork, endpoint: Endpoint): void | Promise<void>
   /** Names for a new endpoint's devices: in the container (a prefix for a number) and on the host. */
   deviceNames(network: StoredNetwork, endpointId: string): { containerPrefix: string; host: string }
 }

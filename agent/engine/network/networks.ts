@@ -186,7 +186,7 @@ export class Networks {
   async followOptions(): Promise<void> {
     const wanted = this.hasDefault ? defaultBridgeSpec(this.withAddressOfBridge(this.given.options)) : undefined
     const existing = this.table.byName('bridge')
-    if (existing && wanted && matches(existing, wanted)) return
+    if (existing && wanted && matchesSpec(existing, wanted)) return
     if (existing && this.given.endpoints.ofNetwork(existing.id).length > 0) {
       this.given.log.warn('the default network keeps its old options until a start with no container on it', {
         network: existing.name,
@@ -202,7 +202,7 @@ export class Networks {
       throw new StatusError('forbidden', `operation is not permitted on predefined ${spec.name} network`)
     }
     if (spec.name.trim() === '' || spec.name.includes('/')) throw invalid(`invalid network name: "${spec.name}"`)
-    return spec.configOnly ? this.addConfiguration(spec) : this.add(this.checked(spec))
+    return spec.configOnly ? this.addConfiguration(spec) : this.add(this.completeAndValidate(spec))
   }
 
   /** Throws for a request for a network of the cluster whose configuration network or bridge options cannot work. */
@@ -223,8 +223,8 @@ export class Networks {
   async ensureOnNode(spec: NetworkSpec, { id, createdMs }: Pick<StoredNetwork, 'id' | 'createdMs'>): Promise<void> {
     await this.once(id, async () => {
       if (this.table.get(id) && !this.leaving.has(id)) return
-      if (this.table.byName(spec.name)) throw nameTaken(spec.name)
-      await this.add(this.checked(spec), { id, createdMs, scope: 'swarm' })
+      if (this.table.byName(spec.name)) throw nameTakenError(spec.name)
+      await this.add(this.completeAndValidate(spec), { id, createdMs, scope: 'swarm' })
     })
   }
 
@@ -258,7 +258,7 @@ export class Networks {
    * Resolves when this host has no removed cluster network of that name any more. Such a network stays until its last
    * container is gone. Rejects with the signal's reason.
    */
-  async nameLeft({ id, name }: Pick<StoredNetwork, 'id' | 'name'>, signal: AbortSignal): Promise<void> {
+  async waitUntilNameIsFree({ id, name }: Pick<StoredNetwork, 'id' | 'name'>, signal: AbortSignal): Promise<void> {
     const before = (): StoredNetwork | undefined =>
       this.table.all().find((one) => one.name === name && one.id !== id && one.scope === 'swarm')
     for (let other = before(); other; other = before()) {
@@ -279,7 +279,7 @@ export class Networks {
   async ensureCluster(network: StoredNetwork): Promise<void> {
     const present = this.table.get(network.id)
     const named = this.table.byName(network.name)
-    if (named && named.id !== network.id) throw nameTaken(network.name)
+    if (named && named.id !== network.id) throw nameTakenError(network.name)
     if (present && deepEqual(present, network)) return
     if (present) this.given.addresses.removeNetwork(network.id)
     this.given.addresses.addNetwork(network)
@@ -374,7 +374,7 @@ export class Networks {
   }
 
   /** The request with all its settings, which its driver has accepted. */
-  private checked(spec: NetworkSpec): NetworkSpec {
+  private completeAndValidate(spec: NetworkSpec): NetworkSpec {
     const configured = this.withConfiguration(spec)
     const driver = this.driver(spec.driver || 'bridge')
     const whole = this.withDefaults(configured)
@@ -585,14 +585,14 @@ export class Networks {
 /** IPAM drivers without a plugin. With `null`, the network gives no addresses. */
 const builtInAllocators: readonly string[] = ['', 'default', 'null']
 
-function nameTaken(name: string): StatusError {
+function nameTakenError(name: string): StatusError {
   return conflict(
     `network ${name} of the swarm cannot be used here: this host has a network of that name; rename or remove it`,
   )
 }
 
 /** Whether a stored default network matches these options. */
-function matches(network: StoredNetwork, spec: NetworkSpec): boolean {
+function matchesSpec(network: StoredNetwork, spec: NetworkSpec): boolean {
   const options = Object.entries(spec.options ?? {}).every(([name, value]) => network.options[name] === value)
   const ranges = (spec.ipam?.config ?? []).every((wanted) =>
     network.ipam.config.some(

@@ -41,12 +41,12 @@ export class IngressCallers {
     const come = [...wanted].filter(([key]) => differs(key))
     this.loaded = wanted
     return [
-      ...grouped(
+      ...groupBySet(
         'delete',
         table,
         gone.map(([, one]) => one),
       ),
-      ...grouped(
+      ...groupBySet(
         'add',
         table,
         come.map(([, one]) => one),
@@ -86,7 +86,7 @@ function elementsOf(
   return elements
 }
 
-function grouped(
+function groupBySet(
   action: ElementChange['action'],
   table: string,
   items: readonly { set: string; element: NftElement }[],

@@ -99,7 +99,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   }
 
   /** Applies everything, after a failure. Rejects with the kernel's error. */
-  again(): Promise<void> {
+  applyAll(): Promise<void> {
     this.tasks.update()
     return this.reconcileIf(() => true)
   }
@@ -179,8 +179,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     if (fresh) {
       await this.table.load([...wanted.values()], this.device.ipv4, (name) => this.callers.changes(name, true))
     } else {
-      const gone = [...this.ports].flatMap(([key, port]) => (sameText(port, wanted.get(key)) ? [] : [port]))
-      const come = [...wanted].flatMap(([key, port]) => (sameText(port, this.ports.get(key)) ? [] : [port]))
+      const gone = [...this.ports].flatMap(([key, port]) => (hasSameBackends(port, wanted.get(key)) ? [] : [port]))
+      const come = [...wanted].flatMap(([key, port]) => (hasSameBackends(port, this.ports.get(key)) ? [] : [port]))
       // If this fails, the next change loads everything.
       this.loaded = false
       this.table.change(gone, come)
@@ -261,7 +261,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     const left = new Map<string, ReadonlySet<string>>()
     for (const [key, port] of wanted) {
       const before = this.ports.get(key)
-      if (port.protocol !== 'udp' || sameText(port, before)) continue
+      if (port.protocol !== 'udp' || hasSameBackends(port, before)) continue
       left.set(`${port.port}`, new Set(port.backends.map(({ address }) => address)))
     }
     for (const [key, port] of this.ports)
@@ -270,7 +270,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   }
 }
 
-function sameText(one: IngressPort, other: IngressPort | undefined): boolean {
+function hasSameBackends(one: IngressPort, other: IngressPort | undefined): boolean {
   return other !== undefined && textOf(one) === textOf(other)
 }
 

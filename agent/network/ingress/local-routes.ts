@@ -85,7 +85,7 @@ export class NearRoutes {
   /** Removes everything from the kernel. */
   end(): void {
     const batch = new LinkBatch().deleteRule(rule)
-    for (const address of this.listed().keys()) batch.deleteRoute(routeTo(address, undefined))
+    for (const address of this.readRoutes().keys()) batch.deleteRoute(routeTo(address, undefined))
     this.kernel.links.apply(batch)
     this.present = undefined
   }
@@ -93,10 +93,10 @@ export class NearRoutes {
   private begin(): Map<string, Place | undefined> {
     this.kernel.links.apply(new LinkBatch().addRule(rule))
     // Those of an earlier daemon are set again, or removed.
-    return this.listed()
+    return this.readRoutes()
   }
 
-  private listed(): Map<string, undefined> {
+  private readRoutes(): Map<string, undefined> {
     return new Map(
       this.kernel.links
         .routes()

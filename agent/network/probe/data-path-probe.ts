@@ -184,7 +184,7 @@ export class DataPathProbe implements Disposable {
       if (asked ? nowMs - asked.atMs < attemptMs / 2 : !reach.isDoubtful) continue
       // On an overloaded host, answers may still be in the socket's buffer: that does not make the node silent.
       const late = lateMs >= attemptMs / 2
-      if (asked && !late) reach.missed(nowMs)
+      if (asked && !late) reach.recordMiss(nowMs)
       this.settle(peer)
       if (late || reach.isDoubtful) this.ask(peer)
     }
@@ -244,7 +244,7 @@ export class DataPathProbe implements Disposable {
     const socket = (asked.socket = createSocket(socketType(this.given)))
     socket.on('message', (answered, from) => this.onMessage(answered, from))
     socket.on('error', (thrown) => {
-      if (errnoOf(thrown) === 'ECONNREFUSED') this.answered(peer, asked.number)
+      if (errnoOf(thrown) === 'ECONNREFUSED') this.onAnswer(peer, asked.number)
     })
     // There may be no route to it.
     const connected = (failure?: Error): void => {
@@ -259,12 +259,12 @@ export class DataPathProbe implements Disposable {
     }
   }
 
-  private answered(peer: Peer, number: string): void {
+  private onAnswer(peer: Peer, number: string): void {
     if (peer.asked?.number !== number) return
     this.settle(peer)
     const before = peer.reach.silentSinceMs
     if (!peer.reach.hasAnswered) this.given.log.debug('a node answers on the data path', { node: peer.place.nodeId })
-    peer.reach.answered(this.given.clock.monotonicMs())
+    peer.reach.recordAnswer(this.given.clock.monotonicMs())
     if (before !== undefined) this.report()
     this.schedule()
   }
@@ -291,7 +291,7 @@ export class DataPathProbe implements Disposable {
     if (bytes[magic.length] === managerCallKind && nodeId === this.given.nodeId)
       return this.given.onManagerCall?.(from.address, number.readUInt16BE())
     const peer = this.peers.get(nodeId)
-    if (bytes[magic.length] === answer && peer) this.answered(peer, number.toString('hex'))
+    if (bytes[magic.length] === answer && peer) this.onAnswer(peer, number.toString('hex'))
   }
 
   /** A node that sends a probe can be reached again: if it was lost, probe it at once. */

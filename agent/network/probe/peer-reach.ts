@@ -27,7 +27,7 @@ export class PeerReach {
     return this.silentAtMs === undefined ? this.misses > 0 : this.streak > 0
   }
 
-  answered(nowMs: number): void {
+  recordAnswer(nowMs: number): void {
     this.known = true
     this.misses = 0
     if (this.silentAtMs === undefined || ++this.streak < this.needed) return
@@ -36,7 +36,7 @@ export class PeerReach {
     this.backAtMs = nowMs
   }
 
-  missed(nowMs: number): void {
+  recordMiss(nowMs: number): void {
     this.streak = 0
     if (this.silentAtMs !== undefined || ++this.misses < missesMax) return
     this.silentAtMs = nowMs

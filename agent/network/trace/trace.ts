@@ -14,7 +14,7 @@ import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { clusterScope } from '#engine/network/dns/names.js'
 import { vniOption } from '#model/network.js'
-import { reachable, type ClusterNetwork } from '#engine/network/cluster/cluster-tables.js'
+import { preferReachable, type ClusterNetwork } from '#engine/network/cluster/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
 
 export interface TraceGiven {
@@ -65,7 +65,7 @@ export async function traceService(
   const problems = [...new Set(found.flatMap(({ table }) => controller.tables.troublesOf(table.network.id)))].map(
     (text) => `on node ${hostname}: ${text}; it is tried again`,
   )
-  const vantageOf = vantages(given, container)
+  const vantageOf = originFinder(given, container)
   if (container && overlays.length > 0 && !overlays.some(({ table }) => vantageOf(table.network.id))) {
     const names = overlays.map(({ table }) => table.network.spec.name).join(', ')
     problems.push(
@@ -73,7 +73,7 @@ export async function traceService(
     )
   }
   const networks: TracedNetwork[] = []
-  const wanted = new Set(overlays.flatMap(({ table, service }) => expected(table, service)))
+  const wanted = new Set(overlays.flatMap(({ table, service }) => expectedAddresses(table, service)))
   for (const { table, service } of overlays)
     networks.push(await traceNetwork(given, table, service, vantageOf(table.network.id), wanted, problems))
   const ports = await tracePorts(given, first.service, problems)
@@ -112,7 +112,7 @@ function servicesNamed({ networks }: TraceGiven, ref: string): { table: ClusterN
 }
 
 /** The requested container if it is on the network, else any of this node's. */
-function vantages(
+function originFinder(
   { controller }: TraceGiven,
   container: { id: string; name: string } | undefined,
 ): (networkId: string) => TraceOrigin | undefined {
@@ -179,7 +179,9 @@ async function traceNetwork(
         Result: 'skipped',
         Reason: 'no container of this node is on the network',
       }))
-    const checks = await inTurns(pairs, ({ address, port }) => checkPort(origin.within, address, port, given.clock))
+    const checks = await mapInBatches(pairs, ({ address, port }) =>
+      checkPort(origin.within, address, port, given.clock),
+    )
     for (const { Result, Reason, Address, Port, Protocol } of checks) {
       if (Result === 'fails')
         problems.push(
@@ -202,7 +204,7 @@ async function traceNetwork(
         )
       : []
   const checked = serving.slice(0, backendsCheckedMax)
-  await inTurns(checked, async (backend) => {
+  await mapInBatches(checked, async (backend) => {
     backend.Checks = await checkAll(
       backend.Addresses,
       `${backend.Name} (on ${backend.Hostname}, ${backend.Path.Kind}${backend.Local ? '' : ` by ${backend.Path.DataPathAddress}`})`,
@@ -232,7 +234,7 @@ function backendsOf(
   )
   const serving = endpoints.filter((one) => one.serving)
   const near = service.preferLocal ? serving.filter(({ nodeId }) => nodeId === own) : []
-  const chosen = new Set<NetworkEndpoint>(near.length > 0 ? near : reachable(serving, table.lost))
+  const chosen = new Set<NetworkEndpoint>(near.length > 0 ? near : preferReachable(serving, table.lost))
   return endpoints.map((endpoint) => {
     const local = endpoint.nodeId === own
     return {
@@ -279,7 +281,7 @@ async function resolveNames(
   const questions = [service.name, `tasks.${service.name}`, ...service.aliases].flatMap((name) =>
     types.map((type) => ({ name, type })),
   )
-  return inTurns(questions, async ({ name, type }) => {
+  return mapInBatches(questions, async ({ name, type }) => {
     if (!origin) {
       const addresses = (scope.lookup(name.toLowerCase())?.addresses ?? []).filter(
         (one) => one.includes(':') === (type === 'AAAA'),
@@ -292,7 +294,7 @@ async function resolveNames(
 }
 
 /** All addresses that the service's names may have on a network. */
-function expected(table: ClusterNetwork, service: NetworkService): string[] {
+function expectedAddresses(table: ClusterNetwork, service: NetworkService): string[] {
   const tasks = [...(table.byService.get(service.serviceId) ?? [])].flatMap(({ addresses }) => addresses)
   return [service.virtualIp, service.virtualIpv6, ...tasks].filter((one) => one !== '')
 }
@@ -304,8 +306,8 @@ async function tracePorts(
 ): Promise<TracedPort[]> {
   const address = controller.kernel.localAddress(controller.dataPath?.address ?? '')
   const published = service.ports.filter(({ publishedPort }) => publishedPort > 0)
-  return inTurns(published, async ({ protocol, publishedPort, targetPort, publishMode }) => {
-    const skipped = (reason: string): TracedCheck => ({
+  return mapInBatches(published, async ({ protocol, publishedPort, targetPort, publishMode }) => {
+    const skippedCheck = (reason: string): TracedCheck => ({
       Address: address,
       Port: publishedPort,
       Protocol: protocol,
@@ -313,7 +315,7 @@ async function tracePorts(
       Reason: reason,
     })
     let check: TracedCheck
-    if (publishMode !== 'ingress') check = skipped('published by the nodes of its tasks alone')
+    if (publishMode !== 'ingress') check = skippedCheck('published by the nodes of its tasks alone')
     else check = await checkPort((act) => controller.kernel.run(act), address, { protocol, port: publishedPort }, clock)
     if (check.Result === 'fails')
       problems.push(
@@ -336,7 +338,7 @@ function isEncrypted(options: Readonly<Record<string, string>>): boolean {
 }
 
 /** Runs a few at a time and keeps the order. */
-async function inTurns<T, R>(items: readonly T[], act: (item: T) => Promise<R>): Promise<R[]> {
+async function mapInBatches<T, R>(items: readonly T[], act: (item: T) => Promise<R>): Promise<R[]> {
   const results: R[] = []
   for (let at = 0; at < items.length; at += checksAtOnce)
     results.push(...(await Promise.all(items.slice(at, at + checksAtOnce).map(act))))

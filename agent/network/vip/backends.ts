@@ -1,6 +1,6 @@
 import type { NetworkEndpoint } from '#model/network-table.js'
 import { familyOf } from '#engine/kernel/address-bytes.js'
-import { reachable } from '#engine/network/cluster/cluster-tables.js'
+import { preferReachable } from '#engine/network/cluster/cluster-tables.js'
 
 /** Rules for these numbers of backends exist from the start, so that a change only touches set elements. */
 export const usualSizes = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]
@@ -24,5 +24,5 @@ export function backendsOf(
     return address === undefined ? [] : [{ nodeId, address }]
   })
   const near = having.filter(({ nodeId }) => nodeId === preferredNode)
-  return (near.length > 0 ? near : reachable(having, lost)).map(({ address }) => address).sort()
+  return (near.length > 0 ? near : preferReachable(having, lost)).map(({ address }) => address).sort()
 }

@@ -81,13 +81,14 @@ export class VipBalancer implements SandboxWatcher, Disposable {
       failure: undefined,
     }
     const client: Client = before ?? fresh
-    const known = (ids: ReadonlySet<string>): string[] => [...ids].filter((id) => this.tables.networks.has(id)).sort()
-    const [was, is] = [before ? known(before.networks) : [], known(networks)]
+    const filterKnown = (ids: ReadonlySet<string>): string[] =>
+      [...ids].filter((id) => this.tables.networks.has(id)).sort()
+    const [was, is] = [before ? filterKnown(before.networks) : [], filterKnown(networks)]
     client.networks = networks
     this.clients.set(containerId, client)
     // After a start of the daemon, the rules stay until the managers have sent the current ones.
     if (was.join() === is.join()) return
-    for (const id of [...was, ...is]) if (!was.includes(id) || !is.includes(id)) this.expect(client, id)
+    for (const id of [...was, ...is]) if (!was.includes(id) || !is.includes(id)) this.markPending(client, id)
     this.settle(containerId, client).catch(() => undefined)
   }
 
@@ -128,12 +129,12 @@ export class VipBalancer implements SandboxWatcher, Disposable {
   }
 
   /** Loads the rules again for containers where that failed. Rejects with the error while it fails. */
-  again(): Promise<void> {
+  retryFailed(): Promise<void> {
     return this.update(new Map())
   }
 
   /** Marks all services of a network for an update: the current and the loaded ones. */
-  private expect(client: Client, networkId: string): void {
+  private markPending(client: Client, networkId: string): void {
     for (const serviceId of this.tables.networks.get(networkId)?.services.keys() ?? [])
       client.pending.set(`${networkId}/${serviceId}`, { networkId, serviceId })
     for (const key of client.loaded?.keys() ?? []) {
@@ -174,10 +175,10 @@ export class VipBalancer implements SandboxWatcher, Disposable {
 
   /** Creates a table to fill, unless it would be empty and no failed attempt left anything. */
   private begin(client: Client): void {
-    for (const networkId of client.networks) this.expect(client, networkId)
+    for (const networkId of client.networks) this.markPending(client, networkId)
     if (
       !client.failure &&
-      ![...client.pending.values()].some((key) => families.some((family) => this.wanted(client, key, family)))
+      ![...client.pending.values()].some((key) => families.some((family) => this.wantedVip(client, key, family)))
     ) {
       client.pending.clear()
       return
@@ -211,7 +212,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
       for (const family of families) {
         const place = `${key}/${family}`
         const before = loaded.get(place)
-        const vip = arranged(this.wanted(client, service, family), before)
+        const vip = keepPositions(this.wantedVip(client, service, family), before)
         if (before?.address === vip?.address && before?.backends.join() === vip?.backends.join()) continue
         if (before) gone.push(before)
         if (vip) come.push(vip)
@@ -249,7 +250,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
     this.stale.forget(client, backendsByAddress([...client.loaded.values()]))
   }
 
-  private wanted({ networks }: Client, { networkId, serviceId }: ServiceKey, family: 4 | 6): VirtualIp | undefined {
+  private wantedVip({ networks }: Client, { networkId, serviceId }: ServiceKey, family: 4 | 6): VirtualIp | undefined {
     const service = networks.has(networkId) ? this.tables.networks.get(networkId)?.services.get(serviceId) : undefined
     return service && this.vipOf(service, family)
   }
@@ -274,12 +275,12 @@ export class VipBalancer implements SandboxWatcher, Disposable {
 }
 
 /** The virtual IP with as many backends as possible at their old positions, which are then not touched. */
-function arranged(vip: VirtualIp | undefined, before: VirtualIp | undefined): VirtualIp | undefined {
+function keepPositions(vip: VirtualIp | undefined, before: VirtualIp | undefined): VirtualIp | undefined {
   if (!vip || !before) return vip
-  const wanted = new Set(vip.backends)
+  const wantedVip = new Set(vip.backends)
   const present = new Set(before.backends)
   const come = vip.backends.filter((one) => !present.has(one))
-  const backends = before.backends.map((one) => (wanted.has(one) ? one : come.shift()))
+  const backends = before.backends.map((one) => (wantedVip.has(one) ? one : come.shift()))
   // The last backends fill the gaps.
   const rest = come
   for (let i = 0; i < backends.length; i++) {

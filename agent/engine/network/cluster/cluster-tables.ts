@@ -82,8 +82,8 @@ export class ClusterTables {
   }
 
   /** Sets the nodes that do not answer. Returns the services with tasks on nodes whose state changed. */
-  lose(nodeIds: ReadonlySet<string>): Touched {
-    const touched = untouched()
+  setLostNodes(nodeIds: ReadonlySet<string>): Touched {
+    const touched = emptyTouched()
     const differs = (id: string): boolean => this.lostNodes.has(id) !== nodeIds.has(id)
     for (const { endpoints } of this.networks.values()) {
       for (const { networkId, serviceId, nodeId, serving } of endpoints.values())
@@ -97,7 +97,7 @@ export class ClusterTables {
 
   /** Stores the rows. A complete set replaces everything. */
   apply(kind: 'complete' | 'incremental', rows: readonly TableRow[]): Touched {
-    const touched = untouched()
+    const touched = emptyTouched()
     if (kind === 'complete') this.clear(touched)
     for (const row of rows) this.take(row, touched)
     for (const id of this.networks.keys()) touched.gone.delete(id)
@@ -191,7 +191,7 @@ export class ClusterTables {
 }
 
 /** Those on nodes that answer on the data path, or all if there are none. */
-export function reachable<E extends { nodeId: string }>(
+export function preferReachable<E extends { nodeId: string }>(
   endpoints: readonly E[],
   lost: ReadonlySet<string>,
 ): readonly E[] {
@@ -200,7 +200,7 @@ export function reachable<E extends { nodeId: string }>(
   return left.length > 0 ? left : endpoints
 }
 
-function untouched(): Touched {
+function emptyTouched(): Touched {
   return { networks: new Set(), whole: new Set(), moves: [], services: new Map(), gone: new Set(), peers: false }
 }
 

@@ -64,7 +64,7 @@ export class DnsListener implements Disposable {
     const listener = new DnsListener(udp, tcp, boundary)
     try {
       const { sockets } = listener
-      sockets.udp = inherited?.udp ?? inNetns(path, () => bound('udp'))
+      sockets.udp = inherited?.udp ?? inNetns(path, () => bindSocket('udp'))
       udp.bind({ fd: sockets.udp })
       udp.on('error', () => undefined)
       udp.on('message', (query, peer) => {
@@ -75,7 +75,7 @@ export class DnsListener implements Disposable {
         listener.answering.add(sent)
         void sent.then(() => listener.answering.delete(sent))
       })
-      sockets.tcp = inherited?.tcp ?? inNetns(path, () => bound('tcp'))
+      sockets.tcp = inherited?.tcp ?? inNetns(path, () => bindSocket('tcp'))
       tcp.maxConnections = tcpConnectionsMax
       tcp.on('connection', (socket: Socket) => listener.serve(socket, answer))
       await new Promise<void>((resolve, reject) => {
@@ -85,7 +85,7 @@ export class DnsListener implements Disposable {
       })
       // A connection that cannot be accepted, for example without free descriptors, affects only its client.
       tcp.on('error', () => undefined)
-      if (!inherited) lead(path, udp.address().port, (tcp.address() as AddressInfo).port)
+      if (!inherited) redirectQueries(path, udp.address().port, (tcp.address() as AddressInfo).port)
       fail = (err) => {
         fail = () => undefined
         listener[Symbol.dispose]()
@@ -153,7 +153,7 @@ export class DnsListener implements Disposable {
   }
 }
 
-function bound(protocol: 'udp' | 'tcp'): number {
+function bindSocket(protocol: 'udp' | 'tcp'): number {
   const backlog = protocol === 'tcp' ? { backlog: 64 } : {}
   try {
     return openSocket({
@@ -168,7 +168,7 @@ function bound(protocol: 'udp' | 'tcp'): number {
   }
 }
 
-function lead(path: string, udpPort: number, tcpPort: number): void {
+function redirectQueries(path: string, udpPort: number, tcpPort: number): void {
   using nft = inNetns(path, () => Nft.open())
   nft.run(`table ip ${dnsTable}
 delete table ip ${dnsTable}

@@ -137,7 +137,7 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   /** The containers whose queries are answered now, with their listeners in the same order. */
-  served(): LocalNames & { listeners: DnsListener[] } {
+  snapshot(): LocalNames & { listeners: DnsListener[] } {
     const clients = [...this.clients.values()].filter(({ opened }) => opened)
     const networkIds = new Set(clients.flatMap(({ endpoints }) => endpoints.map(({ networkId }) => networkId)))
     return {
@@ -170,7 +170,7 @@ export class DnsService implements SandboxWatcher, Disposable {
   /** Answers the container's queries. A failed listener is opened again after a delay. */
   private listen(client: Client): void {
     const { clock, log, inherited, onChange } = this.given
-    const again = (err: unknown): undefined => {
+    const restart = (err: unknown): undefined => {
       if (client.gone.signal.aborted) return
       client.opened = undefined
       onChange?.()
@@ -183,11 +183,11 @@ export class DnsService implements SandboxWatcher, Disposable {
     const answer: AnswerQuery = (query, protocol) => this.answer(client, query, protocol)
     const sockets = inherited?.sockets.get(client.containerId)
     inherited?.sockets.delete(client.containerId)
-    client.listener = DnsListener.open(client.path, answer, again, sockets).then((listener) => {
+    client.listener = DnsListener.open(client.path, answer, restart, sockets).then((listener) => {
       client.opened = listener
       onChange?.()
       return listener
-    }, again)
+    }, restart)
   }
 
   private async answer(client: Client, bytes: Buffer, protocol: 'udp' | 'tcp'): Promise<Buffer | undefined> {
@@ -211,7 +211,7 @@ export class DnsService implements SandboxWatcher, Disposable {
     }
     const isUnsure = this.lacksTable(client)
     const response =
-      found.kind === 'forward' ? await this.passOn(client, query, bytes, protocol) : answerTo(query, found)
+      found.kind === 'forward' ? await this.forwardQuery(client, query, bytes, protocol) : answerTo(query, found)
     // Clients remember that a name does not exist, but ask again after a failure.
     if (isUnsure && responseCodeOf(response) === ResponseCode.noSuchName)
       return failureOf(query, ResponseCode.serverFailure)
@@ -249,7 +249,7 @@ export class DnsService implements SandboxWatcher, Disposable {
     client.forwarding--
   }
 
-  private async passOn(client: Client, query: Query, bytes: Buffer, protocol: 'udp' | 'tcp'): Promise<Buffer> {
+  private async forwardQuery(client: Client, query: Query, bytes: Buffer, protocol: 'udp' | 'tcp'): Promise<Buffer> {
     const { settings, path, gone } = client
     const plain = hasOneLabel(query)
     if (settings.ndotsSet && plain) return failureOf(query, ResponseCode.noSuchName)

@@ -1,5 +1,5 @@
 import type { NetworkEndpoint, NetworkService } from '#model/network-table.js'
-import { reachable } from '../cluster/cluster-tables.js'
+import { preferReachable } from '../cluster/cluster-tables.js'
 import type { ClusterNetwork } from '../cluster/cluster-tables.js'
 import type { Endpoint } from '../endpoint.js'
 
@@ -26,12 +26,12 @@ export interface NameScope {
   /** The name of an address, without the network's name. */
   reverse(address: string): string | undefined
   /** `_http._tcp.web`. Undefined without such a service or port. */
-  serving(port: string, protocol: string, name: string): ServedPort[] | undefined
+  lookupSrv(port: string, protocol: string, name: string): ServedPort[] | undefined
 }
 
 /** The names on a network of this host only: containers, their aliases and short ids. */
 export function localScope(networkName: string, endpoints: readonly Endpoint[]): NameScope {
-  const named = (name: string): Endpoint[] =>
+  const findByName = (name: string): Endpoint[] =>
     endpoints.filter(
       (endpoint) =>
         endpoint.containerName.toLowerCase() === name || endpoint.aliases.some((alias) => alias.toLowerCase() === name),
@@ -39,11 +39,11 @@ export function localScope(networkName: string, endpoints: readonly Endpoint[]):
   return {
     networkName,
     lookup(name) {
-      const found = named(name)
+      const found = findByName(name)
       return found.length === 0 ? undefined : { addresses: found.flatMap(addressesOf), shuffle: true }
     },
     reverse: (address) => endpoints.find((endpoint) => addressesOf(endpoint).includes(address))?.containerName,
-    serving: () => undefined,
+    lookupSrv: () => undefined,
   }
 }
 
@@ -76,7 +76,7 @@ export function clusterScope(table: ClusterNetwork): NameScope {
   const index = indexOf(table)
   const backends = ({ serviceId }: NetworkService): string[] =>
     tasksOf(table, serviceId).flatMap(({ addresses }) => addresses)
-  const starting = ({ serviceId }: NetworkService): string[] =>
+  const startingAddresses = ({ serviceId }: NetworkService): string[] =>
     [...(table.byService.get(serviceId) ?? [])].flatMap((endpoint) => (endpoint.starting ? endpoint.addresses : []))
   return {
     networkName: table.network.spec.name,
@@ -93,12 +93,15 @@ export function clusterScope(table: ClusterNetwork): NameScope {
         }
       const all = name.startsWith('tasks.') ? index.services.get(name.slice('tasks.'.length)) : undefined
       if (all)
-        return { addresses: all.flatMap((service) => [...backends(service), ...starting(service)]), shuffle: true }
+        return {
+          addresses: all.flatMap((service) => [...backends(service), ...startingAddresses(service)]),
+          shuffle: true,
+        }
       const tasks = index.tasks.get(name)
       return tasks && { addresses: tasks.flatMap(({ addresses }) => addresses), shuffle: true }
     },
     reverse: (address) => index.byAddress.get(address),
-    serving(port, protocol, name) {
+    lookupSrv(port, protocol, name) {
       const services = index.services.get(name)
       if (!services) return undefined
       const found = services.flatMap((service) => {
@@ -118,7 +121,7 @@ export function clusterScope(table: ClusterNetwork): NameScope {
 }
 
 function tasksOf(table: ClusterNetwork, serviceId: string): readonly NetworkEndpoint[] {
-  return reachable(
+  return preferReachable(
     [...(table.byService.get(serviceId) ?? [])].filter(({ serving }) => serving),
     table.lost,
   )

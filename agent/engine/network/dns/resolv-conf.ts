@@ -82,14 +82,15 @@ export function planResolvConf(
   resolverAddress: string,
 ): ResolvPlan {
   const isUnset = [settings.servers, settings.search, settings.options].every((list) => !list?.length)
-  if (network === 'host') return { text: isUnset ? host.text : formatResolvConf(adapted(host.text, settings)) }
-  if (network === 'names') return throughResolver(adapted(host.text, settings), settings, resolverAddress)
+  if (network === 'host')
+    return { text: isUnset ? host.text : formatResolvConf(applyUserSettings(host.text, settings)) }
+  if (network === 'names') return throughResolver(applyUserSettings(host.text, settings), settings, resolverAddress)
   const { nameservers } = parseResolvConf(host.text)
   const isStubAlone = nameservers.length === 1 && nameservers[0] === stubResolver
   const hasList = parseResolvConf(host.behindStub).nameservers.length > 0
   if (isStubAlone && !hasList && !settings.servers?.length) {
     // Containers cannot reach the stub, but the daemon can.
-    const conf = adapted(host.text, settings)
+    const conf = applyUserSettings(host.text, settings)
     return {
       text: formatResolvConf({ ...conf, nameservers: [resolverAddress] }),
       resolver: { upstreams: [{ address: stubResolver, fromHost: true }], ndotsSet: false },
@@ -101,7 +102,7 @@ export function planResolvConf(
 }
 
 /** The host's settings, replaced by the user's where given. `--dns-search .` means no search domain. */
-function adapted(hostText: string, settings: DnsSettings): ResolvConf {
+function applyUserSettings(hostText: string, settings: DnsSettings): ResolvConf {
   const host = parseResolvConf(hostText)
   return {
     nameservers: settings.servers?.length ? [...settings.servers] : host.nameservers,
@@ -115,7 +116,7 @@ function adapted(hostText: string, settings: DnsSettings): ResolvConf {
  * link-local IPv6 ones because they need an interface, and other IPv6 ones unless the container has IPv6.
  */
 function withoutResolver(hostText: string, settings: DnsSettings, ipv6: boolean): ResolvConf {
-  const conf = adapted(hostText, settings)
+  const conf = applyUserSettings(hostText, settings)
   if (settings.servers?.length) return conf
   const usable = conf.nameservers.filter(
     (server) => !isLoopback(server) && !server.includes('%') && (ipv6 || !server.includes(':')),

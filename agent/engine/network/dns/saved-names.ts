@@ -52,7 +52,7 @@ export function readSavedTables(folder: string): ClusterTables {
   const { rows = [], lost = [] } = readBootRecord<SavedTables>(tablesPath(folder)) ?? {}
   const tables = new ClusterTables()
   tables.apply('complete', rows)
-  tables.lose(new Set(lost))
+  tables.setLostNodes(new Set(lost))
   return tables
 }
 

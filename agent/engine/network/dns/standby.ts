@@ -97,7 +97,7 @@ export class DnsStandby {
 
   private saveNames(): void {
     const { folder, hostNetns } = this.given
-    const { listeners, ...names } = must(this.dns, 'names are saved after the beginning').served()
+    const { listeners, ...names } = must(this.dns, 'names are saved after the beginning').snapshot()
     const before = this.holder
     try {
       if (listeners.length === 0) {

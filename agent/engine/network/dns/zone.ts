@@ -31,9 +31,9 @@ export function resolve(zone: Zone, question: Question): Resolved {
     case 'AAAA':
       return addresses(zone, name, question)
     case 'PTR':
-      return reverse(zone, name, question)
+      return resolveReverse(zone, name, question)
     case 'SRV':
-      return serving(zone, name, question)
+      return resolveSrv(zone, name, question)
     default:
       // The name is ours, so no other server is asked for its missing record types.
       return find(zone, name) ? nothing : { kind: 'forward' }
@@ -47,7 +47,7 @@ function addresses(zone: Zone, name: string, { type, name: asked }: Question): R
   if (!found) return { kind: 'forward' }
   const family = type === 'AAAA' ? 6 : 4
   const list = found.addresses.filter((address) => isIP(address) === family)
-  const ordered = found.shuffle ? shuffled(list, zone.rng) : list
+  const ordered = found.shuffle ? shuffle(list, zone.rng) : list
   return {
     kind: 'answer',
     answers: ordered.map((data) => ({ type: family === 6 ? 'AAAA' : 'A', name: asked, ttl: ttlSeconds, data })),
@@ -55,7 +55,7 @@ function addresses(zone: Zone, name: string, { type, name: asked }: Question): R
   }
 }
 
-function reverse(zone: Zone, name: string, { name: asked }: Question): Resolved {
+function resolveReverse(zone: Zone, name: string, { name: asked }: Question): Resolved {
   const address = addressOfReverse(name)
   if (address === undefined) return { kind: 'forward' }
   for (const scope of zone.scopes) {
@@ -72,17 +72,17 @@ function reverse(zone: Zone, name: string, { name: asked }: Question): Resolved 
     : { kind: 'forward' }
 }
 
-function serving(zone: Zone, name: string, { name: asked }: Question): Resolved {
+function resolveSrv(zone: Zone, name: string, { name: asked }: Question): Resolved {
   const match = /^_([^.]+)\._(tcp|udp|sctp)\.(.+)$/.exec(name)
   if (!match) return find(zone, name) ? nothing : { kind: 'forward' }
   const [, port = '', protocol = '', service = ''] = match
   for (const scope of zone.scopes) {
     for (const candidate of candidates(service, scope)) {
-      const found = scope.serving(port, protocol, candidate)
+      const found = scope.lookupSrv(port, protocol, candidate)
       if (!found) continue
       return {
         kind: 'answer',
-        answers: shuffled(found, zone.rng).map(({ target, port: number }) => ({
+        answers: shuffle(found, zone.rng).map(({ target, port: number }) => ({
           type: 'SRV',
           name: asked,
           ttl: ttlSeconds,
@@ -127,7 +127,7 @@ export function addressOfReverse(name: string): string | undefined {
 }
 
 /** The shuffle of Fisher and Yates. */
-function shuffled<T>(list: readonly T[], rng: Rng): T[] {
+function shuffle<T>(list: readonly T[], rng: Rng): T[] {
   const out = [...list]
   for (let i = out.length - 1; i > 0; i--) {
     const j = rng.below(i + 1)

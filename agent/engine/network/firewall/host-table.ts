@@ -41,7 +41,7 @@ export class HostTable {
     this.forwards.clear()
     this.openings.clear()
     for (const network of networks) this.networks.set(network.bridge, network)
-    for (const forward of this.placed(forwards)) this.forwards.set(keyOf(forward), forward)
+    for (const forward of this.withArrivalAddresses(forwards)) this.forwards.set(keyOf(forward), forward)
     for (const opening of openings) this.openings.set(openingKey(opening), opening)
     this.reload()
   }
@@ -61,8 +61,8 @@ export class HostTable {
 
   /** Removes `removed` and adds `wanted` in one transaction. */
   updateForwards(wanted: readonly PortForward[], removed: readonly PortForward[]): void {
-    const added = this.placed(wanted)
-    const gone = this.placed(removed).filter((forward) => this.forwards.has(keyOf(forward)))
+    const added = this.withArrivalAddresses(wanted)
+    const gone = this.withArrivalAddresses(removed).filter((forward) => this.forwards.has(keyOf(forward)))
     if (added.length === 0 && gone.length === 0) return
     const commands = [removeForwards(this.name, gone), addForwards(this.name, added), this.directChanges(added, gone)]
       .filter((part) => part !== '')
@@ -74,7 +74,7 @@ export class HostTable {
   }
 
   /** The forwards with the addresses at which their packets arrive. */
-  private placed(forwards: readonly PortForward[]): readonly PortForward[] {
+  private withArrivalAddresses(forwards: readonly PortForward[]): readonly PortForward[] {
     if (!this.settings().anyAddress) return forwards
     return forwards.map((one) => (one.hostIp.includes(':') ? one : { ...one, hostIp: '0.0.0.0' }))
   }

@@ -97,7 +97,7 @@ export class OtherFirewalls implements Disposable {
   remove(): Promise<void> {
     this[Symbol.dispose]()
     return this.work.run(async () => {
-      for (const { program } of this.present())
+      for (const { program } of this.listActiveVariants())
         if ((await this.forwardRules(program)).some(isOurs)) await this.run(program, ['-D', 'FORWARD', ...rule])
       const present = await this.zoneDevices()
       for (const device of this.given.devices())
@@ -130,7 +130,7 @@ export class OtherFirewalls implements Disposable {
       this.nftChanged = false
       try {
         const passed = new Set(withNft ? [] : this.names.filter((name) => !name.endsWith('legacy')))
-        for (const variant of this.present(withNft))
+        for (const variant of this.listActiveVariants(withNft))
           if (await this.openIptables(variant.program)) passed.add(variant.program)
         if (withNft) {
           if (await this.openFirewalld()) passed.add('firewalld')
@@ -173,7 +173,7 @@ export class OtherFirewalls implements Disposable {
    * The variants that have rules in the kernel. Asking their programs about others could create tables.
    * Looking at nftables takes milliseconds, because its library reads all rules.
    */
-  private present(withNft = true): typeof variants {
+  private listActiveVariants(withNft = true): typeof variants {
     const { kernel, untouched } = this.given
     return variants
       .filter(({ program }) => !untouched.includes(program.startsWith('ip6') ? 6 : 4))

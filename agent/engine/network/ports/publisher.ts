@@ -211,7 +211,7 @@ export class Publisher {
       if (code === undefined) throw thrown
       const reason = bindReasons[code] ?? messageOf(thrown)
       throw internal(
-        `failed to bind host port for ${bracketed(hostIp)}:${wanted?.first ?? 0}:${targetOf(endpoint, hostIp)}:${containerPort}/${protocol}: ${reason}`,
+        `failed to bind host port for ${bracketIpv6(hostIp)}:${wanted?.first ?? 0}:${targetOf(endpoint, hostIp)}:${containerPort}/${protocol}: ${reason}`,
         thrown,
       )
     }
@@ -273,6 +273,6 @@ function hostAddresses(
   return [address]
 }
 
-const bracketed = (address: string): string => (address.includes(':') ? `[${address}]` : address)
+const bracketIpv6 = (address: string): string => (address.includes(':') ? `[${address}]` : address)
 const targetOf = (endpoint: Endpoint, hostIp: string): string =>
-  hostIp.includes(':') ? bracketed(endpoint.ipv6Address) : endpoint.ipv4Address
+  hostIp.includes(':') ? bracketIpv6(endpoint.ipv6Address) : endpoint.ipv4Address

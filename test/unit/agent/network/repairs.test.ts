@@ -12,15 +12,15 @@ describe('network parts that the kernel refuses', () => {
   let tried: string[]
   const part = (key: string, leads = false): Part => ({
     key,
-    leads,
+    balancesFlows: leads,
     trouble: `${key} fails`,
     network: key,
-    again: () => {
+    applyAll: () => {
       tried.push(key)
       if (refused.has(key)) throw new Error('no buffer space')
     },
   })
-  const attempt = (one: Part): Promise<void> => repairs.attempt(one, one.again)
+  const attempt = (one: Part): Promise<void> => repairs.attempt(one, one.applyAll)
 
   beforeEach(() => {
     clock = new ManualClock()
@@ -58,22 +58,22 @@ describe('network parts that the kernel refuses', () => {
   it('delay callers if they balance new flows, but only for a limited time', async () => {
     refused.add('back').add('ports')
     await attempt(part('back'))
-    await repairs.led()
+    await repairs.waitUntilBalanced()
     await attempt(part('ports', true))
     let led = false
-    void repairs.led().then(() => (led = true))
+    void repairs.waitUntilBalanced().then(() => (led = true))
     await clock.advance(4_900)
     assert.equal(led, false)
     await clock.advance(200)
     assert.equal(led, true)
     // The part still fails, but later callers do not wait for it.
-    await repairs.led()
+    await repairs.waitUntilBalanced()
     refused.clear()
     await clock.advance(60_000)
     refused.add('ports')
     await attempt(part('ports', true))
     led = false
-    void repairs.led().then(() => (led = true))
+    void repairs.waitUntilBalanced().then(() => (led = true))
     await settle()
     assert.equal(led, false)
     refused.clear()

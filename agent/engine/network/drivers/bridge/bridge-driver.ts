@@ -94,7 +94,7 @@ export class BridgeDriver implements NetworkDriver {
     await this.kernel.remover.remove([endpoint.hostLink])
   }
 
-  forgot(_network: StoredNetwork, endpoint: Endpoint): void {
+  cleanUpEndpoint(_network: StoredNetwork, endpoint: Endpoint): void {
     this.lingering.add(endpoint.hostLink)
   }
 

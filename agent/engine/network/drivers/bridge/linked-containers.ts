@@ -25,7 +25,7 @@ export class LinkedContainers {
    */
   private readonly proxied = new Map<string, Set<string>>()
   /** Bridges whose ports this host forwards packets between. */
-  private readonly led = new Set<string>()
+  private readonly proxyingBridges = new Set<string>()
 
   constructor(private readonly given: LinkedContainersGiven) {}
 
@@ -40,18 +40,18 @@ export class LinkedContainers {
   }
 
   /** Updates the kernel after a change of the network's endpoints. Throws the kernel's error. */
-  follow(network: StoredNetwork): void {
+  reconcile(network: StoredNetwork): void {
     if (!this.isApart(network)) return
     const { device } = this.given.driver.options(network)
     const openings = this.openingsOn(network)
-    if (openings.length > 0) this.lead(network, device)
+    if (openings.length > 0) this.enableProxyArp(network, device)
     if (network.enableIpv6)
       this.answerFor(
         device,
         new Set(openings.flatMap(({ source, target }) => [source, target]).filter((address) => address.includes(':'))),
       )
     this.given.table.setOpenings(device, openings)
-    if (openings.length === 0 && this.led.delete(device)) this.leadNoMore(device)
+    if (openings.length === 0 && this.proxyingBridges.delete(device)) this.disableProxyArp(device)
   }
 
   private openingsOn(network: StoredNetwork): LinkOpening[] {
@@ -59,9 +59,9 @@ export class LinkedContainers {
   }
 
   /** Makes the host forward packets between ports of the bridge, and answer for neighbours without a delay. */
-  private lead(network: StoredNetwork, device: string): void {
+  private enableProxyArp(network: StoredNetwork, device: string): void {
     const { kernel } = this.given
-    this.led.add(device)
+    this.proxyingBridges.add(device)
     kernel.run(() => {
       if (network.enableIpv4) {
         writeSysctl(`net/ipv4/neigh/${device}/proxy_delay`, '0')
@@ -75,7 +75,7 @@ export class LinkedContainers {
   }
 
   /** Without links, answer that a neighbour is unreachable, so that clients do not wait for it. */
-  private leadNoMore(device: string): void {
+  private disableProxyArp(device: string): void {
     this.given.kernel.run(() => {
       writeSysctlIfPresent(`net/ipv4/conf/${device}/proxy_arp_pvlan`, '0')
       writeSysctlIfPresent(`net/ipv6/conf/${device}/proxy_ndp`, '0')

@@ -66,7 +66,7 @@ export class ForwardingTable {
   /** Sets the map of all remote endpoints by MAC address. The caller may change the map and then call `touch`. */
   setRemotes(remotes: Map<string, Reachable>): void {
     for (const mac of this.remotes.keys()) if (!remotes.has(mac)) this.pending.add(mac)
-    for (const [mac, place] of remotes) if (!same(this.programmed.get(mac), place)) this.pending.add(mac)
+    for (const [mac, place] of remotes) if (!isSameEndpoint(this.programmed.get(mac), place)) this.pending.add(mac)
     this.remotes = remotes
     this.informed = true
   }
@@ -185,7 +185,7 @@ export class ForwardingTable {
 
 const none: ReadonlyMap<string, Neighbour> = new Map()
 
-function same(a: Reachable | undefined, b: Reachable): boolean {
+function isSameEndpoint(a: Reachable | undefined, b: Reachable): boolean {
   if (!a || a.addresses.join() !== b.addresses.join()) return false
   return 'node' in a.via ? 'node' in b.via && a.via.node === b.via.node : 'port' in b.via && a.via.port === b.via.port
 }

@@ -136,18 +136,18 @@ export class OverlayDriver implements NetworkDriver {
   }
 
   /** Resolves when all endpoints of the network can be reached from here. */
-  async joined(network: StoredNetwork): Promise<void> {
+  async waitUntilReachable(network: StoredNetwork): Promise<void> {
     await this.active.get(network.id)?.table.settle()
   }
 
   async leave(network: StoredNetwork, endpoint: Endpoint): Promise<void> {
     this.active.get(network.id)?.segment.unplug(endpoint.hostLink)
-    this.forgot(network, endpoint)
+    this.cleanUpEndpoint(network, endpoint)
   }
 
   /** The endpoint's namespace is gone. The network's devices are removed with its last endpoint. */
-  forgot(network: StoredNetwork, endpoint: Endpoint): void {
-    this.unplugged(network.id, endpoint.endpointId)
+  cleanUpEndpoint(network: StoredNetwork, endpoint: Endpoint): void {
+    this.deleteLocalEntry(network.id, endpoint.endpointId)
   }
 
   /** Adds a port for the host itself, under its own name. May be repeated, also with other addresses. */
@@ -171,7 +171,7 @@ export class OverlayDriver implements NetworkDriver {
     const active = this.active.get(networkId)
     if (!active) return
     active.segment.unplug(bridgeEnd)
-    this.unplugged(networkId, bridgeEnd)
+    this.deleteLocalEntry(networkId, bridgeEnd)
   }
 
   /** Sets the remote endpoints. Resolves when they can be reached. Rejects with the kernel's error. */
@@ -216,7 +216,7 @@ export class OverlayDriver implements NetworkDriver {
     this.active.clear()
   }
 
-  private unplugged(networkId: string, key: string): void {
+  private deleteLocalEntry(networkId: string, key: string): void {
     const active = this.active.get(networkId)
     if (active?.table.deleteLocal(key) && active.table.localCount === 0) this.takeDown(networkId)
   }

@@ -35,7 +35,7 @@ const routesMax = 1_000
 const deviceName = /^[^\s/:]{1,15}$/
 const interfacePrefix = /^[a-zA-Z][a-zA-Z0-9_.-]{0,11}$/
 
-const wrong = (plugin: string, what: string, value: unknown): Error =>
+const unusableAnswerError = (plugin: string, what: string, value: unknown): Error =>
   internal(`plugin ${plugin} answered with ${what} that cannot be used: ${JSON.stringify(value)?.slice(0, 200)}`)
 
 const fieldsOf = (value: unknown): Fields =>
@@ -50,14 +50,14 @@ export function readScope(plugin: string, { Scope: scope }: Fields): 'local' | '
 /** Undefined if it is missing or empty. */
 export function readAddress(plugin: string, what: string, value: unknown): AddressInSubnet | undefined {
   if (value === undefined || value === null || value === '') return undefined
-  if (typeof value !== 'string' || !isSubnet(value)) throw wrong(plugin, what, value)
+  if (typeof value !== 'string' || !isSubnet(value)) throw unusableAnswerError(plugin, what, value)
   const [address = '', length = ''] = value.split('/')
   return { family: familyOf(address) === 4 ? 4 : 6, address, prefixLength: Number(length) }
 }
 
 /** A subnet without host bits. */
 export function readPool(plugin: string, value: unknown): string {
-  if (typeof value !== 'string' || !isSubnet(value)) throw wrong(plugin, 'an address pool', value)
+  if (typeof value !== 'string' || !isSubnet(value)) throw unusableAnswerError(plugin, 'an address pool', value)
   return prefixText(parseSubnet(value))
 }
 
@@ -68,7 +68,7 @@ export function readInterface<T extends Readonly<Record<'Address' | 'AddressIPv6
   given: T,
 ): { ipv4?: AddressInSubnet; ipv6?: AddressInSubnet; mac?: string } {
   const own = fieldsOf(value)
-  const chosen = (name: keyof T & string): unknown => {
+  const readChoice = (name: keyof T & string): unknown => {
     const asked = given[name]
     const answer = own[name]
     if (asked === '' || answer === undefined || answer === null || answer === '') return asked === '' ? answer : ''
@@ -78,28 +78,29 @@ export function readInterface<T extends Readonly<Record<'Address' | 'AddressIPv6
       )
     return ''
   }
-  const ipv4 = readAddress(plugin, 'an address', chosen('Address'))
-  const ipv6 = readAddress(plugin, 'an address', chosen('AddressIPv6'))
-  if (ipv4 && ipv4.family !== 4) throw wrong(plugin, 'an IPv4 address', own['Address'])
-  if (ipv6 && ipv6.family !== 6) throw wrong(plugin, 'an IPv6 address', own['AddressIPv6'])
-  const mac = chosen('MacAddress')
-  if (mac && (typeof mac !== 'string' || !isMacAddress(mac))) throw wrong(plugin, 'a MAC address', mac)
+  const ipv4 = readAddress(plugin, 'an address', readChoice('Address'))
+  const ipv6 = readAddress(plugin, 'an address', readChoice('AddressIPv6'))
+  if (ipv4 && ipv4.family !== 4) throw unusableAnswerError(plugin, 'an IPv4 address', own['Address'])
+  if (ipv6 && ipv6.family !== 6) throw unusableAnswerError(plugin, 'an IPv6 address', own['AddressIPv6'])
+  const mac = readChoice('MacAddress')
+  if (mac && (typeof mac !== 'string' || !isMacAddress(mac))) throw unusableAnswerError(plugin, 'a MAC address', mac)
   return { ...(ipv4 && { ipv4 }), ...(ipv6 && { ipv6 }), ...(mac ? { mac: String(mac).toLowerCase() } : {}) }
 }
 
 export function readJoin(plugin: string, answer: Fields): JoinAnswer {
   const { SrcName: name, DstPrefix: prefix } = fieldsOf(answer['InterfaceName'])
-  if (name && (typeof name !== 'string' || !deviceName.test(name))) throw wrong(plugin, 'a device name', name)
+  if (name && (typeof name !== 'string' || !deviceName.test(name)))
+    throw unusableAnswerError(plugin, 'a device name', name)
   if (prefix && (typeof prefix !== 'string' || !interfacePrefix.test(prefix)))
-    throw wrong(plugin, 'an interface name', prefix)
+    throw unusableAnswerError(plugin, 'an interface name', prefix)
   const gateway = (field: string, family: Family): string => {
     const value = answer[field]
     if (value === undefined || value === null || value === '') return ''
-    if (typeof value !== 'string' || familyOf(value) !== family) throw wrong(plugin, 'a gateway', value)
+    if (typeof value !== 'string' || familyOf(value) !== family) throw unusableAnswerError(plugin, 'a gateway', value)
     return value
   }
   const routes = answer['StaticRoutes'] ?? []
-  if (!Array.isArray(routes) || routes.length > routesMax) throw wrong(plugin, 'routes', routes)
+  if (!Array.isArray(routes) || routes.length > routesMax) throw unusableAnswerError(plugin, 'routes', routes)
   return {
     ...(name ? { device: { name: String(name), prefix: prefix ? String(prefix) : 'eth' } } : {}),
     ipv4Gateway: gateway('Gateway', 4),
@@ -111,9 +112,10 @@ export function readJoin(plugin: string, answer: Fields): JoinAnswer {
 
 function readRoute(plugin: string, route: unknown): StaticRoute {
   const { Destination: destination, RouteType: type, NextHop: nextHop } = fieldsOf(route)
-  if (typeof destination !== 'string' || !isSubnet(destination)) throw wrong(plugin, 'a route', route)
+  if (typeof destination !== 'string' || !isSubnet(destination)) throw unusableAnswerError(plugin, 'a route', route)
   const prefix = parseSubnet(destination)
   if (type === connected) return { destination: prefixText(prefix) }
-  if (typeof nextHop !== 'string' || familyOf(nextHop) !== prefix.family) throw wrong(plugin, 'a route', route)
+  if (typeof nextHop !== 'string' || familyOf(nextHop) !== prefix.family)
+    throw unusableAnswerError(plugin, 'a route', route)
   return { destination: prefixText(prefix), gateway: nextHop }
 }

@@ -183,7 +183,7 @@ export class PluginDriver implements NetworkDriver {
   }
 
   /** With `bindings`, the endpoint has the container's default route, and publishes its ports. Otherwise no more. */
-  async lead(endpoint: Endpoint, bindings: readonly PortBinding[] | undefined): Promise<void> {
+  async setExternalConnectivity(endpoint: Endpoint, bindings: readonly PortBinding[] | undefined): Promise<void> {
     try {
       if (bindings === undefined) await this.call('RevokeExternalConnectivity', idsOf(endpoint))
       else {
@@ -199,7 +199,7 @@ export class PluginDriver implements NetworkDriver {
     }
   }
 
-  async leaving(endpoint: Endpoint): Promise<void> {
+  async beforeLeave(endpoint: Endpoint): Promise<void> {
     if (this.left.has(endpoint.endpointId)) return
     this.left.set(endpoint.endpointId, true)
     const answered =
@@ -230,14 +230,14 @@ export class PluginDriver implements NetworkDriver {
     endpoint: Endpoint,
     inSandbox: (act: (sandbox: OpenSandbox) => void) => void,
   ): Promise<void> {
-    await this.leaving(endpoint)
+    await this.beforeLeave(endpoint)
     inSandbox((sandbox) => this.release(endpoint, sandbox))
-    await this.forgot(network, endpoint)
+    await this.cleanUpEndpoint(network, endpoint)
   }
 
   /** Throws `unavailable` if the plugin does not answer. A refusal is logged. */
-  async forgot(_network: StoredNetwork, endpoint: Endpoint): Promise<void> {
-    await this.leaving(endpoint)
+  async cleanUpEndpoint(_network: StoredNetwork, endpoint: Endpoint): Promise<void> {
+    await this.beforeLeave(endpoint)
     const answers = this.left.get(endpoint.endpointId)
     this.left.delete(endpoint.endpointId)
     if (answers === false) throw unavailable(`plugin ${this.name} does not answer`)

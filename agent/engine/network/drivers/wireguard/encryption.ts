@@ -6,7 +6,7 @@ import type { NodeEncryption } from '#model/network-table.js'
 import type { Peer } from './device.js'
 import {
   choosePaths,
-  dependents,
+  findDependents,
   isUnderWay,
   nextStep,
   type EncryptedNode,
@@ -175,7 +175,7 @@ export class Encryption implements Disposable {
       this.nodes,
     )
     for (const line of refused) this.given.log.warn(line)
-    if (this.tunnels.length > 0) this.keepForAMoment(usable)
+    if (this.tunnels.length > 0) this.retainLeavingKeys(usable)
     this.nodes = usable
     if (this.tunnels.length > 0) await this.exclusively(() => this.reconcileTunnels())
   }
@@ -278,7 +278,7 @@ export class Encryption implements Disposable {
       if (this.informed) {
         const peers = this.peers()
         for (const tunnel of this.tunnels) await tunnel.add(peers)
-        await this.choose()
+        await this.updatePaths()
         const kept = [...peers, ...this.leavingPeers()]
         for (const tunnel of this.tunnels) await tunnel.keepOnly(kept)
       }
@@ -305,7 +305,7 @@ export class Encryption implements Disposable {
   }
 
   /** Keys that existing nodes no longer have. Those of removed nodes go at once. */
-  private keepForAMoment(next: readonly EncryptedNode[]): void {
+  private retainLeavingKeys(next: readonly EncryptedNode[]): void {
     const untilMs = this.given.clock.monotonicMs() + peerGraceMs
     const there = new Set(next.map(({ nodeId }) => nodeId))
     const used = new Set(next.flatMap(({ keys }) => keys.map(({ publicKey }) => publicKey)))
@@ -325,7 +325,7 @@ export class Encryption implements Disposable {
   }
 
   /** Chooses the paths again. Resolves when packets use them. */
-  private async choose(): Promise<void> {
+  private async updatePaths(): Promise<void> {
     const { tunnels } = this
     if (tunnels.length === 0) return
     const names = tunnels.map(({ key }) => key.publicKey)
@@ -403,7 +403,7 @@ export class Encryption implements Disposable {
     if (this.tunnels.length === 0 || this.tunnels.length < this.store.keys.length) return this.begin()
     if ([...this.leaving.values()].some(({ untilMs }) => untilMs <= this.given.clock.monotonicMs()))
       await this.reconcileTunnels()
-    else if (this.informed) await this.choose()
+    else if (this.informed) await this.updatePaths()
     const { step } = this.rotationStep()
     if (step === 'begin') await this.beginRotation()
     else if (step === 'withdraw') this.withdraw()
@@ -418,7 +418,8 @@ export class Encryption implements Disposable {
     const overlap = oldest !== undefined && newest !== undefined && oldest !== newest
     const independent =
       !overlap ||
-      dependents(oldest.key.publicKey, newest.key.publicKey, this.nodes, this.handshakes, clock.nowMs()).length === 0
+      findDependents(oldest.key.publicKey, newest.key.publicKey, this.nodes, this.handshakes, clock.nowMs()).length ===
+        0
     const announced = this.isAnnounced()
     if (overlap && announced && (independent || this.withdrawn)) this.settledAtMs ??= nowMs
     else this.settledAtMs = undefined
@@ -470,7 +471,7 @@ export class Encryption implements Disposable {
     if (!old || rest.length === 0) return
     this.tunnels = rest
     // Other nodes already use the new key. Move the remaining routes first.
-    await this.choose()
+    await this.updatePaths()
     old.close()
     await this.given.tunnels.remove(old.key.slot)
     await this.store.save(rest.map(({ key }) => key))

@@ -42,14 +42,14 @@ export function choosePaths(
     for (const { publicKey } of offered) {
       const tunnel =
         tunnels.findLast((one) => handshakes(one, publicKey) > 0) ??
-        kept(before.tunnels.get(publicKey), tunnels) ??
+        keepIfAmong(before.tunnels.get(publicKey), tunnels) ??
         tunnels[0]
       if (tunnel !== undefined) ways.set(publicKey, tunnel)
     }
     const names = offered.map(({ publicKey }) => publicKey)
     const key =
       names.findLast((one) => tunnels.some((tunnel) => handshakes(tunnel, one) > 0)) ??
-      kept(before.keys.get(nodeId), names) ??
+      keepIfAmong(before.keys.get(nodeId), names) ??
       names[0]
     if (key !== undefined && ways.has(key)) keys.set(nodeId, key)
   }
@@ -72,7 +72,7 @@ const sessionSeconds = 185
  * Nodes with a handshake on the old tunnel whose same key has none on the new one yet: without the old tunnel, packets
  * to that key would be lost.
  */
-export function dependents(
+export function findDependents(
   old: string,
   current: string,
   nodes: readonly EncryptedNode[],
@@ -132,6 +132,6 @@ export function nextStep(rotation: Rotation, { periodMs, graceMs }: RotationTime
   return { step: withdrawn ? 'finish' : 'withdraw' }
 }
 
-function kept(one: string | undefined, among: readonly string[]): string | undefined {
+function keepIfAmong(one: string | undefined, among: readonly string[]): string | undefined {
   return one !== undefined && among.includes(one) ? one : undefined
 }

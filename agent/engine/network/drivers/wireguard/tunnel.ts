@@ -181,7 +181,7 @@ export class Tunnel implements OpenTunnel {
 
   private static async make(key: StoredKey, name: string, mtu: number, given: TunnelGiven): Promise<Tunnel> {
     const { kernel, space } = given
-    if (madeByKernel(name, mtu, given)) {
+    if (tryCreateInKernel(name, mtu, given)) {
       const wireguard = space.netns.run(() => KernelWireguard.open())
       if (wireguard) return new Tunnel(key, name, new KernelDevice(wireguard, space.links, name), undefined)
     }
@@ -197,7 +197,7 @@ export class Tunnel implements OpenTunnel {
 }
 
 /** False if the kernel has no WireGuard. Created in the host's namespace, where its encrypted packets stay. */
-function madeByKernel(name: string, mtu: number, { kernel, space }: TunnelGiven): boolean {
+function tryCreateInKernel(name: string, mtu: number, { kernel, space }: TunnelGiven): boolean {
   try {
     kernel.links.apply(new LinkBatch().addLink({ name, mtu, netnsFd: space.netns.fd }, { kind: 'wireguard' }))
     return true

@@ -43,11 +43,11 @@ export class UapiConnection implements TunnelDevice {
   static open(path: string, clock: Clock): Promise<UapiConnection> {
     return new Promise((resolve, reject) => {
       const socket = connect(path)
-      const refused = (cause: Error): void =>
+      const onRefusal = (cause: Error): void =>
         reject(unavailable(`the WireGuard program does not answer at ${path}: ${messageOf(cause)}`, cause))
-      socket.once('error', refused)
+      socket.once('error', onRefusal)
       socket.once('connect', () => {
-        socket.off('error', refused)
+        socket.off('error', onRefusal)
         resolve(new UapiConnection(socket, clock))
       })
     })

@@ -67,7 +67,7 @@ export async function startUserspace(name: string, given: UserspaceGiven): Promi
   }
   child.kill('SIGKILL')
   throw unsupported(
-    `${program} does not work on this host: ${ended ? await complaint(program, name, given) : 'it does not answer'}`,
+    `${program} does not work on this host: ${ended ? await readStartError(program, name, given) : 'it does not answer'}`,
   )
 }
 
@@ -117,7 +117,7 @@ function spawn(program: string, name: string, { kernel }: UserspaceGiven, level:
 }
 
 /** The output of the program when it is started again. */
-async function complaint(program: string, name: string, given: UserspaceGiven): Promise<string> {
+async function readStartError(program: string, name: string, given: UserspaceGiven): Promise<string> {
   const child = spawn(program, name, given, 'error')
   const texts = ['', '']
   for (const [i, descriptor] of [1, 2].entries()) {

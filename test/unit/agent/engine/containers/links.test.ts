@@ -41,7 +41,7 @@ describe('links', () => {
         return undefined
       },
       reverse: () => undefined,
-      serving: () => undefined,
+      lookupSrv: () => undefined,
     }
     assert.equal(withLinks(scope, {}), scope)
     const linked = withLinks(scope, { DB: 'Postgres-1' })

@@ -71,7 +71,7 @@ describe('a cluster network with the name of an earlier one', () => {
       })
     }
     let left = false
-    void made.networks.nameLeft(later, signal).then(() => (left = true))
+    void made.networks.waitUntilNameIsFree(later, signal).then(() => (left = true))
     await settle()
     assert.ok(left)
     assert.deepEqual(made.removed, ['earlier'])
@@ -83,7 +83,7 @@ describe('a cluster network with the name of an earlier one', () => {
     made.removal = new Promise((resolve) => (done = resolve))
     const removing = made.networks.forgetCluster('earlier')
     let left = false
-    const waiting = made.networks.nameLeft(later, signal).then(() => (left = true))
+    const waiting = made.networks.waitUntilNameIsFree(later, signal).then(() => (left = true))
     await settle()
     assert.equal(left, false)
     done()
@@ -95,7 +95,7 @@ describe('a cluster network with the name of an earlier one', () => {
     const made = await fixture()
     made.endpoints = 1
     const ended = new AbortController()
-    const waiting = assert.rejects(made.networks.nameLeft(later, ended.signal), /waited long enough/)
+    const waiting = assert.rejects(made.networks.waitUntilNameIsFree(later, ended.signal), /waited long enough/)
     await settle()
     ended.abort(new Error('waited long enough'))
     await waiting

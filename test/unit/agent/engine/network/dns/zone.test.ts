@@ -164,14 +164,14 @@ describe('names on networks', () => {
         ? [...new Set(['web', 'tasks.web'].map((name) => clusterScope(back).lookup(name)?.addresses.join() ?? ''))]
         : []
     }
-    assert.deepEqual([...(far.lose(new Set(['n2'])).services.get('back') ?? [])], ['web'])
+    assert.deepEqual([...(far.setLostNodes(new Set(['n2'])).services.get('back') ?? [])], ['web'])
     assert.deepEqual(names(), ['10.0.1.3'])
-    assert.deepEqual(far.lose(new Set(['n2'])).services.size, 0)
-    far.lose(new Set(['n1', 'n2']))
+    assert.deepEqual(far.setLostNodes(new Set(['n2'])).services.size, 0)
+    far.setLostNodes(new Set(['n1', 'n2']))
     assert.deepEqual(names(), ['10.0.1.3,10.0.1.4'])
-    far.lose(new Set(['n1']))
+    far.setLostNodes(new Set(['n1']))
     assert.deepEqual(names(), ['10.0.1.4'])
-    far.lose(new Set())
+    far.setLostNodes(new Set())
     assert.deepEqual(names(), ['10.0.1.3,10.0.1.4'])
   })
 

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import {
   choosePaths,
-  dependents,
+  findDependents,
   isUnderWay,
   nextStep,
   type EncryptedNode,
@@ -74,14 +74,14 @@ describe('the handover between keys', () => {
         ['A-z', 1_000],
         ['A-w', 500],
       ]).get(`${tunnel}-${key}`) ?? 0
-    assert.deepEqual(dependents('A', 'B', nodes, handshakes, 1_010_000), ['n2'])
-    assert.deepEqual(dependents('A', 'B', nodes, handshakes, 2_000_000), [])
+    assert.deepEqual(findDependents('A', 'B', nodes, handshakes, 1_010_000), ['n2'])
+    assert.deepEqual(findDependents('A', 'B', nodes, handshakes, 2_000_000), [])
   })
 
   it('needs the old key until the new keys of two nodes have had a handshake with each other', () => {
     const both = [node('n1', 'x', 'y')]
-    assert.deepEqual(dependents('A', 'B', both, seen('A-x', 'A-y', 'B-x'), 1_010_000), ['n1'])
-    assert.deepEqual(dependents('A', 'B', both, seen('A-x', 'A-y', 'B-x', 'B-y'), 1_010_000), [])
+    assert.deepEqual(findDependents('A', 'B', both, seen('A-x', 'A-y', 'B-x'), 1_010_000), ['n1'])
+    assert.deepEqual(findDependents('A', 'B', both, seen('A-x', 'A-y', 'B-x', 'B-y'), 1_010_000), [])
   })
 
   it('creates a key, waits for all nodes, withdraws the old key, and removes it', () => {
