@@ -8,7 +8,7 @@ import { TimeSlice } from '#engine/kernel/time-slice.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { macOfIpv4 } from '#engine/network/endpoint.js'
 import { isEncrypted } from '#model/encrypted-option.js'
-import { entryAddressOf } from './ingress/node-address.js'
+import { linkLocalAddressOfNode } from './ingress/node-address.js'
 import { IngressRouter } from './ingress/ingress-router.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
@@ -104,13 +104,13 @@ export class ClusterNetworking implements Disposable {
       if (touched.peers) await this.attempt(this.encryptionPart, () => this.syncEncryptedNodes())
       for (const id of touched.networks) {
         const moves = touched.moves.filter(({ networkId }) => networkId === id)
-        await this.attempt(this.waysOf(id), () =>
+        await this.attempt(this.remotesPartOf(id), () =>
           touched.whole.has(id) ? this.syncRemotes(id) : this.moveRemotes(id, moves),
         )
       }
       if (touched.peers)
         for (const [id, { network }] of tables.networks)
-          if (network.spec.ingress && !touched.whole.has(id)) await this.attempt(this.waysOf(id))
+          if (network.spec.ingress && !touched.whole.has(id)) await this.attempt(this.remotesPartOf(id))
       await this.updateBalancing(touched)
       await this.forgetNetworks(touched)
       for (const id of touched.networks) this.wakeTableWaiters(id)
@@ -212,7 +212,7 @@ export class ClusterNetworking implements Disposable {
   }
 
   /** Updates the routes to remote endpoints of a network. */
-  private waysOf(id: string): Part {
+  private remotesPartOf(id: string): Part {
     const name = this.given.controller.tables.networks.get(id)?.network.spec.name ?? id
     return {
       key: `network ${id}`,
@@ -273,8 +273,8 @@ export class ClusterNetworking implements Disposable {
         if (nodeId !== own && address !== '')
           places.push({
             mac: macOfNode(address),
-            addresses: [...new Set([address, entryAddressOf(address)])],
-            via: { node: this.wayTo(table.network, nodeId, address) },
+            addresses: [...new Set([address, linkLocalAddressOfNode(address)])],
+            via: { node: this.tunnelEndpointOf(table.network, nodeId, address) },
           })
       }
     }
@@ -299,7 +299,7 @@ export class ClusterNetworking implements Disposable {
       {
         mac: macAddress ?? macOfIpv4(ipv4),
         addresses,
-        via: { node: network ? this.wayTo(network, nodeId, nodeAddress) : nodeAddress },
+        via: { node: network ? this.tunnelEndpointOf(network, nodeId, nodeAddress) : nodeAddress },
       },
     ]
   }
@@ -307,7 +307,7 @@ export class ClusterNetworking implements Disposable {
   /**
    * Where to send a network's packets for a node. Empty if they cannot be encrypted: they are never sent in the clear.
    */
-  private wayTo({ spec }: Network, nodeId: string, address: string): string {
+  private tunnelEndpointOf({ spec }: Network, nodeId: string, address: string): string {
     return isEncrypted(spec.driver.options) ? (this.given.controller.encryption.addressOf(nodeId) ?? '') : address
   }
 
@@ -336,7 +336,7 @@ export class ClusterNetworking implements Disposable {
 
   private async syncEncryptedRemotes(): Promise<void> {
     for (const [id, { network }] of this.given.controller.tables.networks)
-      if (isEncrypted(network.spec.driver.options)) await this.attempt(this.waysOf(id))
+      if (isEncrypted(network.spec.driver.options)) await this.attempt(this.remotesPartOf(id))
   }
 
   /** The rows of the nodes tell who is on encrypted networks. */

@@ -7,8 +7,8 @@ import { NftElements } from '#engine/kernel/nft-elements.js'
 import { anyAddress } from '#engine/kernel/address-bytes.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { macOfIpv4 } from '#engine/network/endpoint.js'
-import { entryAddressOf } from '#agent/network/ingress/node-address.js'
-import { entryTables } from '#agent/network/ingress/task-ruleset.js'
+import { linkLocalAddressOfNode } from '#agent/network/ingress/node-address.js'
+import { taskTables } from '#agent/network/ingress/task-ruleset.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import { ask } from '../e2e/network-support.js'
 import { eventually } from '../support/eventually.js'
@@ -85,7 +85,7 @@ describe('flows of the routing mesh by several nodes in the kernel', function ()
     ])
     await echo('they go on when a node comes')
     using elements = inNetns(task, () => new NftElements())
-    assert.equal(elements.tables().filter((name) => (entryTables as readonly string[]).includes(name)).length, 1)
+    assert.equal(elements.tables().filter((name) => (taskTables as readonly string[]).includes(name)).length, 1)
     assert.equal(await ask(mesh.outside, '10.77.0.1', 8080), 'web asked by 10.77.0.200')
   })
 
@@ -123,7 +123,7 @@ describe('flows of the routing mesh by several nodes in the kernel', function ()
       { mac: macOfIpv4('10.0.0.12'), addresses: ['10.0.0.12', 'fd00:1::12'], via: { node: '10.77.0.1' } },
       {
         mac: macOfNode('10.77.0.1'),
-        addresses: ['10.77.0.1', entryAddressOf('10.77.0.1')],
+        addresses: ['10.77.0.1', linkLocalAddressOfNode('10.77.0.1')],
         via: { node: '10.77.0.1' },
       },
     ])

@@ -5,7 +5,7 @@ import { Socket } from 'node:net'
 import { Links } from '#engine/kernel/link.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
-import { nearMark } from '#agent/network/ingress/ingress-ruleset.js'
+import { localRouteMark } from '#agent/network/ingress/ingress-ruleset.js'
 import { ingressDevice } from '#engine/network/firewall/ingress-marks.js'
 import { ask } from '../e2e/network-support.js'
 import { Mesh } from '../support/mesh.js'
@@ -37,7 +37,7 @@ describe('published ports on the node of the task', function () {
     using links = inNetns(mesh.nodes[1].hostNetns, () => Links.open())
     return links
       .routes()
-      .filter(({ table }) => table === nearMark)
+      .filter(({ table }) => table === localRouteMark)
       .map(({ destination }) => destination)
   }
   const askFrom = (source: string, address: string, port: number): Promise<string> =>

@@ -143,7 +143,7 @@ export class ContainerConnections {
     const { networks, endpoints, linked } = this.given
     const network = networks.resolve(networkRef)
     const endpoint = endpoints.find(containerId, network.id)
-    if (!endpoint || !linked.isApart(network)) return
+    if (!endpoint || !linked.isolatesContainers(network)) return
     const replaced = endpoints.replace({ ...endpoint, linkedTo: [...linkedTo] })
     await Promise.all([replaced, this.applyLinks(network.id)])
   }
@@ -236,7 +236,7 @@ export class ContainerConnections {
       containerId,
       network,
       settings,
-      apart: linked.isApart(network),
+      isolatesContainers: linked.isolatesContainers(network),
       addresses: given ?? addresses.allocate(network, settings),
       devices,
       hasMacs,

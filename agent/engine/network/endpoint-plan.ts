@@ -85,7 +85,7 @@ export interface EndpointPlan {
   network: StoredNetwork
   settings: EndpointSettings
   /** Whether the network isolates its containers, so that links matter. */
-  apart: boolean
+  isolatesContainers: boolean
   addresses: EndpointAddresses
   /** From the driver. An empty host name means that the endpoint has no devices. */
   devices: { containerPrefix: string; host: string }
@@ -136,7 +136,7 @@ export function planEndpoint(plan: EndpointPlan): Endpoint {
     driverOptions: { ...settings.driverOptions },
     hostLink: devices.host,
     ...(linkLocalAddresses.length > 0 && { linkLocalAddresses }),
-    ...(plan.apart && settings.linkedTo && { linkedTo: [...settings.linkedTo] }),
-    ...(plan.apart && settings.exposedPorts && { exposedPorts: [...settings.exposedPorts] }),
+    ...(plan.isolatesContainers && settings.linkedTo && { linkedTo: [...settings.linkedTo] }),
+    ...(plan.isolatesContainers && settings.exposedPorts && { exposedPorts: [...settings.exposedPorts] }),
   }
 }

@@ -8,7 +8,7 @@ import type { Family } from '#engine/network/types.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import { hostAddresses, macOfNode, type DataPath } from '#engine/network/drivers/overlay/data-path.js'
 import type { OverlayDriver } from '#engine/network/drivers/overlay/overlay-driver.js'
-import { entryAddressOf } from './node-address.js'
+import { linkLocalAddressOfNode } from './node-address.js'
 import { ingressDevice, ingressMark } from '#engine/network/firewall/ingress-marks.js'
 
 /** RT_TABLE_DEFAULT, which is used after the main table. */
@@ -41,8 +41,13 @@ export class IngressDevice {
   plug(network: StoredNetwork, dataPath: DataPath): Family[] {
     const { kernel } = this
     const address = dataPath.publicAddress ?? dataPath.address
-    const [mac, entry, ipv4] = [macOfNode(address), entryAddressOf(address), this.chooseIpv4(dataPath)]
-    this.driver.plugHost(network, { name: ingressDevice, mac, bridgeEnd, addresses: [...new Set([address, entry])] })
+    const [mac, linkLocal, ipv4] = [macOfNode(address), linkLocalAddressOfNode(address), this.chooseIpv4(dataPath)]
+    this.driver.plugHost(network, {
+      name: ingressDevice,
+      mac,
+      bridgeEnd,
+      addresses: [...new Set([address, linkLocal])],
+    })
     this.plugged = { networkId: network.id, mac, ipv4 }
     const device = kernel.links.find(ingressDevice)
     const index = device?.index ?? 0
@@ -56,9 +61,9 @@ export class IngressDevice {
     })
     const batch = new LinkBatch().setLink(index, { linkLocalIpv6: false })
     if (device?.mac !== mac) batch.setLink(index, { mac })
-    for (const old of this.addresses()) if (old.address !== ipv4 && old.address !== entry) batch.deleteAddress(old)
+    for (const old of this.addresses()) if (old.address !== ipv4 && old.address !== linkLocal) batch.deleteAddress(old)
     if (ipv4 !== undefined) batch.addAddress({ index, address: ipv4, prefixLength: 32 })
-    if (ipv6) batch.addAddress({ index, address: entry, prefixLength: 64 })
+    if (ipv6) batch.addAddress({ index, address: linkLocal, prefixLength: 64 })
     batch.setLink(index, { up: true })
     if (ipv6) batch.setRoute(loopbackAnswers(index))
     for (const { subnet } of network.ipam.config) {

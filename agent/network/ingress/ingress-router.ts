@@ -10,7 +10,7 @@ import type { SandboxWatcher } from '#engine/network/sandbox-watchers.js'
 import { gatewayEndpoint } from '#engine/network/endpoint.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
 import { backendsOf } from '../vip/backends.js'
-import { EntryRoutes } from './return-routes.js'
+import { ReturnRoutes } from './return-routes.js'
 import type { DatagramPort } from './return-routes.js'
 import { IngressCallers } from './ingress-callers.js'
 import { IngressDevice } from './ingress-device.js'
@@ -19,7 +19,7 @@ import type { MeshPort } from './ingress-ports.js'
 import { ingressTables } from './ingress-ruleset.js'
 import type { IngressPort } from './ingress-ruleset.js'
 import { IngressTable } from './ingress-table.js'
-import { NearRoutes } from './local-routes.js'
+import { LocalRoutes } from './local-routes.js'
 import { StaleFlows } from '../vip/stale-flows.js'
 
 /** How often to check that the host still has the address of its device on the ingress network. */
@@ -33,8 +33,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   /** The current contents of the rules. */
   private readonly ports = new Map<string, IngressPort>()
   private readonly held: IngressPorts
-  private readonly tasks: EntryRoutes
-  private readonly near: NearRoutes
+  private readonly returnRoutes: ReturnRoutes
+  private readonly localRoutes: LocalRoutes
   private readonly stale: StaleFlows<'host'>
   private readonly callers: IngressCallers
   private readonly device: IngressDevice
@@ -54,14 +54,14 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     this.device = new IngressDevice(kernel, networks.overlayDriver)
     this.callers = new IngressCallers((id) => networks.get(id))
     this.table = new IngressTable(kernel)
-    this.near = new NearRoutes(kernel, given.log)
+    this.localRoutes = new LocalRoutes(kernel, given.log)
     this.stale = new StaleFlows({
       open: () => kernel.run(() => new TrackedFlows()),
       target: ({ destinationPort }) => `${destinationPort}`,
       log: given.log,
     })
     for (const name of ingressTables) controller.firewall.guard.add(name, () => this.restore())
-    this.tasks = new EntryRoutes({
+    this.returnRoutes = new ReturnRoutes({
       nodes: () => [...tables.peers.values()].map(({ address }) => address).filter((one) => one !== ''),
       datagramPorts: (address) => this.datagramPorts(address),
       log: given.log,
@@ -71,27 +71,29 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   changed(containerId: string, path: string, endpoints: readonly Endpoint[]): void {
     const ingress = endpoints.find(({ networkId }) => this.controller.networks.get(networkId)?.ingress)
     const gateway = gatewayEndpoint(endpoints, 4)
-    const near = gateway && this.controller.networks.get(gateway.networkId)?.driver === 'bridge' ? gateway : undefined
-    if (ingress) this.tasks.set(containerId, path, ingress, endpoints, near)
-    else this.tasks.delete(containerId)
-    if (ingress && near && ingress.ipv4Address !== '') this.near.set(containerId, ingress.ipv4Address, near)
-    else this.near.delete(containerId)
+    const localEndpoint =
+      gateway && this.controller.networks.get(gateway.networkId)?.driver === 'bridge' ? gateway : undefined
+    if (ingress) this.returnRoutes.set(containerId, path, ingress, endpoints, localEndpoint)
+    else this.returnRoutes.delete(containerId)
+    if (ingress && localEndpoint && ingress.ipv4Address !== '')
+      this.localRoutes.set(containerId, ingress.ipv4Address, localEndpoint)
+    else this.localRoutes.delete(containerId)
     // Prepare answers first: they need their route as soon as a flow arrives.
-    if (this.loaded) this.near.reconcile()
+    if (this.loaded) this.localRoutes.reconcile()
     this.callers.set(containerId, endpoints)
     this.syncCallers()
   }
 
   removed(containerId: string): void {
-    this.tasks.delete(containerId)
-    if (this.near.delete(containerId) && this.loaded) this.near.reconcile()
+    this.returnRoutes.delete(containerId)
+    if (this.localRoutes.delete(containerId) && this.loaded) this.localRoutes.reconcile()
     this.callers.delete(containerId)
     this.syncCallers()
   }
 
   /** Applies the tables to ports and entries. Rejects with the kernel's error. */
   update(touched: Touched): Promise<void> {
-    if (touched.peers) this.tasks.update()
+    if (touched.peers) this.returnRoutes.update()
     return this.reconcileIf(
       (table) =>
         touched.networks.has(table.network.id) || touched.services.has(table.network.id) || this.held.incomplete,
@@ -100,7 +102,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
 
   /** Applies everything, after a failure. Rejects with the kernel's error. */
   applyAll(): Promise<void> {
-    this.tasks.update()
+    this.returnRoutes.update()
     return this.reconcileIf(() => true)
   }
 
@@ -142,14 +144,14 @@ export class IngressRouter implements SandboxWatcher, Disposable {
         if (this.loaded) this.takeDown()
       } else if (!this.loaded || concerns(table)) {
         await this.reconcilePorts(table)
-        this.tasks.updatePorts()
+        this.returnRoutes.updatePorts()
       }
     })
   }
 
   private takeDown(): void {
     this.table.remove()
-    this.near.end()
+    this.localRoutes.end()
     this.held.end()
     this.device.unplug()
     this.loaded = false
@@ -186,7 +188,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
       this.table.change(gone, come)
     }
     this.loaded = true
-    if (fresh) this.near.reconcile()
+    if (fresh) this.localRoutes.reconcile()
     this.forgetFlows(wanted)
     this.ports.clear()
     for (const [key, port] of wanted) this.ports.set(key, port)

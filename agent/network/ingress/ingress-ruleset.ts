@@ -28,8 +28,8 @@ export interface IngressPort {
  * The bit that marks packets that may reach a task of this host through the task's own bridge: those that came to a
  * port from outside. For packets from a container, the bridge would send answers past this host.
  */
-export const nearMark = 0x0400_0000
-const nearText = '0x04000000'
+export const localRouteMark = 0x0400_0000
+const localRouteMarkText = '0x04000000'
 
 /** The table's two names. A new table is complete before the old one is removed. */
 export const ingressTables = ['skep-ingress', 'skep-ingress2'] as const
@@ -168,7 +168,7 @@ ${markChains}
     type filter hook prerouting priority -94; policy accept;
     meta mark and ${ingressMarkText} != ${ingressMarkText} return
     meta iifkind "bridge" return
-    ip protocol tcp meta mark set meta mark or ${nearText}
+    ip protocol tcp meta mark set meta mark or ${localRouteMarkText}
   }
   chain output {
     type nat hook output priority -95; policy accept;

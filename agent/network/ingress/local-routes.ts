@@ -3,15 +3,15 @@ import { LinkBatch } from '#engine/kernel/link.js'
 import { writeSysctl } from '#engine/kernel/sysctl.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
-import { nearMark } from './ingress-ruleset.js'
+import { localRouteMark } from './ingress-ruleset.js'
 import { ingressMark } from '#engine/network/firewall/ingress-marks.js'
 
 /** Before the rule that routes into the ingress network. Packets without a route here continue there. */
 const rule = {
   family: 4,
-  mark: ingressMark | nearMark,
-  mask: ingressMark | nearMark,
-  table: nearMark,
+  mark: ingressMark | localRouteMark,
+  mask: ingressMark | localRouteMark,
+  table: localRouteMark,
   priority: 89,
 } as const
 
@@ -31,7 +31,7 @@ interface Task {
  * A shorter route from this host to its own tasks: through the bridge of the task's default route instead of the
  * ingress network's devices. There is one route for each task's address on the ingress network. Packets stay unchanged.
  */
-export class NearRoutes {
+export class LocalRoutes {
   private readonly tasks = new Map<string, Task>()
   /** The kernel's routes by address. Undefined before they were read. */
   private present: Map<string, Place | undefined> | undefined
@@ -100,7 +100,7 @@ export class NearRoutes {
     return new Map(
       this.kernel.links
         .routes()
-        .filter(({ table }) => table === nearMark)
+        .filter(({ table }) => table === localRouteMark)
         .map(({ destination }) => [destination.replace(/\/32$/, ''), undefined]),
     )
   }
@@ -120,7 +120,7 @@ function routeTo(address: string, place: Place | undefined) {
   return {
     family: 4,
     destination: `${address}/32`,
-    table: nearMark,
+    table: localRouteMark,
     ...(place && { gateway: place.via, index: place.index }),
   } as const
 }

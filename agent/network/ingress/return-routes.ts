@@ -10,8 +10,8 @@ import { gatewayEndpoint } from '#engine/network/endpoint.js'
 import type { Endpoint } from '#engine/network/endpoint.js'
 import { macOfNode, markOfNode, zoneOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Protocol } from '#engine/network/types.js'
-import { entryAddressOf } from './node-address.js'
-import { entryTables, fullEntryTable, nearEntry } from './task-ruleset.js'
+import { linkLocalAddressOfNode } from './node-address.js'
+import { taskTables, fullTaskTable, localMark } from './task-ruleset.js'
 import type { TaskIngress } from './task-ruleset.js'
 import { keepHalfClosedConnections } from '#engine/network/firewall/half-closed.js'
 
@@ -38,7 +38,7 @@ interface Task {
   outside: string[]
   own: TaskIngress['own']
   /** Its endpoint on a bridge of this host, which has its default route. */
-  near: Endpoint | undefined
+  localEndpoint: Endpoint | undefined
   /** The nodes that it has routes for, by address. */
   routed: Set<string>
   /** The families in which datagrams have no other route. */
@@ -56,10 +56,10 @@ type FamilyPort = DatagramPort & { family: Family }
  * Return routes from tasks on the ingress network: answers leave through the node that the request came through. Each
  * node has a mark, a rule and a routing table for each family, with numbers that follow from its address.
  */
-export class EntryRoutes {
+export class ReturnRoutes {
   private readonly tasks = new Map<string, Task>()
   /** Whether the kernel can keep flows of different nodes apart. */
-  private apart = true
+  private hasConntrackZones = true
 
   constructor(
     private readonly given: {
@@ -77,13 +77,15 @@ export class EntryRoutes {
     path: string,
     ingress: Endpoint,
     endpoints: readonly Endpoint[],
-    near: Endpoint | undefined,
+    localEndpoint: Endpoint | undefined,
   ): void {
     const outside = [gatewayEndpoint(endpoints, 4)?.ipv4Address, gatewayEndpoint(endpoints, 6)?.ipv6Address].filter(
       (one) => one !== undefined,
     )
     const before = this.tasks.get(containerId)
-    const same = before?.ingress.endpointId === ingress.endpointId && before.near?.endpointId === near?.endpointId
+    const same =
+      before?.ingress.endpointId === ingress.endpointId &&
+      before.localEndpoint?.endpointId === localEndpoint?.endpointId
     const own = endpoints.flatMap(({ ipv4Address, ipv4PrefixLength }) =>
       ipv4Address === '' ? [] : [{ address: ipv4Address, prefixLength: ipv4PrefixLength }],
     )
@@ -95,7 +97,7 @@ export class EntryRoutes {
       ingress,
       outside,
       own,
-      near,
+      localEndpoint,
       routed: kept,
       closed: before?.closed ?? [],
       ports: before?.ports ?? new Map<string, FamilyPort>(),
@@ -142,8 +144,9 @@ export class EntryRoutes {
     const device = ingress.interfaceName
     const index = links.find(device)?.index
     if (index === undefined) return
-    const nearIndex = task.near && links.find(task.near.interfaceName)?.index
-    const near = task.near && nearIndex !== undefined ? { ...task.near, index: nearIndex } : undefined
+    const localIndex = task.localEndpoint && links.find(task.localEndpoint.interfaceName)?.index
+    const localEndpoint =
+      task.localEndpoint && localIndex !== undefined ? { ...task.localEndpoint, index: localIndex } : undefined
     const ipv6 = links.addresses().some((one) => one.index === index && one.address === ingress.ipv6Address)
     netns.run(() => {
       // Answers of a connection use the mark of its first packet.
@@ -151,53 +154,53 @@ export class EntryRoutes {
       writeSysctl('net/ipv4/fwmark_reflect', '1')
       if (ipv6) writeSysctlIfPresent('net/ipv6/fwmark_reflect', '1')
       // Clients come in by this device from addresses that are routed elsewhere.
-      for (const name of [device, ...(near ? [near.interfaceName] : [])]) {
+      for (const name of [device, ...(localEndpoint ? [localEndpoint.interfaceName] : [])]) {
         writeSysctl(`net/ipv4/conf/${name}/rp_filter`, '2')
         // If the task has no default route, there is one to clients by the mark.
         writeSysctl(`net/ipv4/conf/${name}/src_valid_mark`, '1')
       }
     })
-    if (near)
+    if (localEndpoint)
       links.apply(
-        new LinkBatch().addRule(nearRule).setRoute({
+        new LinkBatch().addRule(localRule).setRoute({
           family: 4,
           destination: '0.0.0.0/0',
-          gateway: near.ipv4Gateway,
-          index: near.index,
-          table: nearEntry,
+          gateway: localEndpoint.ipv4Gateway,
+          index: localEndpoint.index,
+          table: localMark,
           onLink: true,
         }),
       )
     const wanted = new Set(nodes)
     // Use one batch for each node: the kernel's answers to all of them might not fit its buffer.
-    for (const node of wanted) if (!routed.has(node)) links.apply(addWay(new LinkBatch(), node, index, ipv6))
-    for (const node of routed) if (!wanted.has(node)) links.apply(deleteWay(new LinkBatch(), node, index, ipv6))
+    for (const node of wanted) if (!routed.has(node)) links.apply(addReturnRoute(new LinkBatch(), node, index, ipv6))
+    for (const node of routed) if (!wanted.has(node)) links.apply(deleteReturnRoute(new LinkBatch(), node, index, ipv6))
     task.routed = wanted
     const addresses = [ingress.ipv4Address, ...(ipv6 ? [ingress.ipv6Address] : [])].filter((one) => one !== '')
     task.closed = ([4, 6] as const).filter(
       (family) => (family === 4 || ipv6) && !outside.some((one) => one.includes(':') === (family === 6)),
     )
     this.syncDatagramRules(task, links, index)
-    const entries = nodes.map((node) => ({ mac: macOfNode(node), mark: markOfNode(node), zone: zoneOfNode(node) }))
+    const ingressNodes = nodes.map((node) => ({ mac: macOfNode(node), mark: markOfNode(node), zone: zoneOfNode(node) }))
     this.syncRules(task, netns, {
       device,
       addresses,
       outside,
       own,
-      entries,
-      ...(near && { near: near.interfaceName }),
+      nodes: ingressNodes,
+      ...(localEndpoint && { localDevice: localEndpoint.interfaceName }),
     })
   }
 
   /** Existing flows continue: there is a table at every moment, and an equal one is not replaced. */
-  private syncRules(task: Task, netns: Netns, rules: Omit<TaskIngress, 'apart'>): void {
+  private syncRules(task: Task, netns: Netns, rules: Omit<TaskIngress, 'hasConntrackZones'>): void {
     const text = JSON.stringify(rules)
     if (task.rules === text) return
     task.rules = undefined
     using nft = netns.run(() => Nft.open())
     using elements = netns.run(() => new NftElements())
     const present = elements.tables()
-    const table = entryTables.find((name) => !present.includes(name)) ?? entryTables[0]
+    const table = taskTables.find((name) => !present.includes(name)) ?? taskTables[0]
     try {
       this.load(nft, table, rules)
     } catch {
@@ -205,18 +208,18 @@ export class EntryRoutes {
       this.load(nft, table, { ...rules, withoutStandIns: true })
     }
     netns.run(keepHalfClosedConnections)
-    const outdated = entryTables.filter((name) => name !== table && present.includes(name))
+    const outdated = taskTables.filter((name) => name !== table && present.includes(name))
     if (outdated.length > 0) nft.run(outdated.map((name) => `delete table inet ${name}`).join('\n'))
     task.rules = text
   }
 
-  private load(nft: Nft, table: string, rules: Omit<TaskIngress, 'apart'>): void {
+  private load(nft: Nft, table: string, rules: Omit<TaskIngress, 'hasConntrackZones'>): void {
     try {
-      nft.run(fullEntryTable(table, { ...rules, apart: this.apart }))
+      nft.run(fullTaskTable(table, { ...rules, hasConntrackZones: this.hasConntrackZones }))
     } catch (err) {
-      if (!this.apart) throw err
-      nft.run(fullEntryTable(table, { ...rules, apart: false }))
-      this.apart = false
+      if (!this.hasConntrackZones) throw err
+      nft.run(fullTaskTable(table, { ...rules, hasConntrackZones: false }))
+      this.hasConntrackZones = false
       this.given.log.info(
         'this kernel has no zones of connection tracking: a client that uses one port for connections to several nodes may wait for answers',
         { err },
@@ -250,7 +253,7 @@ export class EntryRoutes {
   }
 }
 
-const nearRule: Rule = { family: 4, mark: nearEntry, mask: anyMark, table: nearEntry, priority: rulePriority }
+const localRule: Rule = { family: 4, mark: localMark, mask: anyMark, table: localMark, priority: rulePriority }
 const datagramRule = ({ family, protocol, port }: FamilyPort): Rule => ({
   family,
   mark: 0,
@@ -260,17 +263,17 @@ const datagramRule = ({ family, protocol, port }: FamilyPort): Rule => ({
   from: { protocol, port },
 })
 
-function addWay(batch: LinkBatch, node: string, index: number, ipv6: boolean): LinkBatch {
-  for (const { rule, route } of waysTo(node, index, ipv6)) batch.addRule(rule).setRoute(route)
+function addReturnRoute(batch: LinkBatch, node: string, index: number, ipv6: boolean): LinkBatch {
+  for (const { rule, route } of returnRoutesTo(node, index, ipv6)) batch.addRule(rule).setRoute(route)
   return batch
 }
 
-function deleteWay(batch: LinkBatch, node: string, index: number, ipv6: boolean): LinkBatch {
-  for (const { rule, route } of waysTo(node, index, ipv6)) batch.deleteRule(rule).deleteRoute(route)
+function deleteReturnRoute(batch: LinkBatch, node: string, index: number, ipv6: boolean): LinkBatch {
+  for (const { rule, route } of returnRoutesTo(node, index, ipv6)) batch.deleteRule(rule).deleteRoute(route)
   return batch
 }
 
-function waysTo(node: string, index: number, ipv6: boolean): { rule: Rule; route: Route }[] {
+function returnRoutesTo(node: string, index: number, ipv6: boolean): { rule: Rule; route: Route }[] {
   const table = markOfNode(node)
   return ([4, 6] as const)
     .filter((family) => family === 4 || ipv6)
@@ -283,7 +286,7 @@ function waysTo(node: string, index: number, ipv6: boolean): { rule: Rule; route
         onLink: true,
         destination: family === 4 ? '0.0.0.0/0' : '::/0',
         // With an IPv6 data path, nodes have no IPv4 address that all others know. Packets need only the MAC address.
-        gateway: family === 4 && !node.includes(':') ? node : entryAddressOf(node),
+        gateway: family === 4 && !node.includes(':') ? node : linkLocalAddressOfNode(node),
       },
     }))
 }

@@ -3,7 +3,7 @@ import { addressText, lastAddress, parseSubnet, prefixText } from '#model/subnet
 /** The text of the nftables table in a task's namespace, for the ingress network. */
 
 /** A node that flows come in through. */
-export interface Entry {
+export interface IngressNode {
   mac: string
   mark: number
   /** The zone of connection tracking. */
@@ -20,32 +20,32 @@ export interface TaskIngress {
   own: readonly { address: string; prefixLength: number }[]
   /** Leaves out the rules that rewrite clients' addresses. */
   withoutStandIns?: boolean
-  entries: readonly Entry[]
+  nodes: readonly IngressNode[]
   /** The device by which its own host sends flows to the first of the addresses. */
-  near?: string
+  localDevice?: string
   /** Whether to keep flows from different nodes apart. Not every kernel can. */
-  apart: boolean
+  hasConntrackZones: boolean
 }
 
 /**
  * Stands for "through the own host's bridge": the mark of such flows in the task's namespace, and their routing table.
  */
-export const nearEntry = 0x0400_0000
+export const localMark = 0x0400_0000
 /** The connection tracking zone of those flows. */
-const nearZone = 1
+const localZone = 1
 
 /** The table's two names. A new table is complete before the old one is removed, so that rules always exist. */
-export const entryTables = ['skep-entry', 'skep-entry2'] as const
+export const taskTables = ['skep-entry', 'skep-entry2'] as const
 
 /** Replaces the table of this name. Marks of existing flows stay. */
-export function fullEntryTable(
+export function fullTaskTable(
   table: string,
-  { device, addresses, outside, own, entries, near, apart, withoutStandIns }: TaskIngress,
+  { device, addresses, outside, own, nodes, localDevice, hasConntrackZones, withoutStandIns }: TaskIngress,
 ): string {
   const elements =
-    entries.length === 0
+    nodes.length === 0
       ? ''
-      : `elements = { ${entries.map(({ mac, mark }) => `${mac} : 0x${mark.toString(16)}`).join(', ')} };`
+      : `elements = { ${nodes.map(({ mac, mark }) => `${mac} : 0x${mark.toString(16)}`).join(', ')} };`
   // The kernel chooses the source address of a datagram's answer by the default route, before the answer has its mark.
   // Send datagrams to the task at that address, so that answers belong to the same flow.
   const handed = addresses.flatMap((address) => {
@@ -72,12 +72,12 @@ export function fullEntryTable(
 ${handed.join('\n')}
   }`
   // Add these for all networks of the task, because the client's address may be in one of them.
-  const fromHost = `iifname "${near ?? ''}" ip daddr ${here ?? ''}`
+  const fromHost = `iifname "${localDevice ?? ''}" ip daddr ${here ?? ''}`
   const handedOver =
-    near === undefined || here === undefined
+    localDevice === undefined || here === undefined
       ? ''
       : `
-    ${fromHost} ct state new ct mark set 0x${nearEntry.toString(16)}
+    ${fromHost} ct state new ct mark set 0x${localMark.toString(16)}
     ${fromHost} meta mark set ct mark`
   return `table inet ${table}
 delete table inet ${table}
@@ -93,8 +93,8 @@ table inet ${table} {
     ct mark != 0 meta mark set ct mark
   }
   ${datagrams}
-  ${here === undefined || withoutStandIns ? '' : standIns(near === undefined ? [device] : [device, near], here, own)}
-  ${apart ? zones(device, entries, near === undefined || here === undefined ? undefined : fromHost) : ''}
+  ${here === undefined || withoutStandIns ? '' : standIns(localDevice === undefined ? [device] : [device, localDevice], here, own)}
+  ${hasConntrackZones ? zones(device, nodes, localDevice === undefined || here === undefined ? undefined : fromHost) : ''}
 }`
 }
 
@@ -135,13 +135,13 @@ function standIns(devices: readonly string[], here: string, own: TaskIngress['ow
  * second would be refused or get the first one's answers. So each node's incoming flows have their own connection
  * tracking zone, and outgoing flows share one, which makes the kernel give the second another source port.
  */
-function zones(device: string, entries: readonly Entry[], fromHost: string | undefined): string {
+function zones(device: string, nodes: readonly IngressNode[], fromHost: string | undefined): string {
   const elements =
-    entries.length === 0 ? '' : `elements = { ${entries.map(({ mac, zone }) => `${mac} : ${zone}`).join(', ')} };`
+    nodes.length === 0 ? '' : `elements = { ${nodes.map(({ mac, zone }) => `${mac} : ${zone}`).join(', ')} };`
   return `map zones { typeof ether saddr : ct zone; ${elements} }
   chain zone {
     type filter hook prerouting priority raw; policy accept;
-    iifname "${device}" ct original zone set ether saddr map @zones${fromHost === undefined ? '' : `\n    ${fromHost} ct original zone set ${nearZone}`}
+    iifname "${device}" ct original zone set ether saddr map @zones${fromHost === undefined ? '' : `\n    ${fromHost} ct original zone set ${localZone}`}
   }
   chain unique {
     type nat hook input priority 100; policy accept; comment "to have the source ports looked at"

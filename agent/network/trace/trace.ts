@@ -233,8 +233,8 @@ function backendsOf(
     a.taskName < b.taskName ? -1 : 1,
   )
   const serving = endpoints.filter((one) => one.serving)
-  const near = service.preferLocal ? serving.filter(({ nodeId }) => nodeId === own) : []
-  const chosen = new Set<NetworkEndpoint>(near.length > 0 ? near : preferReachable(serving, table.lost))
+  const onOwnNode = service.preferLocal ? serving.filter(({ nodeId }) => nodeId === own) : []
+  const chosen = new Set<NetworkEndpoint>(onOwnNode.length > 0 ? onOwnNode : preferReachable(serving, table.lost))
   return endpoints.map((endpoint) => {
     const local = endpoint.nodeId === own
     return {

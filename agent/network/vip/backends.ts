@@ -23,6 +23,6 @@ export function backendsOf(
     const address = addresses.find((one) => familyOf(one) === family)
     return address === undefined ? [] : [{ nodeId, address }]
   })
-  const near = having.filter(({ nodeId }) => nodeId === preferredNode)
-  return (near.length > 0 ? near : preferReachable(having, lost)).map(({ address }) => address).sort()
+  const onOwnNode = having.filter(({ nodeId }) => nodeId === preferredNode)
+  return (onOwnNode.length > 0 ? onOwnNode : preferReachable(having, lost)).map(({ address }) => address).sort()
 }

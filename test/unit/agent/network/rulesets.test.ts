@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { backendsOf } from '#agent/network/vip/backends.js'
-import { entryAddressOf } from '#agent/network/ingress/node-address.js'
-import { fullEntryTable } from '#agent/network/ingress/task-ruleset.js'
+import { linkLocalAddressOfNode } from '#agent/network/ingress/node-address.js'
+import { fullTaskTable } from '#agent/network/ingress/task-ruleset.js'
 import { addIngressSize, changeIngressPorts, emptyIngressTable } from '#agent/network/ingress/ingress-ruleset.js'
 import { addSize, changeVips } from '#agent/network/vip/vip-ruleset.js'
 import { macOfNode, markOfNode, zoneOfNode } from '#engine/network/drivers/overlay/data-path.js'
@@ -98,14 +98,14 @@ describe('load balancing rules', () => {
     assert.equal(macOfNode('192.0.2.1'), '06:42:c0:00:02:01')
     assert.equal(markOfNode('192.0.2.1'), 0xc0000201)
     assert(markOfNode('fd00::1') >= 256)
-    assert.equal(entryAddressOf('192.0.2.1'), 'fe80::642:c000:201')
-    const table = fullEntryTable('t', {
+    assert.equal(linkLocalAddressOfNode('192.0.2.1'), 'fe80::642:c000:201')
+    const table = fullTaskTable('t', {
       device: 'eth1',
       addresses: ['10.0.0.3', 'fd00::3'],
       outside: ['172.18.0.2'],
       own: [],
-      entries: [{ mac: '06:42:c0:00:02:01', mark: 0xc0000201, zone: 17 }],
-      apart: true,
+      nodes: [{ mac: '06:42:c0:00:02:01', mark: 0xc0000201, zone: 17 }],
+      hasConntrackZones: true,
     })
     assert.match(table, /elements = \{ 06:42:c0:00:02:01 : 0xc0000201 \}/)
     assert.match(table, /elements = \{ 06:42:c0:00:02:01 : 17 \}/)
@@ -113,24 +113,24 @@ describe('load balancing rules', () => {
     assert.doesNotMatch(table, /fd00::3/)
     assert.doesNotMatch(table, /0x4000000/)
     assert.doesNotMatch(
-      fullEntryTable('t', {
+      fullTaskTable('t', {
         device: 'eth1',
         addresses: ['10.0.0.3'],
         outside: [],
         own: [],
-        entries: [],
-        apart: false,
+        nodes: [],
+        hasConntrackZones: false,
       }),
       /dnat|elements|zone/,
     )
-    const near = fullEntryTable('t', {
+    const near = fullTaskTable('t', {
       device: 'eth1',
       addresses: ['fd00::3', '10.0.0.3'],
       outside: [],
       own: [],
-      entries: [],
-      near: 'eth2',
-      apart: true,
+      nodes: [],
+      localDevice: 'eth2',
+      hasConntrackZones: true,
     })
     assert.match(near, /iifname "eth2" ip daddr 10\.0\.0\.3 ct state new ct mark set 0x4000000\n/)
     assert.match(near, /iifname "eth2" ip daddr 10\.0\.0\.3 ct original zone set 1\n/)

@@ -30,18 +30,18 @@ export class LinkedContainers {
   constructor(private readonly given: LinkedContainersGiven) {}
 
   /** Whether the network isolates its containers. */
-  isApart(network: StoredNetwork): boolean {
+  isolatesContainers(network: StoredNetwork): boolean {
     return network.driver === this.given.driver.name && !this.given.driver.options(network).icc
   }
 
   /** The links that should be open on these networks. */
   openings(networks: readonly StoredNetwork[]): LinkOpening[] {
-    return networks.filter((network) => this.isApart(network)).flatMap((network) => this.openingsOn(network))
+    return networks.filter((network) => this.isolatesContainers(network)).flatMap((network) => this.openingsOn(network))
   }
 
   /** Updates the kernel after a change of the network's endpoints. Throws the kernel's error. */
   reconcile(network: StoredNetwork): void {
-    if (!this.isApart(network)) return
+    if (!this.isolatesContainers(network)) return
     const { device } = this.given.driver.options(network)
     const openings = this.openingsOn(network)
     if (openings.length > 0) this.enableProxyArp(network, device)

@@ -37,23 +37,23 @@ export function choosePaths(
   before: Paths,
 ): Paths {
   const keys = new Map<string, string>()
-  const ways = new Map<string, string>()
+  const tunnelByKey = new Map<string, string>()
   for (const { nodeId, keys: offered } of nodes) {
     for (const { publicKey } of offered) {
       const tunnel =
         tunnels.findLast((one) => handshakes(one, publicKey) > 0) ??
         keepIfAmong(before.tunnels.get(publicKey), tunnels) ??
         tunnels[0]
-      if (tunnel !== undefined) ways.set(publicKey, tunnel)
+      if (tunnel !== undefined) tunnelByKey.set(publicKey, tunnel)
     }
     const names = offered.map(({ publicKey }) => publicKey)
     const key =
       names.findLast((one) => tunnels.some((tunnel) => handshakes(tunnel, one) > 0)) ??
       keepIfAmong(before.keys.get(nodeId), names) ??
       names[0]
-    if (key !== undefined && ways.has(key)) keys.set(nodeId, key)
+    if (key !== undefined && tunnelByKey.has(key)) keys.set(nodeId, key)
   }
-  return { keys, tunnels: ways }
+  return { keys, tunnels: tunnelByKey }
 }
 
 /** Whether some path is not the newest yet. */
