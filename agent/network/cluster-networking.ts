@@ -262,16 +262,16 @@ export class ClusterNetworking implements Disposable {
     if (!table || isPluginDriver(table.network.spec.driver.name)) return
     const own = controller.dataPath?.nodeId
     const slice = new TimeSlice()
-    const places: Reachable[] = []
+    const remotes: Reachable[] = []
     for (const endpoint of table.endpoints.values()) {
-      places.push(...this.placeOf(endpoint))
+      remotes.push(...this.remotesOf(endpoint))
       const pause = slice.pause()
       if (pause) await pause
     }
     if (table.network.spec.ingress) {
       for (const { nodeId, address } of tables.peers.values()) {
         if (nodeId !== own && address !== '')
-          places.push({
+          remotes.push({
             mac: macOfNode(address),
             addresses: [...new Set([address, linkLocalAddressOfNode(address)])],
             via: { node: this.tunnelEndpointOf(table.network, nodeId, address) },
@@ -279,19 +279,19 @@ export class ClusterNetworking implements Disposable {
       }
     }
     await slice.pause()
-    await controller.networks.overlayDriver.setRemotes(networkId, places)
+    await controller.networks.overlayDriver.setRemotes(networkId, remotes)
   }
 
   /** Only a few endpoints changed: skip the others. */
   private async moveRemotes(networkId: string, moves: Touched['moves']): Promise<void> {
     if (isPluginDriver(this.given.controller.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
-    const gone = moves.flatMap(({ before }) => (before ? this.placeOf(before) : []))
-    const come = moves.flatMap(({ after }) => (after ? this.placeOf(after) : []))
+    const gone = moves.flatMap(({ before }) => (before ? this.remotesOf(before) : []))
+    const come = moves.flatMap(({ after }) => (after ? this.remotesOf(after) : []))
     await this.given.controller.networks.overlayDriver.changeRemotes(networkId, gone, come)
   }
 
   /** How to reach an endpoint on another node. */
-  private placeOf({ networkId, nodeId, nodeAddress, addresses, macAddress }: NetworkEndpoint): Reachable[] {
+  private remotesOf({ networkId, nodeId, nodeAddress, addresses, macAddress }: NetworkEndpoint): Reachable[] {
     const ipv4 = addresses.find((address) => !address.includes(':'))
     if (nodeId === this.given.controller.dataPath?.nodeId || ipv4 === undefined) return []
     const network = this.given.controller.tables.networks.get(networkId)?.network

@@ -66,7 +66,7 @@ export function addIngressSize(table: string, backends: number): string {
 }
 
 /** An element, and its target as text to compare. */
-interface Placed {
+interface SetElement {
   set: string
   element: NftElement
   value: string
@@ -89,15 +89,15 @@ export function backendsByFamily({ backends }: IngressPort): { family: 4 | 6; ba
     .filter((one) => one.backends.length > 0)
 }
 
-function elementsOf(ports: readonly IngressPort[]): Map<string, Placed> {
-  const placed = new Map<string, Placed>()
+function elementsOf(ports: readonly IngressPort[]): Map<string, SetElement> {
+  const byKey = new Map<string, SetElement>()
   for (const port of ports) {
     // Parts of a concatenation are padded to 4 bytes.
     const key = [protocolNumbers[port.protocol], 0, 0, 0, port.port >> 8, port.port & 0xff, 0, 0]
     const name = `${port.protocol}/${port.port}`
     for (const { family, backends } of backendsByFamily(port)) {
       const goto = chainOf(family, backends.length)
-      placed.set(`ports${family} ${name}`, {
+      byKey.set(`ports${family} ${name}`, {
         set: `ports${family}`,
         element: { key: Uint8Array.from(key), value: { goto } },
         value: goto,
@@ -105,7 +105,7 @@ function elementsOf(ports: readonly IngressPort[]): Map<string, Placed> {
       backends.forEach(({ address, port: target }, i) => {
         const value = Uint8Array.from([...parseAddress(address), target >> 8, target & 0xff, 0, 0])
         const element = { key: Uint8Array.from([...key, ...nativeU32(ingressMark + i)]), value }
-        placed.set(`backends${family} ${name} ${i}`, {
+        byKey.set(`backends${family} ${name} ${i}`, {
           set: `backends${family}`,
           element,
           value: `${address} ${target}`,
@@ -113,14 +113,14 @@ function elementsOf(ports: readonly IngressPort[]): Map<string, Placed> {
       })
     }
   }
-  return placed
+  return byKey
 }
 
 function changes(
   action: ElementChange['action'],
   table: string,
-  these: ReadonlyMap<string, Placed>,
-  others: ReadonlyMap<string, Placed>,
+  these: ReadonlyMap<string, SetElement>,
+  others: ReadonlyMap<string, SetElement>,
 ): ElementChange[] {
   const lists = new Map<string, NftElement[]>()
   for (const [key, { set, element, value }] of these) {

@@ -15,7 +15,7 @@ const rule = {
   priority: 89,
 } as const
 
-interface Place {
+interface NextHop {
   via: string
   index: number
 }
@@ -24,7 +24,7 @@ interface Task {
   address: string
   gateway: Endpoint
   /** Read from the kernel once, because a task's bridge does not change. */
-  place: Place | undefined
+  nextHop: NextHop | undefined
 }
 
 /**
@@ -34,7 +34,7 @@ interface Task {
 export class LocalRoutes {
   private readonly tasks = new Map<string, Task>()
   /** The kernel's routes by address. Undefined before they were read. */
-  private present: Map<string, Place | undefined> | undefined
+  private present: Map<string, NextHop | undefined> | undefined
 
   constructor(
     private readonly kernel: HostKernel,
@@ -43,7 +43,7 @@ export class LocalRoutes {
 
   /** `address` is the task's on the ingress network, `gateway` its endpoint on a bridge of this host. */
   set(containerId: string, address: string, gateway: Endpoint): void {
-    this.tasks.set(containerId, { address, gateway, place: undefined })
+    this.tasks.set(containerId, { address, gateway, nextHop: undefined })
   }
 
   /** False if there was none. */
@@ -58,9 +58,9 @@ export class LocalRoutes {
     try {
       const present = (this.present ??= this.begin())
       const wanted = new Map(
-        [...this.tasks.values()].flatMap((task): [string, Place][] => {
-          task.place ??= this.placeOf(task.gateway)
-          return task.place ? [[task.address, task.place]] : []
+        [...this.tasks.values()].flatMap((task): [string, NextHop][] => {
+          task.nextHop ??= this.nextHopOf(task.gateway)
+          return task.nextHop ? [[task.address, task.nextHop]] : []
         }),
       )
       for (const [address, before] of present) {
@@ -68,13 +68,13 @@ export class LocalRoutes {
         this.kernel.links.apply(new LinkBatch().deleteRoute(routeTo(address, before)))
         present.delete(address)
       }
-      for (const [address, place] of wanted) {
+      for (const [address, nextHop] of wanted) {
         const before = present.get(address)
-        if (before?.via === place.via && before.index === place.index) continue
+        if (before?.via === nextHop.via && before.index === nextHop.index) continue
         // Answers come in by the bridge, from an address that this host routes to another device.
-        this.letAnswersIn(place.index)
-        this.kernel.links.apply(new LinkBatch().setRoute(routeTo(address, place)))
-        present.set(address, place)
+        this.letAnswersIn(nextHop.index)
+        this.kernel.links.apply(new LinkBatch().setRoute(routeTo(address, nextHop)))
+        present.set(address, nextHop)
       }
     } catch (err) {
       this.present = undefined
@@ -90,7 +90,7 @@ export class LocalRoutes {
     this.present = undefined
   }
 
-  private begin(): Map<string, Place | undefined> {
+  private begin(): Map<string, NextHop | undefined> {
     this.kernel.links.apply(new LinkBatch().addRule(rule))
     // Those of an earlier daemon are set again, or removed.
     return this.readRoutes()
@@ -105,7 +105,7 @@ export class LocalRoutes {
     )
   }
 
-  private placeOf({ hostLink, ipv4Address }: Endpoint): Place | undefined {
+  private nextHopOf({ hostLink, ipv4Address }: Endpoint): NextHop | undefined {
     const index = this.kernel.links.find(hostLink)?.master
     return index === undefined ? undefined : { via: ipv4Address, index }
   }
@@ -116,11 +116,11 @@ export class LocalRoutes {
   }
 }
 
-function routeTo(address: string, place: Place | undefined) {
+function routeTo(address: string, nextHop: NextHop | undefined) {
   return {
     family: 4,
     destination: `${address}/32`,
     table: localRouteMark,
-    ...(place && { gateway: place.via, index: place.index }),
+    ...(nextHop && { gateway: nextHop.via, index: nextHop.index }),
   } as const
 }

@@ -80,7 +80,7 @@ interface Asked {
 }
 
 interface Peer {
-  place: NetworkPeer
+  node: NetworkPeer
   reach: PeerReach
   /** The period of the last probe. */
   period: number
@@ -213,18 +213,18 @@ export class DataPathProbe implements Disposable {
 
   /** Updates the nodes from the managers' list. */
   private syncPeers(): void {
-    const present = new Map([...this.given.peers()].map((place) => [place.nodeId as string, place]))
+    const present = new Map([...this.given.peers()].map((node) => [node.nodeId as string, node]))
     for (const [id, peer] of this.peers) if (!isAskable(present.get(id), this.given.nodeId)) this.forget(id, peer)
-    for (const [id, place] of present) {
-      if (!isAskable(place, this.given.nodeId)) continue
+    for (const [id, node] of present) {
+      if (!isAskable(node, this.given.nodeId)) continue
       const peer = this.peers.get(id)
-      if (peer) peer.place = place
-      else this.peers.set(id, { place, reach: new PeerReach(), period: 0, asked: undefined })
+      if (peer) peer.node = node
+      else this.peers.set(id, { node, reach: new PeerReach(), period: 0, asked: undefined })
     }
   }
 
   private ask(peer: Peer): void {
-    const { nodeId, address, probePort = 0 } = peer.place
+    const { nodeId, address, probePort = 0 } = peer.node
     const bytes = createProbeNumber(this.given.rng)
     const number = bytes.toString('hex')
     peer.period = this.periods
@@ -240,7 +240,7 @@ export class DataPathProbe implements Disposable {
    * reached. This is done only for nodes that answered there, because the address could otherwise be another host's.
    */
   private askAlone(peer: Peer, asked: Asked, bytes: Buffer): void {
-    const { address, probePort = 0, nodeId } = peer.place
+    const { address, probePort = 0, nodeId } = peer.node
     const socket = (asked.socket = createSocket(socketType(this.given)))
     socket.on('message', (answered, from) => this.onMessage(answered, from))
     socket.on('error', (thrown) => {
@@ -263,7 +263,7 @@ export class DataPathProbe implements Disposable {
     if (peer.asked?.number !== number) return
     this.settle(peer)
     const before = peer.reach.silentSinceMs
-    if (!peer.reach.hasAnswered) this.given.log.debug('a node answers on the data path', { node: peer.place.nodeId })
+    if (!peer.reach.hasAnswered) this.given.log.debug('a node answers on the data path', { node: peer.node.nodeId })
     peer.reach.recordAnswer(this.given.clock.monotonicMs())
     if (before !== undefined) this.report()
     this.schedule()
@@ -297,7 +297,7 @@ export class DataPathProbe implements Disposable {
   /** A node that sends a probe can be reached again: if it was lost, probe it at once. */
   private onProbeFrom(address: string): void {
     for (const peer of this.peers.values()) {
-      if (peer.asked || peer.reach.silentSinceMs === undefined || peer.place.address !== address) continue
+      if (peer.asked || peer.reach.silentSinceMs === undefined || peer.node.address !== address) continue
       this.ask(peer)
       this.schedule()
     }
@@ -363,8 +363,8 @@ function createProbeNumber(rng: Rng): Buffer {
   return bytes
 }
 
-function isAskable(place: NetworkPeer | undefined, ownId: string): boolean {
-  return place !== undefined && place.nodeId !== ownId && place.address !== '' && place.probePort !== undefined
+function isAskable(node: NetworkPeer | undefined, ownId: string): boolean {
+  return node !== undefined && node.nodeId !== ownId && node.address !== '' && node.probePort !== undefined
 }
 
 function openAt({ address, onHost }: DataPathProbeGiven, port: number): number {

@@ -10,15 +10,15 @@ const udp = 17
  * keep the old backend. The kernel scans all flows of the machine each time, so requests that arrive during a scan are
  * combined, one namespace after another.
  */
-export class StaleFlows<Place> {
+export class StaleFlows<Namespace> {
   /** The backends that flows may keep, by the flows' original target. */
-  private readonly waiting = new Map<Place, Map<string, ReadonlySet<string>>>()
+  private readonly waiting = new Map<Namespace, Map<string, ReadonlySet<string>>>()
   private work: Promise<void> | undefined
 
   constructor(
     private readonly given: {
       /** The flows of a namespace. ENOENT if it is gone. */
-      open: (place: Place) => TrackedFlows
+      open: (namespace: Namespace) => TrackedFlows
       /** The original target of a flow. */
       target: (original: FlowTuple) => string
       log: Logger
@@ -26,11 +26,11 @@ export class StaleFlows<Place> {
   ) {}
 
   /** Flows to these targets stay only if they lead to one of these addresses. Other flows stay. */
-  forget(place: Place, left: ReadonlyMap<string, ReadonlySet<string>>): void {
+  forget(namespace: Namespace, left: ReadonlyMap<string, ReadonlySet<string>>): void {
     if (left.size === 0) return
-    const all = this.waiting.get(place) ?? new Map<string, ReadonlySet<string>>()
+    const all = this.waiting.get(namespace) ?? new Map<string, ReadonlySet<string>>()
     for (const [target, backends] of left) all.set(target, backends)
-    this.waiting.set(place, all)
+    this.waiting.set(namespace, all)
     this.begin()
   }
 
@@ -43,11 +43,11 @@ export class StaleFlows<Place> {
 
   private async forgetAll(): Promise<void> {
     const { open, target, log } = this.given
-    for (const [place, left] of this.waiting) {
-      this.waiting.delete(place)
+    for (const [namespace, left] of this.waiting) {
+      this.waiting.delete(namespace)
       try {
         await forgetIn(
-          open(place),
+          open(namespace),
           ({ original, reply }) => original.protocol === udp && left.get(target(original))?.has(reply.source) === false,
         )
       } catch (err) {

@@ -210,15 +210,15 @@ export class VipBalancer implements SandboxWatcher, Disposable {
       if (elements >= elementsPerPiece) break
       client.pending.delete(key)
       for (const family of families) {
-        const place = `${key}/${family}`
-        const before = loaded.get(place)
+        const vipKey = `${key}/${family}`
+        const before = loaded.get(vipKey)
         const vip = keepPositions(this.wantedVip(client, service, family), before)
         if (before?.address === vip?.address && before?.backends.join() === vip?.backends.join()) continue
         if (before) gone.push(before)
         if (vip) come.push(vip)
         if (vip && before?.address === vip.address && before.backends.some((one) => !vip.backends.includes(one)))
           shrunk.push(vip)
-        changes.push(() => void (vip ? loaded.set(place, vip) : loaded.delete(place)))
+        changes.push(() => void (vip ? loaded.set(vipKey, vip) : loaded.delete(vipKey)))
         elements += (before?.backends.length ?? 0) + (vip?.backends.length ?? 0) + 2
       }
     }

@@ -48,7 +48,7 @@ export function changeVips(table: string, before: readonly VirtualIp[], after: r
   return [...changes('delete', table, old, fresh), ...changes('add', table, fresh, old)]
 }
 
-interface Placed {
+interface SetElement {
   set: `${'vips' | 'backends' | 'unserved'}${'' | '6'}`
   element: NftElement
   /** The element's target, to compare. */
@@ -56,32 +56,32 @@ interface Placed {
 }
 
 /** The elements of virtual IPs, by set and key. */
-function elements(vips: readonly VirtualIp[]): Map<string, Placed> {
-  const placed = new Map<string, Placed>()
+function elements(vips: readonly VirtualIp[]): Map<string, SetElement> {
+  const byKey = new Map<string, SetElement>()
   for (const { address, backends } of vips) {
     const key = parseAddress(address)
     const family = key.length === 16 ? '6' : ''
     if (backends.length === 0) {
-      placed.set(`unserved ${address}`, { set: `unserved${family}`, element: { key }, value: '' })
+      byKey.set(`unserved ${address}`, { set: `unserved${family}`, element: { key }, value: '' })
       continue
     }
     const goto = `n${backends.length}`
-    placed.set(`vips ${address}`, { set: `vips${family}`, element: { key, value: { goto } }, value: goto })
+    byKey.set(`vips ${address}`, { set: `vips${family}`, element: { key, value: { goto } }, value: goto })
     backends.forEach((backend, i) => {
       const element = { key: Uint8Array.from([...key, ...nativeU32(i)]), value: parseAddress(backend) }
-      placed.set(`backends ${address} ${i}`, { set: `backends${family}`, element, value: backend })
+      byKey.set(`backends ${address} ${i}`, { set: `backends${family}`, element, value: backend })
     })
   }
-  return placed
+  return byKey
 }
 
 function changes(
   action: ElementChange['action'],
   table: string,
-  these: ReadonlyMap<string, Placed>,
-  others: ReadonlyMap<string, Placed>,
+  these: ReadonlyMap<string, SetElement>,
+  others: ReadonlyMap<string, SetElement>,
 ): ElementChange[] {
-  const lists: Record<Placed['set'], NftElement[]> = {
+  const lists: Record<SetElement['set'], NftElement[]> = {
     vips: [],
     vips6: [],
     backends: [],

@@ -59,7 +59,7 @@ export interface HostResolvConf {
 }
 
 /** The facts about a container's networks that matter here. */
-export interface ContainerPlace {
+export interface ContainerNetworking {
   /** `names` if a network provides container names, `bridge` for only the default network or none. */
   network: 'host' | 'names' | 'bridge'
   ipv6: boolean
@@ -78,7 +78,7 @@ export interface ResolvPlan {
 export function planResolvConf(
   host: HostResolvConf,
   settings: DnsSettings,
-  { network, ipv6 }: ContainerPlace,
+  { network, ipv6 }: ContainerNetworking,
   resolverAddress: string,
 ): ResolvPlan {
   const isUnset = [settings.servers, settings.search, settings.options].every((list) => !list?.length)

@@ -46,27 +46,28 @@ export class ForwardingTable {
   }
 
   /** Adds an endpoint on this host, which works when this returns. Throws the kernel's error. */
-  setLocal(key: string, place: Reachable): void {
-    if (this.locals.get(key)?.mac !== place.mac) this.deleteLocal(key)
-    this.locals.set(key, place)
-    this.localByMac.set(place.mac, place)
-    this.syncEntries([place.mac])
+  setLocal(key: string, endpoint: Reachable): void {
+    if (this.locals.get(key)?.mac !== endpoint.mac) this.deleteLocal(key)
+    this.locals.set(key, endpoint)
+    this.localByMac.set(endpoint.mac, endpoint)
+    this.syncEntries([endpoint.mac])
   }
 
   /** False if the key is unknown. */
   deleteLocal(key: string): boolean {
-    const place = this.locals.get(key)
-    if (!place) return false
+    const endpoint = this.locals.get(key)
+    if (!endpoint) return false
     this.locals.delete(key)
-    if (this.localByMac.get(place.mac) === place) this.localByMac.delete(place.mac)
-    this.syncEntries([place.mac])
+    if (this.localByMac.get(endpoint.mac) === endpoint) this.localByMac.delete(endpoint.mac)
+    this.syncEntries([endpoint.mac])
     return true
   }
 
   /** Sets the map of all remote endpoints by MAC address. The caller may change the map and then call `touch`. */
   setRemotes(remotes: Map<string, Reachable>): void {
     for (const mac of this.remotes.keys()) if (!remotes.has(mac)) this.pending.add(mac)
-    for (const [mac, place] of remotes) if (!isSameEndpoint(this.programmed.get(mac), place)) this.pending.add(mac)
+    for (const [mac, endpoint] of remotes)
+      if (!isSameEndpoint(this.programmed.get(mac), endpoint)) this.pending.add(mac)
     this.remotes = remotes
     this.informed = true
   }
@@ -135,10 +136,10 @@ export class ForwardingTable {
     const known = new Map<string, Neighbour | undefined>()
     for (const mac of macs) {
       // A task that moved here is on this host, even if the managers' last message is older.
-      const place = this.localByMac.get(mac) ?? this.remotes.get(mac)
+      const endpoint = this.localByMac.get(mac) ?? this.remotes.get(mac)
       const before = this.programmed.get(mac)
       const gone = before ? wantedEntries([before], this.devices) : none
-      const come = place ? wantedEntries([place], this.devices) : none
+      const come = endpoint ? wantedEntries([endpoint], this.devices) : none
       for (const key of [...gone.keys(), ...come.keys()]) if (!known.has(key)) known.set(key, this.present.get(key))
       change(batch, this.present, gone, come, this.stale)
     }
@@ -153,8 +154,8 @@ export class ForwardingTable {
       throw thrown
     }
     for (const mac of macs) {
-      const place = this.localByMac.get(mac) ?? this.remotes.get(mac)
-      if (place) this.programmed.set(mac, place)
+      const endpoint = this.localByMac.get(mac) ?? this.remotes.get(mac)
+      if (endpoint) this.programmed.set(mac, endpoint)
       else this.programmed.delete(mac)
     }
   }

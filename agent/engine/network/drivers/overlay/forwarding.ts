@@ -22,10 +22,13 @@ export interface ForwardingDevices {
  * The VXLAN device answers ARP and neighbour discovery for every address, including this host's, so no request leaves
  * it. The bridge always knows where each MAC address is.
  */
-export function wantedEntries(places: Iterable<Reachable>, { vxlan, ipv6 }: ForwardingDevices): Map<string, Neighbour> {
+export function wantedEntries(
+  endpoints: Iterable<Reachable>,
+  { vxlan, ipv6 }: ForwardingDevices,
+): Map<string, Neighbour> {
   const entries = new Map<string, Neighbour>()
   const add = (entry: Neighbour): void => void entries.set(entryKey(entry), entry)
-  for (const { mac, addresses, via } of places) {
+  for (const { mac, addresses, via } of endpoints) {
     if ('node' in via && via.node === '') continue
     for (const address of addresses) if (ipv6 || !address.includes(':')) add({ index: vxlan, address, mac })
     add({ index: 'port' in via ? via.port : vxlan, mac, bridge: 'master' })

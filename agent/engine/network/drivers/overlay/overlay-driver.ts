@@ -126,12 +126,12 @@ export class OverlayDriver implements NetworkDriver {
       const fitting = this.fittingMtu(network)
       if (fitting < segment.mtu) limitSegmentSize(sandbox, endpoint.interfaceName, fitting)
     }
-    const place: Reachable = {
+    const reachable: Reachable = {
       mac: endpoint.macAddress,
       addresses: addresses.map(([address]) => address).filter((one) => one !== ''),
       via: { port },
     }
-    active.table.setLocal(endpoint.endpointId, place)
+    active.table.setLocal(endpoint.endpointId, reachable)
     this.settle(network.id, active)
   }
 
@@ -175,8 +175,8 @@ export class OverlayDriver implements NetworkDriver {
   }
 
   /** Sets the remote endpoints. Resolves when they can be reached. Rejects with the kernel's error. */
-  async setRemotes(networkId: string, places: readonly Reachable[]): Promise<void> {
-    const remotes = new Map(places.map((place) => [place.mac, place]))
+  async setRemotes(networkId: string, endpoints: readonly Reachable[]): Promise<void> {
+    const remotes = new Map(endpoints.map((reachable) => [reachable.mac, reachable]))
     this.remotes.set(networkId, remotes)
     const active = this.active.get(networkId)
     active?.table.setRemotes(remotes)
@@ -188,7 +188,7 @@ export class OverlayDriver implements NetworkDriver {
     const remotes = this.remotes.get(networkId)
     if (!remotes) return this.setRemotes(networkId, come)
     for (const { mac } of gone) remotes.delete(mac)
-    for (const place of come) remotes.set(place.mac, place)
+    for (const reachable of come) remotes.set(reachable.mac, reachable)
     const active = this.active.get(networkId)
     active?.table.touch([...gone, ...come].map(({ mac }) => mac))
     await active?.table.settle()

@@ -4,7 +4,7 @@ import {
   formatResolvConf,
   parseResolvConf,
   planResolvConf,
-  type ContainerPlace,
+  type ContainerNetworking,
   type DnsSettings,
   type HostResolvConf,
   type ResolvPlan,
@@ -30,7 +30,7 @@ describe('resolv.conf', () => {
   const planned = (
     host: Partial<HostResolvConf>,
     settings: DnsSettings = {},
-    place: Partial<ContainerPlace> = {},
+    place: Partial<ContainerNetworking> = {},
   ): ResolvPlan =>
     planResolvConf({ text: '', behindStub: '', ...host }, settings, { network: 'bridge', ipv6: false, ...place }, own)
   const own = '127.0.0.11'
