@@ -8,9 +8,9 @@ import { readScope } from '#engine/network/drivers/plugin/answers.js'
 import { IpamCalls } from '#engine/network/drivers/plugin/ipam-calls.js'
 import { addressData } from '#engine/network/drivers/plugin/network-requests.js'
 
-const shortMs = 10_000
+const callTimeoutMs = 10_000
 /** A plugin may ask other systems for a network. */
-const longMs = 30_000
+const allocationTimeoutMs = 30_000
 const optionsMax = 1_000
 
 /** Calls that only managers make, for networks that a plugin of this host has on all nodes of a cluster. */
@@ -25,7 +25,7 @@ export class ClusterNetworkCalls {
   }
 
   async scopeOf(driver: string): Promise<'local' | 'global'> {
-    return readScope(driver, await this.call(driver, 'GetCapabilities', {}, shortMs))
+    return readScope(driver, await this.call(driver, 'GetCapabilities', {}, callTimeoutMs))
   }
 
   async allocate(network: Network): Promise<Record<string, string>> {
@@ -37,11 +37,13 @@ export class ClusterNetworkCalls {
       IPv4Data: addressData(stored, 4),
       IPv6Data: addressData(stored, 6),
     }
-    const { Options: own } = await this.call(name, 'AllocateNetwork', request, longMs).catch((thrown: unknown) => {
-      // The method is optional.
-      if (thrown instanceof UnknownMethodError) return {} as Record<string, unknown>
-      throw thrown
-    })
+    const { Options: own } = await this.call(name, 'AllocateNetwork', request, allocationTimeoutMs).catch(
+      (thrown: unknown) => {
+        // The method is optional.
+        if (thrown instanceof UnknownMethodError) return {} as Record<string, unknown>
+        throw thrown
+      },
+    )
     const entries = Object.entries(own ?? {})
     if (entries.length > optionsMax || entries.some(([, value]) => typeof value !== 'string'))
       throw internal(`plugin ${name} answered with options that cannot be used`)
@@ -51,7 +53,7 @@ export class ClusterNetworkCalls {
   async free({ id, spec }: Network): Promise<void> {
     const { name } = spec.driver
     try {
-      await this.call(name, 'FreeNetwork', { NetworkID: id }, shortMs)
+      await this.call(name, 'FreeNetwork', { NetworkID: id }, callTimeoutMs)
     } catch (err) {
       if (!(err instanceof UnknownMethodError))
         this.log.warn('a plugin could not free a network of the swarm', { plugin: name, network: spec.name, err })

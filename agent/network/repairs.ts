@@ -36,7 +36,7 @@ interface Failing {
 const retryFirstMs = 500
 const retryMaxMs = 30_000
 /** How long callers wait for a part that fails. */
-const leadsMaxMs = 5_000
+const balancingWaitMaxMs = 5_000
 
 /**
  * The parts of this node's networks that could not be updated. Each failure is logged once and retried on its own with
@@ -115,7 +115,7 @@ export class Repairs implements Disposable {
     let end: () => void = () => undefined
     const ended = new Promise<void>((resolve) => (end = resolve))
     if (!balancesFlows) end()
-    const bound = balancesFlows ? clock.setTimer(leadsMaxMs, end) : undefined
+    const bound = balancesFlows ? clock.setTimer(balancingWaitMaxMs, end) : undefined
     const failing: Failing = {
       part,
       reason: '',

@@ -1,7 +1,7 @@
 /** The number of unanswered probes in a row after which a node is lost. */
 const missesMax = 4
 /** A node that is lost again this soon after it came back must answer several times before it counts as back. */
-const restlessMs = 60_000
+const flappingWindowMs = 60_000
 const answersNeededMax = 9
 
 /** The state of one node's data path, from its answers. */
@@ -40,6 +40,6 @@ export class PeerReach {
     this.streak = 0
     if (this.silentAtMs !== undefined || ++this.misses < missesMax) return
     this.silentAtMs = nowMs
-    this.needed = nowMs - this.backAtMs < restlessMs ? Math.min(this.needed * 3, answersNeededMax) : 1
+    this.needed = nowMs - this.backAtMs < flappingWindowMs ? Math.min(this.needed * 3, answersNeededMax) : 1
   }
 }

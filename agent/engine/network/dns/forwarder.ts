@@ -12,7 +12,7 @@ const upstreamPort = 53
 /** As many as resolv.conf(5) takes. */
 const upstreamsMax = 3
 /** The query is sent again, or to another server too, after this long without an answer. */
-const patienceMs = 2_000
+const retryAfterMs = 2_000
 const rounds = 2
 
 /** Runs an action in a network namespace. */
@@ -40,7 +40,7 @@ export async function forward(
   /** Resolves with the answer, after a delay, or when `over` resolves. */
   const wait = async (over: Promise<unknown>): Promise<void> => {
     const done = new AbortController()
-    const limit = delay(clock, patienceMs, AbortSignal.any([signal, done.signal])).catch(() => undefined)
+    const limit = delay(clock, retryAfterMs, AbortSignal.any([signal, done.signal])).catch(() => undefined)
     await Promise.race([new Promise<void>((resolve) => (wake = resolve)), limit, over])
     done.abort()
   }

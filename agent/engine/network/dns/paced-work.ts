@@ -4,7 +4,7 @@ import { messageOf } from '#base/errors.js'
 /** The pause after the work is this many times as long as the work took. */
 const pauseFactor = 20
 /** The steps of a container's start come within this time, and must not wait for the work. */
-const gatherMs = 25
+const debounceMs = 25
 const pauseMaxMs = 5_000
 const retryMs = 1_000
 
@@ -27,7 +27,7 @@ export class PacedWork {
 
   request(): void {
     if (this.isEnded) return
-    this.timer ??= this.clock.setTimer(Math.max(gatherMs, this.notBeforeMs - this.clock.monotonicMs()), () =>
+    this.timer ??= this.clock.setTimer(Math.max(debounceMs, this.notBeforeMs - this.clock.monotonicMs()), () =>
       this.flush(),
     )
   }

@@ -22,7 +22,7 @@ const storeKey = 'host/forwarding'
  * How often to check that forwarding is still on. The kernel's notifications would come with those of all settings of
  * every interface.
  */
-const roundMs = 5_000
+const checkPeriodMs = 5_000
 
 export interface ForwardingGiven {
   kernel: HostKernel
@@ -90,7 +90,7 @@ export class Forwarding implements Disposable {
   keepOn(needed: () => readonly Family[]): void {
     if (!this.given.turnsOn) return
     const { clock, log } = this.given
-    this.timer = clock.setTimer(roundMs, () => {
+    this.timer = clock.setTimer(checkPeriodMs, () => {
       const round = this.timer
       void this.restore(needed)
         .catch((err: unknown) => log.error('IP forwarding is off: containers do not reach the outside', { err }))

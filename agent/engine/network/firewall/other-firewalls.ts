@@ -36,10 +36,10 @@ const zone = 'trusted'
 const reloadTable = 'firewalld_policy_drop'
 
 /** The kernel reports changes of nftables. The old iptables has to be looked at. */
-const roundMs = 5_000
+const checkPeriodMs = 5_000
 /** A firewall makes many changes when it starts, and some programs change rules all the time. */
-const settleMs = 200
-const restMs = 2_000
+const debounceMs = 200
+const checkGapMinMs = 2_000
 
 export interface OtherFirewallsGiven {
   kernel: HostKernel
@@ -83,14 +83,14 @@ export class OtherFirewalls implements Disposable {
 
   /** Opens them, and opens them again when they forget it. */
   start(): Promise<void> {
-    this.scheduleCheck(roundMs)
+    this.scheduleCheck(checkPeriodMs)
     return this.open()
   }
 
   /** To be called when another program changed nftables. */
   changed(): void {
     this.nftChanged = true
-    this.scheduleCheck(Math.max(settleMs, this.lastCheckMs + restMs - this.given.clock.monotonicMs()))
+    this.scheduleCheck(Math.max(debounceMs, this.lastCheckMs + checkGapMinMs - this.given.clock.monotonicMs()))
   }
 
   /** Takes the rules away, to uninstall. */
@@ -118,7 +118,7 @@ export class OtherFirewalls implements Disposable {
     this.dueMs = dueMs
     this.timer = this.given.clock.setTimer(inMs, () => {
       this.dueMs = Infinity
-      void this.open().then(() => this.scheduleCheck(roundMs))
+      void this.open().then(() => this.scheduleCheck(checkPeriodMs))
     })
   }
 

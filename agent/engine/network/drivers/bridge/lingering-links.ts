@@ -4,7 +4,7 @@ import { LinkBatch } from '../../../kernel/link.js'
 import type { HostKernel } from '../../host-kernel.js'
 
 /** The kernel usually needs a tenth of this. */
-const patienceMs = 1_000
+const deleteAfterMs = 1_000
 
 /**
  * Deletes the veth pairs of ended containers, if the kernel has not. It removes them with their namespace, which is
@@ -21,7 +21,7 @@ export class LingeringLinks implements Disposable {
     this.timers.get(name)?.cancel()
     this.timers.set(
       name,
-      this.given.clock.setTimer(patienceMs, () => void this.remove(name)),
+      this.given.clock.setTimer(deleteAfterMs, () => void this.remove(name)),
     )
   }
 

@@ -5,9 +5,9 @@ import { UnknownMethodError } from '../../../plugin-protocol/plugin-client.js'
 import type { Plugins } from '../../../plugin-protocol/plugins.js'
 import { readAddress, readPool, type AddressInSubnet } from './answers.js'
 
-const shortMs = 10_000
+const callTimeoutMs = 10_000
 /** A plugin may ask other systems for addresses. */
-const longMs = 30_000
+const allocationTimeoutMs = 30_000
 const nameLengthMax = 1_024
 /** A key of libnetwork. */
 const gatewayLabel = 'com.docker.network.gateway'
@@ -24,14 +24,14 @@ export class IpamCalls {
 
   /** Where the pools of one host's networks (`Local`) or of a swarm's networks (`Global`) come from. */
   async addressSpace(scope: 'Local' | 'Global'): Promise<string> {
-    const space = (await this.call('GetDefaultAddressSpaces', {}, shortMs))[`${scope}DefaultAddressSpace`]
+    const space = (await this.call('GetDefaultAddressSpaces', {}, callTimeoutMs))[`${scope}DefaultAddressSpace`]
     if (!isName(space)) throw internal(`plugin ${this.name} names no address space`)
     return space
   }
 
   async requestPool({ addressSpace, subnet, range, options, family }: PoolRequest): Promise<GivenPool> {
     const request = { AddressSpace: addressSpace, Pool: subnet, SubPool: range, Options: options, V6: family === 6 }
-    const { PoolID: id, Pool, Data } = await this.call('RequestPool', request, longMs)
+    const { PoolID: id, Pool, Data } = await this.call('RequestPool', request, allocationTimeoutMs)
     if (!isName(id)) throw internal(`plugin ${this.name} allocated an address pool without an id`)
     try {
       const given = readPool(this.name, Pool)
@@ -52,7 +52,7 @@ export class IpamCalls {
     options: Record<string, string> = {},
   ): Promise<AddressInSubnet> {
     const request = { PoolID: pool.id, Address: wanted, Options: options }
-    const { Address } = await this.call('RequestAddress', request, longMs)
+    const { Address } = await this.call('RequestAddress', request, allocationTimeoutMs)
     const given = readAddress(this.name, 'an address', Address)
     const isInPool = given !== undefined && containsAddress(parseSubnet(pool.subnet), given.address)
     if (isInPool && (wanted === '' || addressNumber(wanted) === addressNumber(given.address)))
@@ -73,17 +73,17 @@ export class IpamCalls {
   }
 
   async releaseAddress(poolId: string, address: string): Promise<void> {
-    await this.call('ReleaseAddress', { PoolID: poolId, Address: address }, shortMs)
+    await this.call('ReleaseAddress', { PoolID: poolId, Address: address }, callTimeoutMs)
   }
 
   async releasePool(poolId: string): Promise<void> {
-    await this.call('ReleasePool', { PoolID: poolId }, shortMs)
+    await this.call('ReleasePool', { PoolID: poolId }, callTimeoutMs)
   }
 
   /** `RequiresRequestReplay` means that the plugin keeps nothing over a restart. */
   async has(capability: 'RequiresMACAddress' | 'RequiresRequestReplay'): Promise<boolean> {
     try {
-      return (await this.call('GetCapabilities', {}, shortMs))[capability] === true
+      return (await this.call('GetCapabilities', {}, callTimeoutMs))[capability] === true
     } catch (thrown) {
       // Plugins need not have this method.
       if (thrown instanceof UnknownMethodError) return false

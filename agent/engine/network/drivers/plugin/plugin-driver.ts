@@ -15,9 +15,9 @@ import { readInterface, readJoin, readScope } from './answers.js'
 import { addressData, optionsOf } from './network-requests.js'
 
 const interfaceName = 'NetworkDriver'
-const shortMs = 10_000
+const callTimeoutMs = 10_000
 /** A plugin may ask other systems for a network or an endpoint, such as a DHCP server. */
-const longMs = 30_000
+const allocationTimeoutMs = 30_000
 
 /** Keys of the options that plugins get (libnetwork's `netlabel`). */
 const label = {
@@ -84,7 +84,7 @@ export class PluginDriver implements NetworkDriver {
       IPv6Data: addressData(network, 6),
     }
     try {
-      await this.call('CreateNetwork', request, longMs)
+      await this.call('CreateNetwork', request, allocationTimeoutMs)
     } catch (thrown) {
       // It may have made the network after all. It does not answer, so do not wait for it again.
       if (kindOf(thrown) === ErrorKind.unavailable) void this.notify('DeleteNetwork', { NetworkID: network.id })
@@ -123,11 +123,11 @@ export class PluginDriver implements NetworkDriver {
       const answer = await this.call(
         'CreateEndpoint',
         { ...ids, Interface: addresses, Options: { ...endpoint.driverOptions, ...ports } },
-        longMs,
+        allocationTimeoutMs,
       )
       created = true
       const { ipv4, ipv6, mac } = readInterface(this.name, answer['Interface'], addresses)
-      const joined = await this.call('Join', { ...ids, SandboxKey: sandboxPath, Options: ports }, longMs)
+      const joined = await this.call('Join', { ...ids, SandboxKey: sandboxPath, Options: ports }, allocationTimeoutMs)
       const { device, ipv4Gateway, ipv6Gateway, routes, disableGatewayService } = readJoin(this.name, joined)
       const link = device && this.given.kernel.links.find(device.name)
       if (device && !link)
@@ -276,7 +276,7 @@ export class PluginDriver implements NetworkDriver {
     if (moved) sandbox.links.apply(new LinkBatch().setLink(moved.index, { name: endpoint.interfaceName }))
   }
 
-  private call(method: string, body: unknown, timeoutMs = shortMs): Promise<Record<string, unknown>> {
+  private call(method: string, body: unknown, timeoutMs = callTimeoutMs): Promise<Record<string, unknown>> {
     return this.given.plugins.call(this.name, interfaceName, method, body, timeoutMs)
   }
 

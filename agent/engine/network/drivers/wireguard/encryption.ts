@@ -41,10 +41,10 @@ export interface EncryptionListener {
 }
 
 /** How often a failed encryption set-up is retried while a network needs it. */
-const repairMs = 5_000
+const retryMs = 5_000
 const handoverCheckPeriodMs = 500
-const nudgeMs = 200
-const usualIdleMs = 30_000
+const handshakeDelayMs = 200
+const defaultIdleMs = 30_000
 const announceMsMax = 5_000
 const graceMsMax = 30_000
 /** The minimum, because other nodes need time to follow even with a short key period. */
@@ -87,7 +87,7 @@ export class Encryption implements Disposable {
   private readonly work = new Sequencer()
   private ticker: Timer | undefined
   private idleTimer: Timer | undefined
-  private nudger: Timer | undefined
+  private handshakeTimer: Timer | undefined
 
   constructor(private readonly given: EncryptionGiven) {
     this.store = KeyStore.open(given.keyFile, given.log)
@@ -183,7 +183,7 @@ export class Encryption implements Disposable {
   /** Closes sockets and timers. Tunnels and their flows continue. */
   [Symbol.dispose](): void {
     this.closed = true
-    for (const timer of [this.ticker, this.idleTimer, this.nudger]) timer?.cancel()
+    for (const timer of [this.ticker, this.idleTimer, this.handshakeTimer]) timer?.cancel()
     for (const tunnel of this.tunnels) tunnel.close()
     this.given.tunnels.close()
   }
@@ -283,19 +283,19 @@ export class Encryption implements Disposable {
         for (const tunnel of this.tunnels) await tunnel.keepOnly(kept)
       }
       this.scheduleNextStep()
-      if (this.tunnels.some(({ isQuiet }) => isQuiet)) this.nudgeLater()
+      if (this.tunnels.some(({ isQuiet }) => isQuiet)) this.scheduleHandshakes()
     } catch (err) {
       this.given.log.error('cannot update the paths of encrypted networks', { err })
-      this.scheduleCheck(repairMs)
+      this.scheduleCheck(retryMs)
     }
   }
 
   /** Peers that should start the handshake may not have known this node yet. */
-  private nudgeLater(): void {
-    this.nudger?.cancel()
-    this.nudger = this.given.clock.setTimer(nudgeMs, () => {
+  private scheduleHandshakes(): void {
+    this.handshakeTimer?.cancel()
+    this.handshakeTimer = this.given.clock.setTimer(handshakeDelayMs, () => {
       this.exclusively(async () => {
-        for (const tunnel of this.tunnels) await tunnel.nudge()
+        for (const tunnel of this.tunnels) await tunnel.startHandshakes()
       }).catch((thrown: unknown) => this.given.log.debug(`cannot start the WireGuard handshake: ${messageOf(thrown)}`))
     })
   }
@@ -393,7 +393,7 @@ export class Encryption implements Disposable {
       this.exclusively(() => this.checkTunnels()).catch((err: unknown) => {
         if (this.closed) return
         this.given.log.error('encrypted networks do not work on this node', { err })
-        this.scheduleCheck(repairMs)
+        this.scheduleCheck(retryMs)
       })
     })
   }
@@ -484,7 +484,7 @@ export class Encryption implements Disposable {
   private awaitUsers(): void {
     this.idleTimer?.cancel()
     if (this.users.size > 0 || this.closed) return
-    this.idleTimer = this.given.clock.setTimer(this.given.idleMs ?? usualIdleMs, () => {
+    this.idleTimer = this.given.clock.setTimer(this.given.idleMs ?? defaultIdleMs, () => {
       if (this.users.size === 0)
         this.end().catch((err: unknown) => this.given.log.warn('cannot end encryption', { err }))
     })

@@ -29,7 +29,7 @@ export interface OpenTunnel {
   /** Removes all other peers. */
   keepOnly(wanted: readonly Peer[]): Promise<void>
   /** Starts the handshake with peers that should have started it. */
-  nudge(): Promise<void>
+  startHandshakes(): Promise<void>
   /** Closes sockets. The interface and its flows continue. */
   close(): void
 }
@@ -120,7 +120,7 @@ export class Tunnel implements OpenTunnel {
     return [...(this.peers?.values() ?? [])].some(({ quiet }) => quiet)
   }
 
-  async nudge(): Promise<void> {
+  async startHandshakes(): Promise<void> {
     const quiet = [...(this.peers?.values() ?? [])].flatMap(({ quiet: left, ...peer }) => (left ? [peer] : []))
     if (quiet.length === 0) return
     await this.device.configure({ set: quiet })

@@ -7,7 +7,7 @@ import { checkAnswer, decodeGet, encodeSet, getRequest } from './uapi.js'
 
 /** An answer with a thousand peers has 400 KB. */
 const answerBytesMax = 16 * 1024 * 1024
-const answerMs = 5_000
+const answerTimeoutMs = 5_000
 
 /**
  * The open socket of a userspace WireGuard. It sends one request after another, and notices at once when the program
@@ -75,7 +75,7 @@ export class UapiConnection implements TunnelDevice {
     this.socket.write(request)
     return withTimeout(
       this.clock,
-      answerMs,
+      answerTimeoutMs,
       answer,
       () => new StatusError('deadline', 'the WireGuard program does not answer'),
     ).catch((thrown: unknown) => {

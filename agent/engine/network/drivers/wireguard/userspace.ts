@@ -16,10 +16,10 @@ import { UapiConnection } from './uapi-connection.js'
 
 /** The program's folder for sockets, which are named after interfaces. */
 const socketFolder = '/var/run/wireguard'
-const startMs = 10_000
-const endMs = 3_000
+const startTimeoutMs = 10_000
+const stopTimeoutMs = 3_000
 const pollMs = 10
-const socketsMs = 1_000
+const socketsTimeoutMs = 1_000
 const socketBufferBytes = 4 * 1024 * 1024
 const killSignal = 9
 
@@ -59,7 +59,7 @@ export async function startUserspace(name: string, given: UserspaceGiven): Promi
   if (process) writeFileSync(processFile(given.folder, name), JSON.stringify(process), { mode: 0o600 })
   let ended = false
   void child.ended.then(() => (ended = true))
-  const deadline = given.clock.monotonicMs() + startMs
+  const deadline = given.clock.monotonicMs() + startTimeoutMs
   while (!ended && given.clock.monotonicMs() < deadline) {
     const connection = await findUserspace(name, given.clock)
     if (connection) return connection
@@ -81,7 +81,7 @@ export async function widenSockets(
   { clock, folder }: Pick<UserspaceGiven, 'clock' | 'folder'>,
 ): Promise<void> {
   const process = readProcess(processFile(folder, name))
-  const deadline = clock.monotonicMs() + socketsMs
+  const deadline = clock.monotonicMs() + socketsTimeoutMs
   try {
     while (
       process &&
@@ -100,7 +100,7 @@ export async function endUserspace(name: string, given: Pick<UserspaceGiven, 'cl
   const connection = await findUserspace(name, given.clock)
   rmSync(socketPathOf(name), { force: true })
   if (connection)
-    await withTimeout(given.clock, endMs, connection.closed, () => new Error('late')).catch(() => undefined)
+    await withTimeout(given.clock, stopTimeoutMs, connection.closed, () => new Error('late')).catch(() => undefined)
   connection?.close()
   const process = readProcess(processFile(given.folder, name))
   if (process && isAlive(process)) sendSignal(process, killSignal)
@@ -126,7 +126,7 @@ async function readStartError(program: string, name: string, given: UserspaceGiv
       .on('data', (chunk: Buffer) => (texts[i] = `${texts[i] ?? ''}${chunk.toString('utf8')}`.slice(0, 16_384)))
   }
   const { clock } = given
-  await withTimeout(clock, endMs, child.ended, () => new Error('late')).catch(() => child.kill('SIGKILL'))
+  await withTimeout(clock, stopTimeoutMs, child.ended, () => new Error('late')).catch(() => child.kill('SIGKILL'))
   // Its greeting is in a box of characters.
   const lines = texts
     .join('\n')

@@ -59,7 +59,7 @@ class WiredTunnel implements OpenTunnel {
     for (const name of this.peers.keys())
       if (!wanted.some(({ publicKey }) => publicKey === name)) this.peers.delete(name)
   }
-  async nudge(): Promise<void> {}
+  async startHandshakes(): Promise<void> {}
   close(): void {}
 }
 
