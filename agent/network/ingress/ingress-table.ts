@@ -14,7 +14,7 @@ import type { IngressPort } from './ingress-ruleset.js'
 import { usualSizes } from '../vip/backends.js'
 
 /** The number of ports that are loaded at once, which takes some milliseconds. */
-const portsPerPiece = 25
+const portsPerChunk = 25
 
 /** The routing mesh's table in this host's kernel. */
 export class IngressTable implements Disposable {
@@ -41,8 +41,8 @@ export class IngressTable implements Disposable {
       [emptyIngressTable(this.table, local), ...usualSizes.map((size) => addIngressSize(this.table, size))].join('\n'),
     )
     const slice = new TimeSlice()
-    for (let at = 0; at < ports.length; at += portsPerPiece) {
-      this.change([], ports.slice(at, at + portsPerPiece))
+    for (let at = 0; at < ports.length; at += portsPerChunk) {
+      this.change([], ports.slice(at, at + portsPerChunk))
       const pause = slice.pause()
       if (pause) await pause
     }

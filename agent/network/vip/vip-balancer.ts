@@ -19,7 +19,7 @@ import type { VirtualIp } from './vip-ruleset.js'
 const families = [4, 6] as const
 
 /** The number of elements that are changed at once, which takes some milliseconds. */
-const elementsPerPiece = 250
+const elementsPerChunk = 250
 
 interface ServiceKey {
   networkId: string
@@ -207,7 +207,7 @@ export class VipBalancer implements SandboxWatcher, Disposable {
     const changes: (() => void)[] = []
     let elements = 0
     for (const [key, service] of client.pending) {
-      if (elements >= elementsPerPiece) break
+      if (elements >= elementsPerChunk) break
       client.pending.delete(key)
       for (const family of families) {
         const vipKey = `${key}/${family}`
