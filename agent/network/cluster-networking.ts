@@ -17,7 +17,7 @@ import type { TableRow, Touched } from '#engine/network/cluster/cluster-tables.j
 import { Repairs, type Part } from './repairs.js'
 import { isNodeLocal, nodeLocalSpec, storedNetwork } from '#engine/network/cluster/stored-network.js'
 
-export interface ClusterNetworkingGiven {
+export interface ClusterNetworkingDeps {
   controller: NetworkController
   clock: Clock
   log: Logger
@@ -44,13 +44,13 @@ export class ClusterNetworking implements Disposable {
   /** Why published ports do not answer here. Undefined while they do. */
   private noIngress: string | undefined
 
-  constructor(private readonly given: ClusterNetworkingGiven) {
-    const { controller, log } = given
+  constructor(private readonly deps: ClusterNetworkingDeps) {
+    const { controller, log } = deps
     const { tables } = controller
     this.balancer = new VipBalancer(tables, () => controller.dataPath?.nodeId ?? '', log)
-    this.ingress = new IngressRouter(controller, { clock: given.clock, rng: controller.rng, log })
+    this.ingress = new IngressRouter(controller, { clock: deps.clock, rng: controller.rng, log })
     this.repairs = new Repairs({
-      clock: given.clock,
+      clock: deps.clock,
       rng: controller.rng,
       log,
       exclusively: (act) => this.work.run(act),
@@ -58,12 +58,12 @@ export class ClusterNetworking implements Disposable {
     controller.tables.troubles = () => this.repairs.troubles
     controller.watch(this.balancer)
     controller.watch(this.ingress)
-    controller.encryption.listen({ announce: () => given.announce?.(), moved: () => this.syncEncryptedRemotes() })
+    controller.encryption.listen({ announce: () => deps.announce?.(), moved: () => this.syncEncryptedRemotes() })
   }
 
   /** Sets this node's addresses on the data path, as in `DataPath`. Called again when they change. */
   async begin(nodeId: string, address: string, publicAddress?: string): Promise<void> {
-    const { controller } = this.given
+    const { controller } = this.deps
     const port = controller.dataPath?.port ?? 0
     await controller.setDataPath({ nodeId, address, port, ...(publicAddress !== undefined && { publicAddress }) })
     this.ingress.followAddress()
@@ -71,7 +71,7 @@ export class ClusterNetworking implements Disposable {
 
   /** Removes all networks, after the node left its swarm and its tasks are gone. */
   async end(): Promise<void> {
-    const { controller } = this.given
+    const { controller } = this.deps
     const { tables } = controller
     await this.ingress.end()
     tables.setLostNodes(new Set())
@@ -93,7 +93,7 @@ export class ClusterNetworking implements Disposable {
    */
   async apply(kind: 'complete' | 'incremental', rows: readonly TableRow[], port: number): Promise<void> {
     await this.work.run(async () => {
-      const { controller } = this.given
+      const { controller } = this.deps
       const { tables } = controller
       const dataPath = controller.dataPath
       if (dataPath && port > 0 && dataPath.port !== port) await controller.setDataPath({ ...dataPath, port })
@@ -122,7 +122,7 @@ export class ClusterNetworking implements Disposable {
    * flows stay.
    */
   async setLostNodes(nodeIds: ReadonlySet<string>): Promise<void> {
-    await this.work.run(() => this.updateBalancing(this.given.controller.tables.setLostNodes(nodeIds)))
+    await this.work.run(() => this.updateBalancing(this.deps.controller.tables.setLostNodes(nodeIds)))
   }
 
   /** Resolves when this node balances new flows by the tables, or has failed to for so long that nobody should wait. */
@@ -142,7 +142,7 @@ export class ClusterNetworking implements Disposable {
    * name, and `unsupported` with the reason if the network is encrypted and this host cannot encrypt.
    */
   async ensure(network: Network): Promise<string> {
-    const { controller } = this.given
+    const { controller } = this.deps
     const { tables } = controller
     if (isNodeLocal(network)) {
       await controller.networks.ensureOnNode(nodeLocalSpec(network), {
@@ -153,7 +153,7 @@ export class ClusterNetworking implements Disposable {
     }
     if (!tables.networks.has(network.id)) await this.waitForTable(network)
     const stored = storedNetwork(network)
-    using limit = new TimeLimit(this.given.clock, nameWaitMs, () =>
+    using limit = new TimeLimit(this.deps.clock, nameWaitMs, () =>
       unavailable(`waiting for the tasks of an earlier network ${stored.name} on this node to end`),
     )
     await controller.networks.waitUntilNameIsFree(stored, limit.signal)
@@ -170,7 +170,7 @@ export class ClusterNetworking implements Disposable {
 
   /** No task of this node uses the network any more. The managers' tables tell when others are removed. */
   async release(network: Network): Promise<void> {
-    if (isNodeLocal(network)) await this.given.controller.networks.forgetCluster(network.id)
+    if (isNodeLocal(network)) await this.deps.controller.networks.forgetCluster(network.id)
   }
 
   /** Closes sockets. The kernel's state stays. */
@@ -213,7 +213,7 @@ export class ClusterNetworking implements Disposable {
 
   /** Updates the routes to remote endpoints of a network. */
   private remotesPartOf(id: string): Part {
-    const name = this.given.controller.tables.networks.get(id)?.network.spec.name ?? id
+    const name = this.deps.controller.tables.networks.get(id)?.network.spec.name ?? id
     return {
       key: `network ${id}`,
       network: name,
@@ -239,7 +239,7 @@ export class ClusterNetworking implements Disposable {
     const waitForTable = new Promise<void>((resolve) => (arrived = resolve))
     this.awaited.set(id, waiting.add(arrived))
     try {
-      await withTimeout(this.given.clock, tableWaitMs, waitForTable, () =>
+      await withTimeout(this.deps.clock, tableWaitMs, waitForTable, () =>
         unavailable(`waiting for the managers to tell who is on network ${spec.name}`),
       )
     } finally {
@@ -249,13 +249,13 @@ export class ClusterNetworking implements Disposable {
   }
 
   private wakeTableWaiters(networkId: string): void {
-    if (!this.given.controller.tables.networks.has(networkId)) return
+    if (!this.deps.controller.tables.networks.has(networkId)) return
     for (const resolve of this.awaited.get(networkId) ?? []) resolve()
     this.awaited.delete(networkId)
   }
 
   private async syncRemotes(networkId: string): Promise<void> {
-    const { controller } = this.given
+    const { controller } = this.deps
     const { tables } = controller
     const table = tables.networks.get(networkId)
     // Plugins find the other nodes themselves.
@@ -284,17 +284,17 @@ export class ClusterNetworking implements Disposable {
 
   /** Only a few endpoints changed: skip the others. */
   private async moveRemotes(networkId: string, moves: Touched['moves']): Promise<void> {
-    if (isPluginDriver(this.given.controller.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
+    if (isPluginDriver(this.deps.controller.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
     const gone = moves.flatMap(({ before }) => (before ? this.remotesOf(before) : []))
     const come = moves.flatMap(({ after }) => (after ? this.remotesOf(after) : []))
-    await this.given.controller.networks.overlayDriver.changeRemotes(networkId, gone, come)
+    await this.deps.controller.networks.overlayDriver.changeRemotes(networkId, gone, come)
   }
 
   /** How to reach an endpoint on another node. */
   private remotesOf({ networkId, nodeId, nodeAddress, addresses, macAddress }: NetworkEndpoint): Reachable[] {
     const ipv4 = addresses.find((address) => !address.includes(':'))
-    if (nodeId === this.given.controller.dataPath?.nodeId || ipv4 === undefined) return []
-    const network = this.given.controller.tables.networks.get(networkId)?.network
+    if (nodeId === this.deps.controller.dataPath?.nodeId || ipv4 === undefined) return []
+    const network = this.deps.controller.tables.networks.get(networkId)?.network
     return [
       {
         mac: macAddress ?? macOfIpv4(ipv4),
@@ -308,12 +308,12 @@ export class ClusterNetworking implements Disposable {
    * Where to send a network's packets for a node. Empty if they cannot be encrypted: they are never sent in the clear.
    */
   private tunnelEndpointOf({ spec }: Network, nodeId: string, address: string): string {
-    return isEncrypted(spec.driver.options) ? (this.given.controller.encryption.addressOf(nodeId) ?? '') : address
+    return isEncrypted(spec.driver.options) ? (this.deps.controller.encryption.addressOf(nodeId) ?? '') : address
   }
 
   /** False if the ingress network is encrypted, has published ports, and this host cannot encrypt. */
   private async prepareIngress(): Promise<boolean> {
-    const { networks, tables } = this.given.controller
+    const { networks, tables } = this.deps.controller
     const table = [...tables.networks.values()].find(
       ({ network: { spec } }) => spec.ingress && isEncrypted(spec.driver.options),
     )
@@ -328,20 +328,20 @@ export class ClusterNetworking implements Disposable {
       return true
     } catch (thrown) {
       const reason = messageOf(thrown)
-      if (this.noIngress !== reason) this.given.log.error(`published ports do not answer on this node: ${reason}`)
+      if (this.noIngress !== reason) this.deps.log.error(`published ports do not answer on this node: ${reason}`)
       this.noIngress = reason
       return false
     }
   }
 
   private async syncEncryptedRemotes(): Promise<void> {
-    for (const [id, { network }] of this.given.controller.tables.networks)
+    for (const [id, { network }] of this.deps.controller.tables.networks)
       if (isEncrypted(network.spec.driver.options)) await this.attempt(this.remotesPartOf(id))
   }
 
   /** The rows of the nodes tell who is on encrypted networks. */
   private async syncEncryptedNodes(): Promise<void> {
-    const { encryption, tables, dataPath } = this.given.controller
+    const { encryption, tables, dataPath } = this.deps.controller
     const nodes = [...tables.peers.values()].flatMap(({ nodeId, address, encryption: offered }) =>
       offered ? [{ nodeId, address, keys: offered.keys }] : [],
     )
@@ -349,13 +349,13 @@ export class ClusterNetworking implements Disposable {
   }
 
   private async forgetNetworks({ gone }: Touched): Promise<void> {
-    const { networks } = this.given.controller
+    const { networks } = this.deps.controller
     for (const id of gone) {
       this.repairs.settle(`network ${id}`)
       networks.overlayDriver.forgetRemotes(id)
       await networks
         .forgetCluster(id)
-        .catch((err: unknown) => this.given.log.warn('cannot remove a network', { network: id, err }))
+        .catch((err: unknown) => this.deps.log.warn('cannot remove a network', { network: id, err }))
     }
   }
 }

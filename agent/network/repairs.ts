@@ -47,7 +47,7 @@ export class Repairs implements Disposable {
   private closed = false
 
   constructor(
-    private readonly given: {
+    private readonly deps: {
       clock: Clock
       rng: Rng
       log: Logger
@@ -71,7 +71,7 @@ export class Repairs implements Disposable {
 
   /** Updates a part. If its last update succeeded, `act` may apply only the changes. Never rejects. */
   async attempt(part: Part, act: () => Promise<void> | void): Promise<void> {
-    const { log } = this.given
+    const { log } = this.deps
     const context = part.network === undefined ? {} : { network: part.network }
     try {
       await act()
@@ -111,7 +111,7 @@ export class Repairs implements Disposable {
 
   private begin(part: Part): Failing {
     const { key, balancesFlows } = part
-    const { clock, rng } = this.given
+    const { clock, rng } = this.deps
     let end: () => void = () => undefined
     const ended = new Promise<void>((resolve) => (end = resolve))
     if (!balancesFlows) end()
@@ -131,9 +131,9 @@ export class Repairs implements Disposable {
 
   /** An update in between is also a try, and does not delay the next one. */
   private scheduleRetry(part: Part, failing: Failing): void {
-    failing.retry ??= this.given.clock.setTimer(failing.backoff.nextMs(), () => {
+    failing.retry ??= this.deps.clock.setTimer(failing.backoff.nextMs(), () => {
       failing.retry = undefined
-      void this.given.exclusively(async () => {
+      void this.deps.exclusively(async () => {
         if (!this.closed && this.failing.get(part.key) === failing) await this.attempt(part, part.applyAll)
       })
     })

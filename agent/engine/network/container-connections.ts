@@ -17,7 +17,7 @@ import type { SandboxWatchers } from './sandbox-watchers.js'
 import { addLinkLocalAddresses, setDefaultRoutes, type ContainerNamespaces } from './container-namespaces.js'
 import type { EndpointInfo, EndpointSettings } from './types.js'
 
-export interface ContainerConnectionsGiven {
+export interface ContainerConnectionsDeps {
   networks: Networks
   endpoints: EndpointTable
   namespaces: ContainerNamespaces
@@ -31,11 +31,11 @@ export interface ContainerConnectionsGiven {
 
 /** Connects containers to networks and disconnects them. Each connection is an endpoint. */
 export class ContainerConnections {
-  constructor(private readonly given: ContainerConnectionsGiven) {}
+  constructor(private readonly deps: ContainerConnectionsDeps) {}
 
   /** Connects the container, whose sandbox exists, to a network. A failure leaves nothing behind. */
   async connect(containerId: string, networkRef: string, settings: EndpointSettings): Promise<EndpointInfo> {
-    const { networks, endpoints, linked, ports, watchers } = this.given
+    const { networks, endpoints, linked, ports, watchers } = this.deps
     const network = networks.resolve(networkRef)
     if (network.configOnly)
       throw new StatusError('forbidden', `cannot connect to ${network.name}: it only has settings for other networks`)
@@ -44,9 +44,9 @@ export class ContainerConnections {
     const check = (): void =>
       checkConnect(endpoints.runningSandbox(containerId), network, settings, endpoints.ofNetwork(network.id))
     check()
-    const given = network.pools ? await this.addressesOfPlugin(network, settings, check) : undefined
+    const pluginAddresses = network.pools ? await this.addressesOfPlugin(network, settings, check) : undefined
     const sandbox = endpoints.runningSandbox(containerId)
-    let endpoint = this.create(network, containerId, settings, given)
+    let endpoint = this.create(network, containerId, settings, pluginAddresses)
     const saved = endpoints.add(endpoint)
     if (driver.createEndpoint) endpoint = await this.createByPlugin(network, endpoint, settings, saved)
     let moved: boolean
@@ -80,7 +80,7 @@ export class ContainerConnections {
 
   /** Disconnects the container from a network. Throws `forbidden` if it is not connected. */
   async disconnect(containerId: string, networkRef: string): Promise<void> {
-    const { networks, endpoints, namespaces, ports, watchers } = this.given
+    const { networks, endpoints, namespaces, ports, watchers } = this.deps
     const network = networks.resolve(networkRef)
     const endpoint = endpoints.find(containerId, network.id)
     if (!endpoint)
@@ -110,7 +110,7 @@ export class ContainerConnections {
    * same endpoint again. Throws a plugin's refusal.
    */
   async choosePublisher(containerId: string, portsChanged = false): Promise<void> {
-    const { networks, endpoints } = this.given
+    const { networks, endpoints } = this.deps
     const all = endpoints.ofContainer(containerId)
     if (all.every(({ plugin }) => plugin === undefined)) return
     const chosen = [gatewayEndpoint(all, 4), gatewayEndpoint(all, 6)]
@@ -129,7 +129,7 @@ export class ContainerConnections {
 
   /** Changes the container's name on its networks. On cluster networks, the names come from the managers. */
   async rename(containerId: string, containerName: string): Promise<void> {
-    const { endpoints, watchers } = this.given
+    const { endpoints, watchers } = this.deps
     const renamed = endpoints
       .ofContainer(containerId)
       .map((endpoint) => endpoints.replace({ ...endpoint, containerName }))
@@ -140,7 +140,7 @@ export class ContainerConnections {
 
   /** Replaces the container's links on a network. Ignored if the container is not connected to it. */
   async setLinks(containerId: string, networkRef: string, linkedTo: readonly string[]): Promise<void> {
-    const { networks, endpoints, linked } = this.given
+    const { networks, endpoints, linked } = this.deps
     const network = networks.resolve(networkRef)
     const endpoint = endpoints.find(containerId, network.id)
     if (!endpoint || !linked.isolatesContainers(network)) return
@@ -150,7 +150,7 @@ export class ContainerConnections {
 
   /** Creates the endpoint's interface in the container, or completes it after a restart of the daemon. */
   join(network: StoredNetwork, endpoint: Endpoint): void {
-    const { networks, endpoints, namespaces } = this.given
+    const { networks, endpoints, namespaces } = this.deps
     const driver = networks.driverOf(network)
     if (!driver.hasAddresses) return
     namespaces.with(endpoint.containerId, (sandbox) => {
@@ -162,7 +162,7 @@ export class ContainerConnections {
 
   /** Removes an endpoint, its interface and its addresses. */
   async remove(endpoint: Endpoint): Promise<void> {
-    const { networks, namespaces } = this.given
+    const { networks, namespaces } = this.deps
     const network = networks.get(endpoint.networkId)
     const removed = this.retire(endpoint, () =>
       network
@@ -180,7 +180,7 @@ export class ContainerConnections {
    * told by the next daemon.
    */
   async retire(endpoint: Endpoint, act: () => void | Promise<void>): Promise<void> {
-    const { networks, endpoints, addresses, ipamPlugins } = this.given
+    const { networks, endpoints, addresses, ipamPlugins } = this.deps
     const network = networks.get(endpoint.networkId)
     addresses.release(endpoint)
     if (!network || !networks.usesPlugins(network)) {
@@ -206,7 +206,7 @@ export class ContainerConnections {
 
   /** Applies the links between containers on a network to its endpoints, and logs a failure. */
   async applyLinks(networkId: string): Promise<void> {
-    const { networks, linked } = this.given
+    const { networks, linked } = this.deps
     const network = networks.get(networkId)
     if (network) await networks.attempt(network, () => linked.reconcile(network))
   }
@@ -216,9 +216,9 @@ export class ContainerConnections {
     network: StoredNetwork,
     containerId: string,
     settings: EndpointSettings,
-    given: EndpointAddresses | undefined,
+    pluginAddresses: EndpointAddresses | undefined,
   ): Endpoint {
-    const { networks, endpoints, namespaces, addresses, linked, ids } = this.given
+    const { networks, endpoints, namespaces, addresses, linked, ids } = this.deps
     const endpointId = ids.hexId()
     const driver = networks.driverOf(network)
     const devices = driver.deviceNames(network, endpointId)
@@ -237,7 +237,7 @@ export class ContainerConnections {
       network,
       settings,
       isolatesContainers: linked.isolatesContainers(network),
-      addresses: given ?? addresses.allocate(network, settings),
+      addresses: pluginAddresses ?? addresses.allocate(network, settings),
       devices,
       hasMacs,
       choosesMac: driver.choosesMacs ?? false,
@@ -252,14 +252,14 @@ export class ContainerConnections {
     settings: EndpointSettings,
     check: () => void,
   ): Promise<EndpointAddresses | undefined> {
-    const { ids, ipamPlugins } = this.given
+    const { ids, ipamPlugins } = this.deps
     const mac = macOfHex(ids.hexId())
-    const given = await ipamPlugins?.allocate(network, settings, mac)
+    const pluginAddresses = await ipamPlugins?.allocate(network, settings, mac)
     try {
       check()
-      return given
+      return pluginAddresses
     } catch (thrown) {
-      if (given) await ipamPlugins?.release(network, given)
+      if (pluginAddresses) await ipamPlugins?.release(network, pluginAddresses)
       throw thrown
     }
   }
@@ -271,7 +271,7 @@ export class ContainerConnections {
     settings: EndpointSettings,
     saved: Promise<void>,
   ): Promise<Endpoint> {
-    const { networks, endpoints, namespaces } = this.given
+    const { networks, endpoints, namespaces } = this.deps
     const { containerId } = endpoint
     let made: Endpoint
     try {
@@ -308,7 +308,7 @@ export class ContainerConnections {
   private setSysctls(endpoint: Endpoint): void {
     const sysctls = interfaceSysctls(endpoint, endpoint.interfaceName)
     if (sysctls.length === 0 || endpoint.interfaceName === '') return
-    this.given.namespaces.with(endpoint.containerId, ({ netns }) =>
+    this.deps.namespaces.with(endpoint.containerId, ({ netns }) =>
       netns.run(() => {
         for (const { path, value } of sysctls) {
           try {
@@ -323,7 +323,7 @@ export class ContainerConnections {
 
   /** Connects a container of an overlay network to the outside, unless it already is. */
   private async connectGateway(containerId: string, containerName: string): Promise<void> {
-    const { networks, endpoints, ports } = this.given
+    const { networks, endpoints, ports } = this.deps
     if (ports.endpointOf(containerId)) return
     const { id } = await networks.gateway()
     endpoints.runningSandbox(containerId)

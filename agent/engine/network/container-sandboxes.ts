@@ -8,7 +8,7 @@ import type { SandboxWatchers } from './sandbox-watchers.js'
 import type { ContainerNamespaces } from './container-namespaces.js'
 import type { SandboxInfo, SandboxMode } from './types.js'
 
-export interface ContainerSandboxesGiven {
+export interface ContainerSandboxesDeps {
   networks: Networks
   endpoints: EndpointTable
   namespaces: ContainerNamespaces
@@ -21,14 +21,14 @@ export interface ContainerSandboxesGiven {
 
 /** Creates and removes the sandbox of a container: its network namespace, with endpoints and published ports. */
 export class ContainerSandboxes {
-  constructor(private readonly given: ContainerSandboxesGiven) {}
+  constructor(private readonly deps: ContainerSandboxesDeps) {}
 
   /**
    * Creates the container's network namespace, replacing one that was left over. `made` is the file of a new namespace
    * for it. Throws `conflict` if the container whose namespace is shared has none.
    */
   async create(containerId: string, mode: SandboxMode, made?: string): Promise<SandboxInfo> {
-    const { endpoints, namespaces } = this.given
+    const { endpoints, namespaces } = this.deps
     const removed = this.remove(containerId)
     if (mode.kind === 'container' && !endpoints.sandbox(mode.containerId)) {
       await removed
@@ -50,7 +50,7 @@ export class ContainerSandboxes {
 
   /** The sandbox of a running container, else undefined. */
   get(containerId: string): SandboxInfo | undefined {
-    const sandbox = this.given.endpoints.sandbox(containerId)
+    const sandbox = this.deps.endpoints.sandbox(containerId)
     return sandbox && { containerId, mode: sandbox.mode, path: this.pathOf(sandbox) }
   }
 
@@ -59,7 +59,7 @@ export class ContainerSandboxes {
    * none.
    */
   leavePlugins(containerId: string): Promise<unknown> | undefined {
-    const { networks, endpoints } = this.given
+    const { networks, endpoints } = this.deps
     const notifications = endpoints.ofContainer(containerId).flatMap((endpoint) => {
       const network = endpoint.plugin && networks.get(endpoint.networkId)
       return (network && networks.driverOf(network).beforeLeave?.(endpoint)) ?? []
@@ -69,7 +69,7 @@ export class ContainerSandboxes {
 
   /** Removes the container's ports, endpoints and namespace, if there are any. */
   async remove(containerId: string): Promise<void> {
-    const { networks, endpoints, namespaces, ports, connections, watchers } = this.given
+    const { networks, endpoints, namespaces, ports, connections, watchers } = this.deps
     const sandbox = endpoints.sandbox(containerId)
     if (!sandbox) return
     const connected = endpoints.ofContainer(containerId)
@@ -101,7 +101,7 @@ export class ContainerSandboxes {
 
   /** Restores the ports and interfaces of a container that ran on while the daemon was away. Throws if it cannot. */
   adopt(sandbox: Sandbox): void {
-    const { networks, endpoints, namespaces, ports, connections } = this.given
+    const { networks, endpoints, namespaces, ports, connections } = this.deps
     const { containerId, mode } = sandbox
     ports.adopt(sandbox)
     if (mode.kind !== 'own') return
@@ -114,9 +114,9 @@ export class ContainerSandboxes {
 
   private pathOf(sandbox: Sandbox): string | undefined {
     const { mode, containerId } = sandbox
-    if (mode.kind === 'host') return this.given.hostNetns
-    if (mode.kind !== 'container') return this.given.namespaces.path(containerId)
-    const other = this.given.endpoints.sandbox(mode.containerId)
+    if (mode.kind === 'host') return this.deps.hostNetns
+    if (mode.kind !== 'container') return this.deps.namespaces.path(containerId)
+    const other = this.deps.endpoints.sandbox(mode.containerId)
     return other && this.pathOf(other)
   }
 }

@@ -91,17 +91,17 @@ export class NetworkController implements Disposable {
   /** The data path's port on the host. It stays open without a daemon, as the networks do. */
   private exposed: { port: number; held: HeldPort | undefined } | undefined
 
-  private constructor(private readonly given: NetworkControllerOptions) {
-    const { store, netnsDir, clock, options = {} } = given
-    this.kernel = new HostKernel(given.hostNetns, options.outside)
-    this.firewall = new HostFirewall({ ...given, kernel: this.kernel, options })
-    this.encryption = createEncryption({ ...given, kernel: this.kernel }, given.encryption)
+  private constructor(private readonly deps: NetworkControllerOptions) {
+    const { store, netnsDir, clock, options = {} } = deps
+    this.kernel = new HostKernel(deps.hostNetns, options.outside)
+    this.firewall = new HostFirewall({ ...deps, kernel: this.kernel, options })
+    this.encryption = createEncryption({ ...deps, kernel: this.kernel }, deps.encryption)
     this.addresses = new AddressBook(clock)
     this.endpoints = new EndpointTable(store)
     this.namespaces = new ContainerNamespaces(netnsDir)
     this.watchers = new SandboxWatchers(this.endpoints, this.namespaces)
-    const host = { ...given, kernel: this.kernel, table: this.firewall.table, endpoints: this.endpoints }
-    this.plugins = given.plugins && new NetworkPlugins({ ...given, kernel: this.kernel, plugins: given.plugins })
+    const host = { ...deps, kernel: this.kernel, table: this.firewall.table, endpoints: this.endpoints }
+    this.plugins = deps.plugins && new NetworkPlugins({ ...deps, kernel: this.kernel, plugins: deps.plugins })
     const { plugins: _, ...others } = host
     this.networks = new Networks({
       ...others,
@@ -110,7 +110,7 @@ export class NetworkController implements Disposable {
       forwarding: this.firewall.forwarding,
       options,
       addresses: this.addresses,
-      overlayDir: given.overlayDir ?? join(dirname(netnsDir), 'overlay'),
+      overlayDir: deps.overlayDir ?? join(dirname(netnsDir), 'overlay'),
     })
     const publisher = createPublisher({
       ...host,
@@ -119,8 +119,8 @@ export class NetworkController implements Disposable {
     })
     this.ports = new ContainerPorts({ publisher, endpoints: this.endpoints, networks: this.networks })
     this.linked = new LinkedContainers({ ...host, driver: this.networks.bridgeDriver })
-    const parts = {
-      ...given,
+    const shared = {
+      ...deps,
       networks: this.networks,
       endpoints: this.endpoints,
       namespaces: this.namespaces,
@@ -130,11 +130,11 @@ export class NetworkController implements Disposable {
       watchers: this.watchers,
       ...(this.plugins && { ipamPlugins: this.plugins.ipam }),
     }
-    this.connections = new ContainerConnections(parts)
-    this.sandboxes = new ContainerSandboxes({ ...parts, connections: this.connections })
-    this.dnsStandby = given.dnsStandby && new DnsStandby({ ...given, ...given.dnsStandby, tables: this.tables })
+    this.connections = new ContainerConnections(shared)
+    this.sandboxes = new ContainerSandboxes({ ...shared, connections: this.connections })
+    this.dnsStandby = deps.dnsStandby && new DnsStandby({ ...deps, ...deps.dnsStandby, tables: this.tables })
     this.dns = new DnsService({
-      ...given,
+      ...deps,
       inherited: this.dnsStandby?.inherited,
       onChange: () => this.dnsStandby?.namesChanged(),
       tables: this.tables,
@@ -154,8 +154,8 @@ export class NetworkController implements Disposable {
    * Reads the stored networks, creates the predefined ones, and updates the devices and the host's table. Call it
    * before `recover`.
    */
-  static async open(given: NetworkControllerOptions): Promise<NetworkController> {
-    const controller = new NetworkController(given)
+  static async open(deps: NetworkControllerOptions): Promise<NetworkController> {
+    const controller = new NetworkController(deps)
     try {
       await controller.start()
       return controller
@@ -242,8 +242,8 @@ export class NetworkController implements Disposable {
   async setDataPath(dataPath: DataPath | undefined): Promise<void> {
     this.exposeDataPath(dataPath)
     this.networks.overlayDriver.setDataPath(dataPath)
-    if (dataPath) await this.given.store.put(dataPathKey, dataPath)
-    else await this.given.store.delete(dataPathKey)
+    if (dataPath) await this.deps.store.put(dataPathKey, dataPath)
+    else await this.deps.store.delete(dataPathKey)
     void this.plugins?.setNodeAddress(dataPath?.address, this.networks.pluginDrivers())
   }
 
@@ -258,7 +258,7 @@ export class NetworkController implements Disposable {
 
   /** The network drivers of plugins that answer. `own` adds the plugins that this daemon runs. */
   async pluginNames({ own }: { own: boolean }): Promise<string[]> {
-    const found = (await this.given.plugins?.listed('NetworkDriver')) ?? []
+    const found = (await this.deps.plugins?.listed('NetworkDriver')) ?? []
     return found.filter(({ managed }) => own || !managed).map(({ client }) => client.name)
   }
 
@@ -273,11 +273,11 @@ export class NetworkController implements Disposable {
 
   /** The host's randomness. */
   get rng(): Rng {
-    return this.given.rng
+    return this.deps.rng
   }
 
   get dataPath(): DataPath | undefined {
-    return this.given.store.get(dataPathKey) as DataPath | undefined
+    return this.deps.store.get(dataPathKey) as DataPath | undefined
   }
 
   /**
@@ -428,7 +428,7 @@ export class NetworkController implements Disposable {
       try {
         this.addresses.adopt(endpoint)
       } catch (err) {
-        this.given.log.error('an address is stored twice', { endpoint: endpoint.endpointId, err })
+        this.deps.log.error('an address is stored twice', { endpoint: endpoint.endpointId, err })
       }
     }
   }
@@ -452,7 +452,7 @@ export class NetworkController implements Disposable {
       this.sandboxes.adopt(sandbox)
       if (mode.kind === 'own') this.watchers.notify(this.dns, containerId)
     } catch (err) {
-      this.given.log.error('the network of a running container could not be restored; restart the container', {
+      this.deps.log.error('the network of a running container could not be restored; restart the container', {
         container: containerId,
         err,
       })

@@ -68,7 +68,7 @@ export interface NetworkDriver {
    * Called once for a new endpoint, whose record is stored. Returns the record with what the driver chose. After a
    * rejection, nothing of the endpoint exists.
    */
-  createEndpoint?(network: StoredNetwork, endpoint: Endpoint, given: CreatedEndpoint): Promise<Endpoint>
+  createEndpoint?(network: StoredNetwork, endpoint: Endpoint, request: CreatedEndpoint): Promise<Endpoint>
   /** Connects a container's namespace. `endpoint` has its addresses and device names. */
   join(network: StoredNetwork, endpoint: Endpoint, sandbox: OpenSandbox): void
   /** Resolves when the container can reach everything on the network. Without it, that is right after `join`. */

@@ -45,7 +45,7 @@ import type { Family, Network, NetworkSpec } from './types.js'
 import type { NetworkOptions } from './options.js'
 
 /** The dependencies of a host's networks. */
-export interface NetworksGiven {
+export interface NetworksDeps {
   kernel: HostKernel
   table: HostTable
   addresses: AddressBook
@@ -78,16 +78,11 @@ export class Networks {
   /** Called when a network was removed, or a container left one. */
   private readonly awaiting = new Set<() => void>()
 
-  constructor(private readonly given: NetworksGiven) {
-    this.table = new NetworkTable(given.store)
-    this.bridgeDriver = new BridgeDriver(
-      given.kernel,
-      given.table,
-      given.options.mtu ?? 1500,
-      new LingeringLinks(given),
-    )
-    this.overlayDriver = new OverlayDriver(given.kernel, given.overlayDir, given.encryption, given.log)
-    const onParents = [new MacvlanDriver(given.kernel), new IpvlanDriver(given.kernel)]
+  constructor(private readonly deps: NetworksDeps) {
+    this.table = new NetworkTable(deps.store)
+    this.bridgeDriver = new BridgeDriver(deps.kernel, deps.table, deps.options.mtu ?? 1500, new LingeringLinks(deps))
+    this.overlayDriver = new OverlayDriver(deps.kernel, deps.overlayDir, deps.encryption, deps.log)
+    const onParents = [new MacvlanDriver(deps.kernel), new IpvlanDriver(deps.kernel)]
     this.parentDrivers = new Map(onParents.map((driver) => [driver.name, driver]))
     const drivers: NetworkDriver[] = [
       this.bridgeDriver,
@@ -133,7 +128,7 @@ export class Networks {
     return this.all().some(({ id, driver, pools, ipam }) => {
       const names = [driver, ...(pools ? [ipam.driver] : [])]
       const isNamed = names.some((one) => one === name || `${one}:latest` === name)
-      return isNamed && (!containers || this.given.endpoints.ofNetwork(id).length > 0)
+      return isNamed && (!containers || this.deps.endpoints.ofNetwork(id).length > 0)
     })
   }
 
@@ -149,9 +144,9 @@ export class Networks {
         delete network.adoptedDevice
         await this.table.put(network)
       }
-      if (!network.configOnly) this.given.addresses.addNetwork(network)
+      if (!network.configOnly) this.deps.addresses.addNetwork(network)
     }
-    this.given.table.load({
+    this.deps.table.load({
       networks: this.bridges().map((network) => tableNetwork(network, this.bridgeDriver.options(network))),
       forwards,
       openings,
@@ -164,8 +159,8 @@ export class Networks {
 
   /** Throws `forbidden` with Docker's text if the bridge of `--bridge` is missing, unless release 0.1.0 created it. */
   private checkUserManagedBridge(): void {
-    const device = userManagedBridge(this.given.options)
-    if (device === undefined || this.given.kernel.links.find(device)) return
+    const device = userManagedBridge(this.deps.options)
+    if (device === undefined || this.deps.kernel.links.find(device)) return
     const stored = this.table.byName('bridge')
     if (stored && !stored.adoptedDevice && this.deviceOf(stored) === device) return
     throw new StatusError(
@@ -176,7 +171,7 @@ export class Networks {
 
   /** Whether there is a default network. */
   get hasDefault(): boolean {
-    return this.given.options.bridge !== 'none'
+    return this.deps.options.bridge !== 'none'
   }
 
   /**
@@ -184,11 +179,11 @@ export class Networks {
    * removed containers were removed.
    */
   async followOptions(): Promise<void> {
-    const wanted = this.hasDefault ? defaultBridgeSpec(this.withAddressOfBridge(this.given.options)) : undefined
+    const wanted = this.hasDefault ? defaultBridgeSpec(this.withAddressOfBridge(this.deps.options)) : undefined
     const existing = this.table.byName('bridge')
     if (existing && wanted && matchesSpec(existing, wanted)) return
-    if (existing && this.given.endpoints.ofNetwork(existing.id).length > 0) {
-      this.given.log.warn('the default network keeps its old options until a start with no container on it', {
+    if (existing && this.deps.endpoints.ofNetwork(existing.id).length > 0) {
+      this.deps.log.warn('the default network keeps its old options until a start with no container on it', {
         network: existing.name,
       })
       return
@@ -234,7 +229,7 @@ export class Networks {
       if (this.table.get(network.id) && !this.leaving.has(network.id)) return this.ensureCluster(network)
       const driver = this.driver(network.driver)
       // This also tells the plugin where this node is.
-      await this.given.plugins?.examine(network.driver, network)
+      await this.deps.plugins?.examine(network.driver, network)
       await this.ensureCluster(network)
       try {
         await driver.registerNetwork?.(network)
@@ -281,9 +276,9 @@ export class Networks {
     const named = this.table.byName(network.name)
     if (named && named.id !== network.id) throw nameTakenError(network.name)
     if (present && deepEqual(present, network)) return
-    if (present) this.given.addresses.removeNetwork(network.id)
-    this.given.addresses.addNetwork(network)
-    for (const endpoint of this.given.endpoints.ofNetwork(network.id)) this.given.addresses.adopt(endpoint)
+    if (present) this.deps.addresses.removeNetwork(network.id)
+    this.deps.addresses.addNetwork(network)
+    for (const endpoint of this.deps.endpoints.ofNetwork(network.id)) this.deps.addresses.adopt(endpoint)
     await this.table.put(network)
   }
 
@@ -298,7 +293,7 @@ export class Networks {
   /** Removes a cluster network without containers on this host. Others stay. */
   async forgetCluster(id: string): Promise<void> {
     const network = this.table.get(id)
-    if (!network || network.scope !== 'swarm' || this.given.endpoints.ofNetwork(id).length > 0) return
+    if (!network || network.scope !== 'swarm' || this.deps.endpoints.ofNetwork(id).length > 0) return
     await this.drop(network)
   }
 
@@ -307,7 +302,7 @@ export class Networks {
     if (predefinedNames.includes(network.name)) {
       throw new StatusError('forbidden', `${network.name} is a pre-defined network and cannot be removed`)
     }
-    const active = this.given.endpoints.ofNetwork(network.id)
+    const active = this.deps.endpoints.ofNetwork(network.id)
     if (active.length > 0) {
       const names = active
         .map((endpoint) => `name:"${endpoint.containerName}" id:"${endpoint.endpointId.slice(0, 12)}"`)
@@ -339,7 +334,7 @@ export class Networks {
     try {
       await act()
     } catch (err) {
-      this.given.log.error('cannot reconcile a network', { network: network.name, err })
+      this.deps.log.error('cannot reconcile a network', { network: network.name, err })
     }
   }
 
@@ -351,7 +346,7 @@ export class Networks {
   private async make(network: StoredNetwork): Promise<void> {
     const driver = this.driverOf(network)
     driver.createNetwork(network)
-    await this.given.forwarding.allow(driver.forwards?.(network) ?? [])
+    await this.deps.forwarding.allow(driver.forwards?.(network) ?? [])
   }
 
   private async drop(network: StoredNetwork): Promise<void> {
@@ -368,8 +363,8 @@ export class Networks {
   /** Removes the record and the addresses of a network that its driver does not have. */
   private async forget(network: StoredNetwork): Promise<void> {
     const { id, ipam, pools } = network
-    this.given.addresses.removeNetwork(id)
-    if (pools) await this.given.plugins?.ipam.releasePools(ipam.driver, { config: ipam.config, pools })
+    this.deps.addresses.removeNetwork(id)
+    if (pools) await this.deps.plugins?.ipam.releasePools(ipam.driver, { config: ipam.config, pools })
     await this.table.delete(id)
   }
 
@@ -384,7 +379,7 @@ export class Networks {
 
   /** The request with the daemon's default options for its driver, and with the IP families that the options ask for. */
   private withDefaults(spec: NetworkSpec): NetworkSpec & { enableIpv4: boolean; enableIpv6: boolean } {
-    const options = { ...this.given.options.defaultDriverOptions?.[spec.driver || 'bridge'], ...spec.options }
+    const options = { ...this.deps.options.defaultDriverOptions?.[spec.driver || 'bridge'], ...spec.options }
     // A field overrules its option, which would then mislead in `network inspect`.
     if (spec.enableIpv4 !== undefined) delete options[ipFamilyOption[4]]
     if (spec.enableIpv6 !== undefined) delete options[ipFamilyOption[6]]
@@ -414,11 +409,11 @@ export class Networks {
   private recordOf(spec: NetworkSpec, driver: string): StoredNetwork {
     if (this.table.byName(spec.name)) throw conflict(`network with name ${spec.name} already exists`)
     return {
-      id: this.given.ids.hexId(),
+      id: this.deps.ids.hexId(),
       name: spec.name,
       driver,
       scope: 'local',
-      createdMs: this.given.clock.nowMs(),
+      createdMs: this.deps.clock.nowMs(),
       internal: spec.internal ?? false,
       enableIpv4: spec.enableIpv4 ?? true,
       enableIpv6: spec.enableIpv6 ?? false,
@@ -449,12 +444,12 @@ export class Networks {
       // Save the record first, so that a start after a crash knows what was being created.
       saved = this.table.add(network)
     } catch (thrown) {
-      if (planned) await this.given.plugins?.ipam.releasePools(spec.ipam?.driver ?? '', planned)
+      if (planned) await this.deps.plugins?.ipam.releasePools(spec.ipam?.driver ?? '', planned)
       throw thrown
     }
     let isRegistered = driver.registerNetwork === undefined
     try {
-      this.given.addresses.addNetwork(network)
+      this.deps.addresses.addNetwork(network)
       await driver.registerNetwork?.(network)
       isRegistered = true
       await this.make(network)
@@ -472,7 +467,7 @@ export class Networks {
   private async examine(name: string, spec: NetworkSpec): Promise<NewNetworkFacts | undefined> {
     if (this.table.byName(spec.name)) throw conflict(`network with name ${spec.name} already exists`)
     try {
-      return await this.given.plugins?.examine(name, spec)
+      return await this.deps.plugins?.examine(name, spec)
     } catch (thrown) {
       throw kindOf(thrown) === 'notFound' ? this.noDriver(messageOf(thrown)) : thrown
     }
@@ -480,9 +475,9 @@ export class Networks {
 
   /** The subnets from the IPAM plugin of the request. */
   private planByPlugin(spec: NetworkSpec, facts: NewNetworkFacts | undefined): Promise<PlannedPools> {
-    if (!this.given.plugins) throw notFound(`plugin ${JSON.stringify(spec.ipam?.driver)} not found`)
-    return this.given.plugins.ipam.requestPools(spec, {
-      taken: [...prefixesOf(this.all()), ...prefixesOnHost(this.given.kernel.links, undefined)],
+    if (!this.deps.plugins) throw notFound(`plugin ${JSON.stringify(spec.ipam?.driver)} not found`)
+    return this.deps.plugins.ipam.requestPools(spec, {
+      taken: [...prefixesOf(this.all()), ...prefixesOnHost(this.deps.kernel.links, undefined)],
       withoutGateway: facts?.withoutGateway ?? [],
     })
   }
@@ -513,11 +508,11 @@ export class Networks {
       enableIpv4: network.enableIpv4,
       enableIpv6: network.enableIpv6,
       hasGateway: (family) => !facts?.withoutGateway.includes(family) && (driver.hasGateway?.(network, family) ?? true),
-      pools: this.given.options.defaultAddressPools ?? defaultAddressPools,
+      pools: this.deps.options.defaultAddressPools ?? defaultAddressPools,
       inUse: prefixesOf(this.all().filter(({ configOnly }) => !configOnly)),
       // The addresses of a device of our own make way for the new ones.
-      onHost: prefixesOnHost(this.given.kernel.links, this.isOwn(network) ? present?.index : undefined),
-      uniqueLocalBits: () => (BigInt(this.given.rng.below(0x100)) << 32n) | BigInt(this.given.rng.below(0x1_0000_0000)),
+      onHost: prefixesOnHost(this.deps.kernel.links, this.isOwn(network) ? present?.index : undefined),
+      uniqueLocalBits: () => (BigInt(this.deps.rng.below(0x100)) << 32n) | BigInt(this.deps.rng.below(0x1_0000_0000)),
     })
   }
 
@@ -530,7 +525,7 @@ export class Networks {
       .filter((other) => kindOfDevice(other.driver) === kindOfDevice(network.driver))
       .find((other) => this.deviceOf(other) === device)
     if (same) throw conflict(`cannot make network ${network.name}: network ${same.name} is already using ${device}`)
-    const present = this.given.kernel.links.find(device)
+    const present = this.deps.kernel.links.find(device)
     if (present && network.driver === this.bridgeDriver.name && present.kind !== 'bridge') {
       throw conflict(
         `cannot make network ${network.name}: a device ${device} exists and is not a bridge; choose another name`,
@@ -549,7 +544,7 @@ export class Networks {
 
   /** The subnets that this host is connected to, without its own networks: at most `max` of them. */
   subnetsOfHost(max: number): string[] {
-    const { links } = this.given.kernel
+    const { links } = this.deps.kernel
     const bridges = this.all().filter(
       ({ driver, adoptedDevice }) => driver === this.bridgeDriver.name && !adoptedDevice,
     )
@@ -559,7 +554,7 @@ export class Networks {
 
   /** The user's own bridge (`--bridge`) determines the subnet of the default network by its address. */
   private withAddressOfBridge(options: NetworkOptions): NetworkOptions {
-    const { links } = this.given.kernel
+    const { links } = this.deps.kernel
     const index = options.bridge === undefined ? undefined : links.find(options.bridge)?.index
     if (index === undefined) return options
     const own = links.addresses().find((one) => one.index === index && familyOf(one.address) === 4)
@@ -568,11 +563,11 @@ export class Networks {
 
   /** The bridge of a local network which only skep makes. */
   private isOwn(network: StoredNetwork): boolean {
-    return network.driver === this.bridgeDriver.name && isOwnDevice(this.deviceOf(network), this.given.options)
+    return network.driver === this.bridgeDriver.name && isOwnDevice(this.deviceOf(network), this.deps.options)
   }
 
   private driver(name: string): NetworkDriver {
-    const driver = this.drivers.get(name) ?? this.given.plugins?.driver(name)
+    const driver = this.drivers.get(name) ?? this.deps.plugins?.driver(name)
     if (!driver) throw this.noDriver(`plugin ${JSON.stringify(name)} not found`)
     return driver
   }

@@ -37,7 +37,7 @@ export class IngressPorts {
   private readonly taken = new Map<string, Taken>()
   private readonly refused = new Set<string>()
 
-  constructor(private readonly given: { kernel: HostKernel; clock: Clock; rng: Rng; log: Logger }) {}
+  constructor(private readonly deps: { kernel: HostKernel; clock: Clock; rng: Rng; log: Logger }) {}
 
   /** Whether some ports could not be reserved, so that a retry is useful. */
   get incomplete(): boolean {
@@ -99,7 +99,7 @@ export class IngressPorts {
       try {
         if (taken.proxy) {
           taken.proxy.listen(
-            this.given.kernel.run(() =>
+            this.deps.kernel.run(() =>
               openSocket({
                 protocol: 'tcp',
                 family,
@@ -108,9 +108,9 @@ export class IngressPorts {
               }),
             ),
           )
-          const exposed = family === 4 && this.given.kernel.expose('tcp', anyAddress[family], port.port)
+          const exposed = family === 4 && this.deps.kernel.expose('tcp', anyAddress[family], port.port)
           if (exposed) taken.sockets.push(exposed)
-        } else taken.sockets.push(this.given.kernel.holdPort(port.protocol, anyAddress[family], port.port))
+        } else taken.sockets.push(this.deps.kernel.holdPort(port.protocol, anyAddress[family], port.port))
         families.add(family)
       } catch (thrown) {
         const absent = noFamily.has(errnoOf(thrown) ?? '')
@@ -120,7 +120,7 @@ export class IngressPorts {
           refused.add(key)
           const how = family === 6 ? ' over IPv6' : ''
           if (!this.refused.has(key))
-            this.given.log.warn(
+            this.deps.log.warn(
               `published port ${key} does not lead to its service on this node${how}: ${messageOf(thrown)}`,
             )
         }
@@ -130,7 +130,7 @@ export class IngressPorts {
   }
 
   private proxyOf(taken: Taken): TcpProxy {
-    const { kernel, clock, rng, log } = this.given
+    const { kernel, clock, rng, log } = this.deps
     return new TcpProxy({
       // The mark routes it into the ingress network, even if the host has another route to the subnet.
       open: ({ address }) =>

@@ -47,24 +47,24 @@ export class IngressRouter implements SandboxWatcher, Disposable {
 
   constructor(
     private readonly controller: NetworkController,
-    private readonly given: { clock: Clock; rng: Rng; log: Logger },
+    private readonly deps: { clock: Clock; rng: Rng; log: Logger },
   ) {
     const { kernel, tables, networks } = controller
-    this.held = new IngressPorts({ kernel, ...given })
+    this.held = new IngressPorts({ kernel, ...deps })
     this.device = new IngressDevice(kernel, networks.overlayDriver)
     this.callers = new IngressCallers((id) => networks.get(id))
     this.table = new IngressTable(kernel)
-    this.localRoutes = new LocalRoutes(kernel, given.log)
+    this.localRoutes = new LocalRoutes(kernel, deps.log)
     this.stale = new StaleFlows({
       open: () => kernel.run(() => new TrackedFlows()),
       target: ({ destinationPort }) => `${destinationPort}`,
-      log: given.log,
+      log: deps.log,
     })
     for (const name of ingressTables) controller.firewall.guard.add(name, () => this.restore())
     this.returnRoutes = new ReturnRoutes({
       nodes: () => [...tables.peers.values()].map(({ address }) => address).filter((one) => one !== ''),
       datagramPorts: (address) => this.datagramPorts(address),
-      log: given.log,
+      log: deps.log,
     })
   }
 
@@ -115,7 +115,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
         this.loaded = false
         await this.reconcilePorts(table)
       })
-      .catch((err: unknown) => this.given.log.error('cannot restore the rules of published ports', { err }))
+      .catch((err: unknown) => this.deps.log.error('cannot restore the rules of published ports', { err }))
   }
 
   /** Follows the host's addresses, now and from now on, also while no manager sends tables. */
@@ -123,12 +123,12 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     const { dataPath } = this.controller
     this.addressCheck?.cancel()
     if (!dataPath) return
-    this.addressCheck = this.given.clock.setTimer(addressCheckMs, () => this.followAddress())
+    this.addressCheck = this.deps.clock.setTimer(addressCheckMs, () => this.followAddress())
     try {
       this.device.dropLostAddress(dataPath)
       if (this.device.isOutdated(dataPath)) this.restore()
     } catch (err) {
-      this.given.log.warn('cannot check the address of the device for published ports', { err })
+      this.deps.log.warn('cannot check the address of the device for published ports', { err })
     }
   }
 
@@ -204,7 +204,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     if (!controller.networks.get(stored.id)) {
       controller.networks
         .ensureCluster(stored)
-        .catch((err: unknown) => this.given.log.error('cannot store the ingress network', { err }))
+        .catch((err: unknown) => this.deps.log.error('cannot store the ingress network', { err }))
     }
   }
 
@@ -213,7 +213,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
     try {
       this.table.changeElements((name) => this.callers.changes(name, false))
     } catch (err) {
-      this.given.log.warn('another program changed the table of published ports: loading it again', { err })
+      this.deps.log.warn('another program changed the table of published ports: loading it again', { err })
       this.restore()
     }
   }

@@ -62,7 +62,7 @@ export class ReturnRoutes {
   private hasConntrackZones = true
 
   constructor(
-    private readonly given: {
+    private readonly deps: {
       /** The addresses of all nodes on the data path. */
       nodes: () => string[]
       /** The UDP and SCTP ports of the service whose task has this address on the ingress network. */
@@ -130,13 +130,13 @@ export class ReturnRoutes {
     try {
       this.reconcileTask(task)
     } catch (err) {
-      this.given.log.error('answers of a task to published ports cannot be routed', { container: containerId, err })
+      this.deps.log.error('answers of a task to published ports cannot be routed', { container: containerId, err })
     }
   }
 
   private reconcileTask(task: Task): void {
     const { path, ingress, outside, own, routed } = task
-    const nodes = this.given.nodes()
+    const nodes = this.deps.nodes()
     // Unknown yet: after a start of the daemon, the rules stay until the managers send them.
     if (nodes.length === 0) return
     using netns = Netns.open(path)
@@ -220,7 +220,7 @@ export class ReturnRoutes {
       if (!this.hasConntrackZones) throw err
       nft.run(fullTaskTable(table, { ...rules, hasConntrackZones: false }))
       this.hasConntrackZones = false
-      this.given.log.info(
+      this.deps.log.info(
         'this kernel has no zones of connection tracking: a client that uses one port for connections to several nodes may wait for answers',
         { err },
       )
@@ -244,7 +244,7 @@ export class ReturnRoutes {
   }
 
   private portsOf({ ingress, closed }: Task): Map<string, FamilyPort> {
-    const ports = this.given.datagramPorts(ingress.ipv4Address)
+    const ports = this.deps.datagramPorts(ingress.ipv4Address)
     return new Map(
       closed.flatMap((family) =>
         ports.map((one) => [`${family}/${one.protocol}/${one.port}`, { ...one, family }] as const),

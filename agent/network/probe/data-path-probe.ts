@@ -48,7 +48,7 @@ export interface ProbeResult {
   answering: number
 }
 
-export interface DataPathProbeGiven {
+export interface DataPathProbeDeps {
   nodeId: string
   /** This node's own data path address. */
   address: string
@@ -105,41 +105,41 @@ export class DataPathProbe implements Disposable {
   private closed = false
 
   private constructor(
-    private readonly given: DataPathProbeGiven,
+    private readonly deps: DataPathProbeDeps,
     private readonly socket: Socket,
     /** The address where this node answers. */
     readonly port: number,
     /** The socket's descriptor, for a process that answers in this one's place. */
     readonly descriptor: number,
   ) {
-    this.nextCheckMs = given.clock.monotonicMs() + firstPeriodMs
+    this.nextCheckMs = deps.clock.monotonicMs() + firstPeriodMs
   }
 
   /** Resolves when this node answers others. Throws EADDRNOTAVAIL if this host does not have the address. */
-  static async open(given: DataPathProbeGiven): Promise<DataPathProbe> {
+  static async open(deps: DataPathProbeDeps): Promise<DataPathProbe> {
     let fd: number
     try {
-      fd = openAt(given, probePortUsual)
+      fd = openAt(deps, probePortUsual)
     } catch (thrown) {
       if (errnoOf(thrown) !== 'EADDRINUSE') throw thrown
-      fd = openAt(given, 0)
+      fd = openAt(deps, 0)
     }
-    return DataPathProbe.onSocket(fd, given)
+    return DataPathProbe.onSocket(fd, deps)
   }
 
   /** Sends and answers probes on a UDP socket that is already bound. */
-  static async onSocket(fd: number, given: DataPathProbeGiven): Promise<DataPathProbe> {
-    const socket = createSocket(socketType(given))
-    socket.on('error', (err) => given.log.debug('the data path probe had an error', { err }))
+  static async onSocket(fd: number, deps: DataPathProbeDeps): Promise<DataPathProbe> {
+    const socket = createSocket(socketType(deps))
+    socket.on('error', (err) => deps.log.debug('the data path probe had an error', { err }))
     await new Promise<void>((resolve) => socket.bind({ fd }, resolve))
-    const probe = new DataPathProbe(given, socket, socket.address().port, fd)
+    const probe = new DataPathProbe(deps, socket, socket.address().port, fd)
     socket.on('message', (message, from) => probe.onMessage(message, from))
     probe.schedule()
     return probe
   }
 
   get result(): ProbeResult {
-    const nowMs = this.given.clock.monotonicMs()
+    const nowMs = this.deps.clock.monotonicMs()
     const silent: string[] = []
     let answering = 0
     for (const [id, { reach }] of this.peers) {
@@ -171,14 +171,14 @@ export class DataPathProbe implements Disposable {
     if (this.closed) return
     this.timer?.cancel()
     const open = [...this.peers.values()].some(({ asked, reach }) => asked !== undefined || reach.isDoubtful)
-    const untilCheckMs = Math.max(0, this.nextCheckMs - this.given.clock.monotonicMs())
+    const untilCheckMs = Math.max(0, this.nextCheckMs - this.deps.clock.monotonicMs())
     const waitMs = open ? Math.min(attemptMs, untilCheckMs) : untilCheckMs
-    const dueMs = this.given.clock.monotonicMs() + waitMs
-    this.timer = this.given.clock.setTimer(waitMs, () => this.onTimer(this.given.clock.monotonicMs() - dueMs))
+    const dueMs = this.deps.clock.monotonicMs() + waitMs
+    this.timer = this.deps.clock.setTimer(waitMs, () => this.onTimer(this.deps.clock.monotonicMs() - dueMs))
   }
 
   private onTimer(lateMs: number): void {
-    const nowMs = this.given.clock.monotonicMs()
+    const nowMs = this.deps.clock.monotonicMs()
     for (const peer of this.peers.values()) {
       const { asked, reach } = peer
       if (asked ? nowMs - asked.atMs < attemptMs / 2 : !reach.isDoubtful) continue
@@ -198,7 +198,7 @@ export class DataPathProbe implements Disposable {
     this.syncPeers()
     // A node that never answered may have a closed port. Report it early, before it is needed.
     const isNew = [...this.peers.values()].some(({ period }) => period === 0)
-    if (isNew || this.given.isBusy() || nowMs - this.lastPeriodMs >= idlePeriodMs) this.beginPeriod(nowMs)
+    if (isNew || this.deps.isBusy() || nowMs - this.lastPeriodMs >= idlePeriodMs) this.beginPeriod(nowMs)
   }
 
   /** Probes the nodes that have waited the longest, new nodes first. */
@@ -207,16 +207,16 @@ export class DataPathProbe implements Disposable {
     this.lastPeriodMs = nowMs
     const waiting = [...this.peers.values()].filter(({ asked }) => !asked).sort((a, b) => a.period - b.period)
     // A node that thousands of others know must not get all of their probes.
-    const share = Math.min(1, (this.peers.size + 1) / (this.given.nodeCount?.() || 1))
+    const share = Math.min(1, (this.peers.size + 1) / (this.deps.nodeCount?.() || 1))
     for (const peer of waiting.slice(0, Math.ceil(askedPerPeriod * share))) this.ask(peer)
   }
 
   /** Updates the nodes from the managers' list. */
   private syncPeers(): void {
-    const present = new Map([...this.given.peers()].map((node) => [node.nodeId as string, node]))
-    for (const [id, peer] of this.peers) if (!isAskable(present.get(id), this.given.nodeId)) this.forget(id, peer)
+    const present = new Map([...this.deps.peers()].map((node) => [node.nodeId as string, node]))
+    for (const [id, peer] of this.peers) if (!isAskable(present.get(id), this.deps.nodeId)) this.forget(id, peer)
     for (const [id, node] of present) {
-      if (!isAskable(node, this.given.nodeId)) continue
+      if (!isAskable(node, this.deps.nodeId)) continue
       const peer = this.peers.get(id)
       if (peer) peer.node = node
       else this.peers.set(id, { node, reach: new PeerReach(), period: 0, asked: undefined })
@@ -225,10 +225,10 @@ export class DataPathProbe implements Disposable {
 
   private ask(peer: Peer): void {
     const { nodeId, address, probePort = 0 } = peer.node
-    const bytes = createProbeNumber(this.given.rng)
+    const bytes = createProbeNumber(this.deps.rng)
     const number = bytes.toString('hex')
     peer.period = this.periods
-    peer.asked = { number, atMs: this.given.clock.monotonicMs(), socket: undefined }
+    peer.asked = { number, atMs: this.deps.clock.monotonicMs(), socket: undefined }
     const asked = message(question, bytes, nodeId)
     if (peer.reach.isDoubtful && peer.reach.hasAnswered) this.askAlone(peer, peer.asked, asked)
     // An unreachable node counts as a silent one.
@@ -241,7 +241,7 @@ export class DataPathProbe implements Disposable {
    */
   private askAlone(peer: Peer, asked: Asked, bytes: Buffer): void {
     const { address, probePort = 0, nodeId } = peer.node
-    const socket = (asked.socket = createSocket(socketType(this.given)))
+    const socket = (asked.socket = createSocket(socketType(this.deps)))
     socket.on('message', (answered, from) => this.onMessage(answered, from))
     socket.on('error', (thrown) => {
       if (errnoOf(thrown) === 'ECONNREFUSED') this.onAnswer(peer, asked.number)
@@ -251,11 +251,11 @@ export class DataPathProbe implements Disposable {
       if (!failure && peer.asked === asked) socket.send(bytes, () => undefined)
     }
     try {
-      socket.bind({ fd: openAt(this.given, 0) }, () => {
+      socket.bind({ fd: openAt(this.deps, 0) }, () => {
         if (peer.asked === asked) socket.connect(probePort, address, connected)
       })
     } catch (err) {
-      this.given.log.debug('cannot probe a node on the data path', { node: nodeId, err })
+      this.deps.log.debug('cannot probe a node on the data path', { node: nodeId, err })
     }
   }
 
@@ -263,8 +263,8 @@ export class DataPathProbe implements Disposable {
     if (peer.asked?.number !== number) return
     this.settle(peer)
     const before = peer.reach.silentSinceMs
-    if (!peer.reach.hasAnswered) this.given.log.debug('a node answers on the data path', { node: peer.node.nodeId })
-    peer.reach.recordAnswer(this.given.clock.monotonicMs())
+    if (!peer.reach.hasAnswered) this.deps.log.debug('a node answers on the data path', { node: peer.node.nodeId })
+    peer.reach.recordAnswer(this.deps.clock.monotonicMs())
     if (before !== undefined) this.report()
     this.schedule()
   }
@@ -284,12 +284,12 @@ export class DataPathProbe implements Disposable {
       .replace(/\0+$/, '')
     if (bytes[magic.length] === question) {
       // A probe for another node means that the sender has a wrong address. Do not answer, so that this is noticed.
-      if (nodeId === this.given.nodeId && this.mayAnswer())
+      if (nodeId === this.deps.nodeId && this.mayAnswer())
         this.socket.send(message(answer, number, nodeId), from.port, from.address, () => undefined)
       return this.onProbeFrom(from.address)
     }
-    if (bytes[magic.length] === managerCallKind && nodeId === this.given.nodeId)
-      return this.given.onManagerCall?.(from.address, number.readUInt16BE())
+    if (bytes[magic.length] === managerCallKind && nodeId === this.deps.nodeId)
+      return this.deps.onManagerCall?.(from.address, number.readUInt16BE())
     const peer = this.peers.get(nodeId)
     if (bytes[magic.length] === answer && peer) this.onAnswer(peer, number.toString('hex'))
   }
@@ -304,7 +304,7 @@ export class DataPathProbe implements Disposable {
   }
 
   private mayAnswer(): boolean {
-    const nowMs = this.given.clock.monotonicMs()
+    const nowMs = this.deps.clock.monotonicMs()
     if (nowMs - this.answersFrom >= 1_000) {
       this.answersFrom = nowMs
       this.answersLeft = answersPerSecond
@@ -322,13 +322,13 @@ export class DataPathProbe implements Disposable {
     const lostText = [...lost].sort().join()
     if (lostText !== this.reportedLost) {
       this.reportedLost = lostText
-      this.given.onLost(lost)
+      this.deps.onLost(lost)
     }
     const { result } = this
     const text = `${result.silent.join()} ${Math.min(result.answering, 1)}`
     if (text === this.reported) return
     this.reported = text
-    this.given.onResult(result)
+    this.deps.onResult(result)
   }
 }
 
@@ -367,11 +367,11 @@ function isAskable(node: NetworkPeer | undefined, ownId: string): boolean {
   return node !== undefined && node.nodeId !== ownId && node.address !== '' && node.probePort !== undefined
 }
 
-function openAt({ address, onHost }: DataPathProbeGiven, port: number): number {
+function openAt({ address, onHost }: DataPathProbeDeps, port: number): number {
   return onHost(() => openSocket({ protocol: 'udp', family: familyOf(address), bind: { address, port } }))
 }
 
-function socketType({ address }: DataPathProbeGiven): 'udp4' | 'udp6' {
+function socketType({ address }: DataPathProbeDeps): 'udp4' | 'udp6' {
   return `udp${familyOf(address)}`
 }
 

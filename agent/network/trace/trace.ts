@@ -17,7 +17,7 @@ import { vniOption } from '#model/network.js'
 import { preferReachable, type ClusterNetwork } from '#engine/network/cluster/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
 
-export interface TraceGiven {
+export interface TraceDeps {
   controller: NetworkController
   /** The networks to search, by id: this node's, and on a manager all others too. */
   networks: ReadonlyMap<string, ClusterNetwork>
@@ -44,12 +44,12 @@ const backendsCheckedMax = 200
  * Throws `notFound` if none of the networks has the service, and `conflict` if the container does not run.
  */
 export async function traceService(
-  given: TraceGiven,
+  deps: TraceDeps,
   request: TraceRequest,
   container: { id: string; name: string } | undefined,
 ): Promise<ServiceTrace> {
-  const { controller, hostname } = given
-  const found = servicesNamed(given, request.service)
+  const { controller, hostname } = deps
+  const found = servicesNamed(deps, request.service)
   const [first] = found
   if (!first)
     throw notFound(
@@ -65,7 +65,7 @@ export async function traceService(
   const problems = [...new Set(found.flatMap(({ table }) => controller.tables.troublesOf(table.network.id)))].map(
     (text) => `on node ${hostname}: ${text}; it is tried again`,
   )
-  const vantageOf = originFinder(given, container)
+  const vantageOf = originFinder(deps, container)
   if (container && overlays.length > 0 && !overlays.some(({ table }) => vantageOf(table.network.id))) {
     const names = overlays.map(({ table }) => table.network.spec.name).join(', ')
     problems.push(
@@ -75,8 +75,8 @@ export async function traceService(
   const networks: TracedNetwork[] = []
   const wanted = new Set(overlays.flatMap(({ table, service }) => expectedAddresses(table, service)))
   for (const { table, service } of overlays)
-    networks.push(await traceNetwork(given, table, service, vantageOf(table.network.id), wanted, problems))
-  const ports = await tracePorts(given, first.service, problems)
+    networks.push(await traceNetwork(deps, table, service, vantageOf(table.network.id), wanted, problems))
+  const ports = await tracePorts(deps, first.service, problems)
   const seenFrom = container ?? networks.map(({ ID }) => vantageOf(ID)).find((one) => one !== undefined)
   const seen = seenFrom && ('containerId' in seenFrom ? { id: seenFrom.containerId, name: seenFrom.name } : seenFrom)
   const { dataPath } = controller
@@ -94,7 +94,7 @@ export async function traceService(
   }
 }
 
-function servicesNamed({ networks }: TraceGiven, ref: string): { table: ClusterNetwork; service: NetworkService }[] {
+function servicesNamed({ networks }: TraceDeps, ref: string): { table: ClusterNetwork; service: NetworkService }[] {
   const all = [...networks.values()].flatMap((table) =>
     [...table.services.values()].map((service) => ({ table, service })),
   )
@@ -113,7 +113,7 @@ function servicesNamed({ networks }: TraceGiven, ref: string): { table: ClusterN
 
 /** The requested container if it is on the network, else any of this node's. */
 function originFinder(
-  { controller }: TraceGiven,
+  { controller }: TraceDeps,
   container: { id: string; name: string } | undefined,
 ): (networkId: string) => TraceOrigin | undefined {
   const origin = (id: string, name: string): TraceOrigin | undefined => {
@@ -136,7 +136,7 @@ function originFinder(
 }
 
 async function traceNetwork(
-  given: TraceGiven,
+  deps: TraceDeps,
   table: ClusterNetwork,
   service: NetworkService,
   origin: TraceOrigin | undefined,
@@ -147,18 +147,18 @@ async function traceNetwork(
   const on = `on network ${network.spec.name}`
   const encrypted = isEncrypted(network.spec.driver.options)
   const virtualIps = [service.virtualIp, service.virtualIpv6].filter((one) => one !== '')
-  const backends = backendsOf(given, table, service, encrypted)
+  const backends = backendsOf(deps, table, service, encrypted)
   const asked = portsOf(service)
 
   for (const id of new Set(
     backends.filter(({ NodeID, Serving }) => Serving && table.lost.has(NodeID)).map(({ NodeID }) => NodeID),
   )) {
-    const { hostname = id, address = '' } = given.peers.get(id) ?? {}
+    const { hostname = id, address = '' } = deps.peers.get(id) ?? {}
     problems.push(
       `node ${hostname} does not answer on the data path (${address}): new flows are led to tasks elsewhere while there are some`,
     )
   }
-  const names = await resolveNames(given, table, service, origin)
+  const names = await resolveNames(deps, table, service, origin)
   for (const { Name, Type, Addresses, Error: error } of names) {
     const missing = Type === 'A' && backends.some(({ Serving }) => Serving) && Addresses.length === 0
     if (error !== undefined || missing)
@@ -179,9 +179,7 @@ async function traceNetwork(
         Result: 'skipped',
         Reason: 'no container of this node is on the network',
       }))
-    const checks = await mapInBatches(pairs, ({ address, port }) =>
-      checkPort(origin.within, address, port, given.clock),
-    )
+    const checks = await mapInBatches(pairs, ({ address, port }) => checkPort(origin.within, address, port, deps.clock))
     for (const { Result, Reason, Address, Port, Protocol } of checks) {
       if (Result === 'fails')
         problems.push(
@@ -222,7 +220,7 @@ async function traceNetwork(
 }
 
 function backendsOf(
-  { controller, peers }: TraceGiven,
+  { controller, peers }: TraceDeps,
   table: ClusterNetwork,
   service: NetworkService,
   encrypted: boolean,
@@ -271,7 +269,7 @@ function portsOf({ ports }: NetworkService): AskedPort[] {
 
 /** Uses the container's own name server. Without a container, the answer that one would get. */
 async function resolveNames(
-  { clock, rng }: TraceGiven,
+  { clock, rng }: TraceDeps,
   table: ClusterNetwork,
   service: NetworkService,
   origin: TraceOrigin | undefined,
@@ -300,7 +298,7 @@ function expectedAddresses(table: ClusterNetwork, service: NetworkService): stri
 }
 
 async function tracePorts(
-  { controller, clock }: TraceGiven,
+  { controller, clock }: TraceDeps,
   service: NetworkService,
   problems: string[],
 ): Promise<TracedPort[]> {

@@ -16,7 +16,7 @@ export class StaleFlows<Namespace> {
   private work: Promise<void> | undefined
 
   constructor(
-    private readonly given: {
+    private readonly deps: {
       /** The flows of a namespace. ENOENT if it is gone. */
       open: (namespace: Namespace) => TrackedFlows
       /** The original target of a flow. */
@@ -42,7 +42,7 @@ export class StaleFlows<Namespace> {
   }
 
   private async forgetAll(): Promise<void> {
-    const { open, target, log } = this.given
+    const { open, target, log } = this.deps
     for (const [namespace, left] of this.waiting) {
       this.waiting.delete(namespace)
       try {

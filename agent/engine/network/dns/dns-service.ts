@@ -36,7 +36,7 @@ export interface Inherited {
   tables?: ClusterTables
 }
 
-export interface DnsServiceGiven {
+export interface DnsServiceDeps {
   /** Sockets are deleted from it as listeners take them over, and the tables once the managers have sent theirs. */
   inherited?: Inherited | undefined
   /** Called when `served` may have changed. */
@@ -83,7 +83,7 @@ export class DnsService implements SandboxWatcher, Disposable {
   /** Wakes the queries that wait for the managers' first tables. */
   private readonly awaitingTables = new Set<() => void>()
 
-  constructor(private readonly given: DnsServiceGiven) {}
+  constructor(private readonly deps: DnsServiceDeps) {}
 
   changed(
     containerId: string,
@@ -92,7 +92,7 @@ export class DnsService implements SandboxWatcher, Disposable {
     settings: ResolverSettings | undefined,
   ): void {
     // The container's names are also answered to others.
-    this.given.onChange?.()
+    this.deps.onChange?.()
     const present = this.clients.get(containerId)
     if (present) {
       present.endpoints = endpoints
@@ -107,7 +107,7 @@ export class DnsService implements SandboxWatcher, Disposable {
       settings,
       listener: Promise.resolve(undefined),
       opened: undefined,
-      restarts: new Backoff(this.given.rng, restartFirstMs, restartMaxMs),
+      restarts: new Backoff(this.deps.rng, restartFirstMs, restartMaxMs),
       forwarding: 0,
       gone: new AbortController(),
     }
@@ -116,7 +116,7 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   removed(containerId: string): void {
-    this.given.onChange?.()
+    this.deps.onChange?.()
     const client = this.clients.get(containerId)
     if (!client) return
     this.clients.delete(containerId)
@@ -131,8 +131,8 @@ export class DnsService implements SandboxWatcher, Disposable {
 
   /** Call it after each change of the tables. */
   tablesChanged(): void {
-    if (!this.given.tables.isComplete) return
-    delete this.given.inherited?.tables
+    if (!this.deps.tables.isComplete) return
+    delete this.deps.inherited?.tables
     for (const wake of [...this.awaitingTables]) wake()
   }
 
@@ -148,8 +148,8 @@ export class DnsService implements SandboxWatcher, Disposable {
         settings,
       })),
       networks: [...networkIds].flatMap((id) => {
-        const network = this.given.network(id)
-        return network ? [{ network, endpoints: this.given.endpointsOf(id) }] : []
+        const network = this.deps.network(id)
+        return network ? [{ network, endpoints: this.deps.endpointsOf(id) }] : []
       }),
       listeners: clients.flatMap(({ opened }) => opened ?? []),
     }
@@ -158,8 +158,8 @@ export class DnsService implements SandboxWatcher, Disposable {
   /** Reads no more queries, and waits for a short time until the others are answered. Dispose it next. */
   async drain(): Promise<void> {
     const drained = Promise.all([...this.clients.values()].map(async ({ opened }) => opened?.drain()))
-    await withTimeout(this.given.clock, drainMaxMs, drained, () => unavailable('an answer is late')).catch(
-      (err: unknown) => this.given.log.debug('some DNS queries of containers get no answer', { err }),
+    await withTimeout(this.deps.clock, drainMaxMs, drained, () => unavailable('an answer is late')).catch(
+      (err: unknown) => this.deps.log.debug('some DNS queries of containers get no answer', { err }),
     )
   }
 
@@ -169,7 +169,7 @@ export class DnsService implements SandboxWatcher, Disposable {
 
   /** Answers the container's queries. A failed listener is opened again after a delay. */
   private listen(client: Client): void {
-    const { clock, log, inherited, onChange } = this.given
+    const { clock, log, inherited, onChange } = this.deps
     const restart = (err: unknown): undefined => {
       if (client.gone.signal.aborted) return
       client.opened = undefined
@@ -194,7 +194,7 @@ export class DnsService implements SandboxWatcher, Disposable {
     try {
       return await this.respond(client, bytes, protocol)
     } catch (err) {
-      this.given.log.debug('cannot answer a DNS query of a container', { container: client.containerId, err })
+      this.deps.log.debug('cannot answer a DNS query of a container', { container: client.containerId, err })
       return headerOnly(bytes, ResponseCode.serverFailure)
     }
   }
@@ -219,18 +219,18 @@ export class DnsService implements SandboxWatcher, Disposable {
   }
 
   private lookUp(client: Client, { question }: Query): Resolved {
-    return resolve({ scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.given.rng }, question)
+    return resolve({ scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.deps.rng }, question)
   }
 
   private tableOf(networkId: string): ClusterNetwork | undefined {
-    return this.given.tables.networks.get(networkId) ?? this.given.inherited?.tables?.networks.get(networkId)
+    return this.deps.tables.networks.get(networkId) ?? this.deps.inherited?.tables?.networks.get(networkId)
   }
 
   /** Whether the names of one of its networks are still unknown: skepd 0.1.0 leaves none to its successor. */
   private lacksTable({ endpoints }: Client): boolean {
-    if (this.given.tables.isComplete) return false
+    if (this.deps.tables.isComplete) return false
     return endpoints.some(
-      ({ networkId }) => this.given.network(networkId)?.driver === 'overlay' && !this.tableOf(networkId),
+      ({ networkId }) => this.deps.network(networkId)?.driver === 'overlay' && !this.tableOf(networkId),
     )
   }
 
@@ -238,7 +238,7 @@ export class DnsService implements SandboxWatcher, Disposable {
     if (client.forwarding >= forwardingMax) return
     client.forwarding++
     await new Promise<void>((wake) => {
-      const timer = this.given.clock.setTimer(tablesWaitMs, () => end())
+      const timer = this.deps.clock.setTimer(tablesWaitMs, () => end())
       const end = (): void => {
         timer.cancel()
         this.awaitingTables.delete(end)
@@ -262,9 +262,9 @@ export class DnsService implements SandboxWatcher, Disposable {
     client.forwarding++
     try {
       const within = <T>({ fromHost }: Upstream, act: () => T): T =>
-        fromHost ? this.given.onHost(act) : inNetns(path, act)
+        fromHost ? this.deps.onHost(act) : inNetns(path, act)
       return (
-        (await forward(bytes, protocol, upstreams, within, this.given.clock, gone.signal)) ??
+        (await forward(bytes, protocol, upstreams, within, this.deps.clock, gone.signal)) ??
         failureOf(query, ResponseCode.serverFailure)
       )
     } finally {
@@ -275,10 +275,10 @@ export class DnsService implements SandboxWatcher, Disposable {
   private scopesOf({ endpoints }: Client): NameScope[] {
     // As in Docker, the default network has no container names, nor has the one that only leads outside.
     return byPriority(endpoints).flatMap(({ networkId, networkName, links = {} }) => {
-      const network = this.given.network(networkId)
+      const network = this.deps.network(networkId)
       if (!network || networkName === 'bridge' || networkName === gatewayNetworkName) return []
       if (network.driver !== 'overlay')
-        return [withLinks(localScope(networkName, this.given.endpointsOf(networkId)), links)]
+        return [withLinks(localScope(networkName, this.deps.endpointsOf(networkId)), links)]
       const table = this.tableOf(networkId)
       return table ? [withLinks(clusterScope(table), links)] : []
     })
@@ -286,7 +286,7 @@ export class DnsService implements SandboxWatcher, Disposable {
 
   private subnetsOf({ endpoints }: Client): string[] {
     return endpoints.flatMap(
-      ({ networkId }) => this.given.network(networkId)?.ipam.config.map(({ subnet }) => subnet) ?? [],
+      ({ networkId }) => this.deps.network(networkId)?.ipam.config.map(({ subnet }) => subnet) ?? [],
     )
   }
 }

@@ -31,7 +31,7 @@ export interface DnsStandbyOptions {
   onProcess: (pid: number) => void
 }
 
-interface DnsStandbyGiven extends DnsStandbyOptions {
+interface DnsStandbyDeps extends DnsStandbyOptions {
   tables: ClusterTables
   hostNetns?: string
   clock: Clock
@@ -59,8 +59,8 @@ export class DnsStandby {
   private readonly savingNames: PacedWork
   private readonly savingTables: PacedWork
 
-  constructor(private readonly given: DnsStandbyGiven) {
-    const { folder, clock, log } = given
+  constructor(private readonly deps: DnsStandbyDeps) {
+    const { folder, clock, log } = deps
     const last = readSavedNames(folder)
     this.lastHolder = last?.holder
     this.inherited = { sockets: last ? copySockets(last) : new Map(), ...(last && { tables: readSavedTables(folder) }) }
@@ -96,7 +96,7 @@ export class DnsStandby {
   }
 
   private saveNames(): void {
-    const { folder, hostNetns } = this.given
+    const { folder, hostNetns } = this.deps
     const { listeners, ...names } = must(this.dns, 'names are saved after the beginning').snapshot()
     const before = this.holder
     try {
@@ -125,14 +125,14 @@ export class DnsStandby {
   }
 
   private saveTables(): void {
-    const { folder, tables } = this.given
+    const { folder, tables } = this.deps
     // Until the managers have sent tables, those of the last daemon are the best.
     if (tables.isComplete && this.networkIds.length > 0)
       writeBootRecord(tablesPath(folder), tablesToSave(tables, this.networkIds))
   }
 
   private startHolder(listeners: readonly DnsListener[]): Holder {
-    const { command, folder, onProcess, log } = this.given
+    const { command, folder, onProcess, log } = this.deps
     const child = spawnWithFds('/bin/sh', ['-c', script, 'skepd-name-holder', ...command, folder], {
       descriptors: ['input', 'ignore', 'ignore', ...listeners.flatMap(({ sockets }) => [sockets.udp, sockets.tcp])],
       env: {},

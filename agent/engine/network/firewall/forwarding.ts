@@ -24,7 +24,7 @@ const storeKey = 'host/forwarding'
  */
 const checkPeriodMs = 5_000
 
-export interface ForwardingGiven {
+export interface ForwardingDeps {
   kernel: HostKernel
   clock: Clock
   store: NetworkStore
@@ -48,23 +48,23 @@ export class Forwarding implements Disposable {
   /** Whether the log says that the administrator left it off. */
   private isReported = false
 
-  constructor(private readonly given: ForwardingGiven) {
+  constructor(private readonly deps: ForwardingDeps) {
     const boot = readSysctl(bootId) ?? ''
-    const stored = given.store.get(storeKey) as TurnedOn | undefined
+    const stored = deps.store.get(storeKey) as TurnedOn | undefined
     this.turnedOn = stored?.boot === boot ? stored : { boot, families: [] }
   }
 
   /** The families in which this host forwards only packets of containers, and those that other programs translate. */
   get closed(): readonly Family[] {
-    return this.given.leaveOpen ? [] : this.turnedOn.families
+    return this.deps.leaveOpen ? [] : this.turnedOn.families
   }
 
   /** Turns forwarding on for these families. Rejects with the kernel's error. */
   async allow(families: readonly Family[]): Promise<void> {
-    const { kernel, store, log } = this.given
+    const { kernel, store, log } = this.deps
     const off = families.filter((family) => kernel.run(() => readSysctl(parameters[family])) === '0')
     if (off.length === 0) return
-    if (!this.given.turnsOn) {
+    if (!this.deps.turnsOn) {
       if (!this.isReported) log.warn('IP forwarding is off: containers do not reach the outside', { families: off })
       this.isReported = true
       return
@@ -73,7 +73,7 @@ export class Forwarding implements Disposable {
     // Save it first, so that a start after a crash knows it too.
     await store.put(storeKey, turnedOn)
     this.turnedOn = turnedOn
-    if (this.closed.length > 0) this.given.close()
+    if (this.closed.length > 0) this.deps.close()
     kernel.run(() => {
       if (off.includes(6)) this.keepAdvertisedRoutes()
       for (const family of off) writeSysctl(parameters[family], '1')
@@ -88,8 +88,8 @@ export class Forwarding implements Disposable {
 
   /** Turns forwarding on again when another program turns it off, for example by reloading sysctl.conf. */
   keepOn(needed: () => readonly Family[]): void {
-    if (!this.given.turnsOn) return
-    const { clock, log } = this.given
+    if (!this.deps.turnsOn) return
+    const { clock, log } = this.deps
     this.timer = clock.setTimer(checkPeriodMs, () => {
       const round = this.timer
       void this.restore(needed)
@@ -106,9 +106,9 @@ export class Forwarding implements Disposable {
   }
 
   private async restore(needed: () => readonly Family[]): Promise<void> {
-    const off = needed().filter((family) => this.given.kernel.run(() => readSysctl(parameters[family])) === '0')
+    const off = needed().filter((family) => this.deps.kernel.run(() => readSysctl(parameters[family])) === '0')
     if (off.length === 0) return
-    this.given.log.warn('IP forwarding was turned off, which containers need: turning it on again', { families: off })
+    this.deps.log.warn('IP forwarding was turned off, which containers need: turning it on again', { families: off })
     await this.allow(off)
   }
 
@@ -117,7 +117,7 @@ export class Forwarding implements Disposable {
    * this is "2".
    */
   private keepAdvertisedRoutes(): void {
-    for (const { name } of this.given.kernel.links.list()) {
+    for (const { name } of this.deps.kernel.links.list()) {
       const parameter = `net/ipv6/conf/${name}/accept_ra`
       if (readSysctl(parameter) === '1') writeSysctl(parameter, '2')
     }

@@ -12,7 +12,7 @@ import type { NetworkStore } from '../store.js'
 import type { Family } from '../types.js'
 import type { NetworkOptions } from '../options.js'
 
-export interface HostFirewallGiven {
+export interface HostFirewallDeps {
   kernel: HostKernel
   store: NetworkStore
   clock: Clock
@@ -29,11 +29,11 @@ export class HostFirewall implements Disposable {
   /** Lets packets of containers pass the firewalls of other programs. */
   readonly others: OtherFirewalls
 
-  constructor(private readonly given: HostFirewallGiven) {
-    const { kernel, log, options } = given
+  constructor(private readonly deps: HostFirewallDeps) {
+    const { kernel, log, options } = deps
     const tableName = options.tableName ?? 'skep'
     this.forwarding = new Forwarding({
-      ...given,
+      ...deps,
       leaveOpen: options.forwardNoDrop ?? false,
       turnsOn: options.forwarding ?? true,
       close: () => this.table.restore(),
@@ -46,10 +46,10 @@ export class HostFirewall implements Disposable {
       directRouting: options.directRouting ?? false,
       anyAddress: options.outside?.passesLoopback === false,
     }))
-    this.guard = new TableGuard({ ...given, table: tableName, onOthers: () => this.others.changed() })
+    this.guard = new TableGuard({ ...deps, table: tableName, onOthers: () => this.others.changed() })
     this.guard.add(tableName, () => this.table.restore())
     this.others = new OtherFirewalls({
-      ...given,
+      ...deps,
       untouched: options.unruled ?? [],
       devices: () => [...this.table.bridges, ...(kernel.links.find(ingressDevice) ? [ingressDevice] : [])],
     })
@@ -60,13 +60,13 @@ export class HostFirewall implements Disposable {
    * bridge, and the kernel accepts none to ::1 from a device.
    */
   get servesLoopback6(): boolean {
-    return this.given.kernel.run(() => readSysctl('net/bridge/bridge-nf-call-ip6tables')) === '1'
+    return this.deps.kernel.run(() => readSysctl('net/bridge/bridge-nf-call-ip6tables')) === '1'
   }
 
   /** Keeps the rules in force, and forwarding on for the families that `forwarded` returns. */
   async start(forwarded: () => readonly Family[]): Promise<void> {
     this.guard.start()
-    this.given.kernel.run(keepHalfClosedConnections)
+    this.deps.kernel.run(keepHalfClosedConnections)
     this.forwarding.keepOn(forwarded)
     await this.others.start()
   }

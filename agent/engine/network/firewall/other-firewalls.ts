@@ -41,7 +41,7 @@ const checkPeriodMs = 5_000
 const debounceMs = 200
 const checkGapMinMs = 2_000
 
-export interface OtherFirewallsGiven {
+export interface OtherFirewallsDeps {
   kernel: HostKernel
   clock: Clock
   log: Logger
@@ -69,7 +69,7 @@ export class OtherFirewalls implements Disposable {
   private dropping: ReadonlySet<string> = new Set()
   private passed: ReadonlySet<string> = new Set()
 
-  constructor(private readonly given: OtherFirewallsGiven) {}
+  constructor(private readonly deps: OtherFirewallsDeps) {}
 
   /** The firewalls that have a rule for containers now. */
   get names(): readonly string[] {
@@ -90,7 +90,7 @@ export class OtherFirewalls implements Disposable {
   /** To be called when another program changed nftables. */
   changed(): void {
     this.nftChanged = true
-    this.scheduleCheck(Math.max(debounceMs, this.lastCheckMs + checkGapMinMs - this.given.clock.monotonicMs()))
+    this.scheduleCheck(Math.max(debounceMs, this.lastCheckMs + checkGapMinMs - this.deps.clock.monotonicMs()))
   }
 
   /** Takes the rules away, to uninstall. */
@@ -100,7 +100,7 @@ export class OtherFirewalls implements Disposable {
       for (const { program } of this.listActiveVariants())
         if ((await this.forwardRules(program)).some(isOurs)) await this.run(program, ['-D', 'FORWARD', ...rule])
       const present = await this.zoneDevices()
-      for (const device of this.given.devices())
+      for (const device of this.deps.devices())
         if (present.includes(device)) await this.run('firewall-cmd', [`--zone=${zone}`, `--remove-interface=${device}`])
     })
   }
@@ -112,11 +112,11 @@ export class OtherFirewalls implements Disposable {
 
   /** Keeps an earlier look that is due. */
   private scheduleCheck(inMs: number): void {
-    const dueMs = this.given.clock.monotonicMs() + inMs
+    const dueMs = this.deps.clock.monotonicMs() + inMs
     if (this.closed || this.dueMs <= dueMs) return
     this.timer?.cancel()
     this.dueMs = dueMs
-    this.timer = this.given.clock.setTimer(inMs, () => {
+    this.timer = this.deps.clock.setTimer(inMs, () => {
       this.dueMs = Infinity
       void this.open().then(() => this.scheduleCheck(checkPeriodMs))
     })
@@ -125,7 +125,7 @@ export class OtherFirewalls implements Disposable {
   private open(): Promise<void> {
     return this.work.run(async () => {
       if (this.closed) return
-      this.lastCheckMs = this.given.clock.monotonicMs()
+      this.lastCheckMs = this.deps.clock.monotonicMs()
       const withNft = this.nftChanged
       this.nftChanged = false
       try {
@@ -137,7 +137,7 @@ export class OtherFirewalls implements Disposable {
           this.warnOfDroppingChains()
         }
         for (const name of passed)
-          if (!this.passed.has(name)) this.given.log.info('another firewall lets packets of containers pass', { name })
+          if (!this.passed.has(name)) this.deps.log.info('another firewall lets packets of containers pass', { name })
         this.passed = passed
         this.lastFailure = ''
       } catch (thrown) {
@@ -145,7 +145,7 @@ export class OtherFirewalls implements Disposable {
         if (this.closed) return
         const reason = messageOf(thrown)
         if (reason !== this.lastFailure)
-          this.given.log.warn('another firewall may drop packets of containers', { reason })
+          this.deps.log.warn('another firewall may drop packets of containers', { reason })
         this.lastFailure = reason
       }
     })
@@ -153,7 +153,7 @@ export class OtherFirewalls implements Disposable {
 
   /** Tables that an administrator wrote are not changed, but a firewall that drops everything is named. */
   private warnOfDroppingChains(): void {
-    const { kernel, log } = this.given
+    const { kernel, log } = this.deps
     const dropping = new Set<string>()
     for (const { chain } of kernel.nft.list('list chains')) {
       if (chain?.hook !== 'forward' || chain.policy !== 'drop' || chain.table === reloadTable) continue
@@ -174,7 +174,7 @@ export class OtherFirewalls implements Disposable {
    * Looking at nftables takes milliseconds, because its library reads all rules.
    */
   private listActiveVariants(withNft = true): typeof variants {
-    const { kernel, untouched } = this.given
+    const { kernel, untouched } = this.deps
     return variants
       .filter(({ program }) => !untouched.includes(program.startsWith('ip6') ? 6 : 4))
       .filter((variant) =>
@@ -202,16 +202,16 @@ export class OtherFirewalls implements Disposable {
   }
 
   private async openFirewalld(): Promise<boolean> {
-    const { kernel, untouched } = this.given
+    const { kernel, untouched } = this.deps
     if (untouched.includes(4) || !kernel.nft.hasTable('inet', 'firewalld')) return false
     const present = await this.zoneDevices()
-    for (const device of this.given.devices())
+    for (const device of this.deps.devices())
       if (!present.includes(device)) await this.run('firewall-cmd', [`--zone=${zone}`, `--change-interface=${device}`])
     return true
   }
 
   private async zoneDevices(): Promise<string[]> {
-    if (!this.given.kernel.nft.hasTable('inet', 'firewalld')) return []
+    if (!this.deps.kernel.nft.hasTable('inet', 'firewalld')) return []
     return (await this.run('firewall-cmd', [`--zone=${zone}`, '--list-interfaces'])).trim().split(/\s+/)
   }
 
@@ -219,7 +219,7 @@ export class OtherFirewalls implements Disposable {
     // Others may hold the lock of the old iptables. The new one takes the option and needs no lock.
     const waiting = program.includes('tables') ? ['-w', '5'] : []
     // A program belongs to the namespace in which it starts.
-    return this.given.kernel.run(() => [execOk(program, [...waiting, ...args])] as const)[0]
+    return this.deps.kernel.run(() => [execOk(program, [...waiting, ...args])] as const)[0]
   }
 }
 

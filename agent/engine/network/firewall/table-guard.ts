@@ -24,7 +24,7 @@ export class TableGuard implements Disposable {
 
   /** `onOthers` is called after each change of nftables by another program. */
   constructor(
-    private readonly given: { kernel: HostKernel; table: string; clock: Clock; log: Logger; onOthers?: () => void },
+    private readonly deps: { kernel: HostKernel; table: string; clock: Clock; log: Logger; onOthers?: () => void },
   ) {}
 
   /** Adds a table to watch. */
@@ -34,7 +34,7 @@ export class TableGuard implements Disposable {
 
   /** Starts to watch. If the kernel lacks a part of it, this is logged. */
   start(): void {
-    const { kernel, table, log } = this.given
+    const { kernel, table, log } = this.deps
     try {
       const hold = (): void => {
         try {
@@ -53,7 +53,7 @@ export class TableGuard implements Disposable {
           new NftWatch(
             (name) => this.restorers.has(name),
             (tables) => this.changed(tables),
-            () => this.given.onOthers?.(),
+            () => this.deps.onOthers?.(),
             hold,
           ),
       )
@@ -67,7 +67,7 @@ export class TableGuard implements Disposable {
   /** Stops watching, and removes its own table from the kernel. */
   remove(): void {
     this[Symbol.dispose]()
-    if (this.held) this.given.kernel.nft.run(`delete table inet ${this.given.table}-guard`)
+    if (this.held) this.deps.kernel.nft.run(`delete table inet ${this.deps.table}-guard`)
   }
 
   [Symbol.dispose](): void {
@@ -78,22 +78,22 @@ export class TableGuard implements Disposable {
 
   private changed(tables: ReadonlySet<string>): void {
     for (const table of tables.has('') ? this.restorers.keys() : tables) this.missing.add(table)
-    const waitMs = this.lastMs + restorePeriodMs - this.given.clock.monotonicMs()
+    const waitMs = this.lastMs + restorePeriodMs - this.deps.clock.monotonicMs()
     if (waitMs <= 0) this.restore()
-    else this.timer ??= this.given.clock.setTimer(waitMs, () => this.restore())
+    else this.timer ??= this.deps.clock.setTimer(waitMs, () => this.restore())
   }
 
   private restore(): void {
     this.timer?.cancel()
     this.timer = undefined
-    this.lastMs = this.given.clock.monotonicMs()
+    this.lastMs = this.deps.clock.monotonicMs()
     for (const table of this.missing) {
       this.missing.delete(table)
-      this.given.log.warn('another program changed a table of this daemon: putting it back', { table })
+      this.deps.log.warn('another program changed a table of this daemon: putting it back', { table })
       try {
         this.restorers.get(table)?.()
       } catch (err) {
-        this.given.log.error('cannot restore a table: restart the daemon', { table, err })
+        this.deps.log.error('cannot restore a table: restart the daemon', { table, err })
       }
     }
   }

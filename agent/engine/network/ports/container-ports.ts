@@ -13,7 +13,7 @@ import { PortAllocator } from './port-allocator.js'
 import { Publisher } from './publisher.js'
 import type { PortBinding, PublishedPort } from '../types.js'
 
-export interface ContainerPortsGiven {
+export interface ContainerPortsDeps {
   publisher: Publisher
   endpoints: EndpointTable
   networks: Networks
@@ -24,7 +24,7 @@ export interface ContainerPortsGiven {
  * leave the way that requests came. The caller saves the changed sandbox record.
  */
 export class ContainerPorts {
-  constructor(private readonly given: ContainerPortsGiven) {}
+  constructor(private readonly deps: ContainerPortsDeps) {}
 
   /**
    * Publishes ports, all or none. Without a suitable endpoint, this happens as soon as the container has one. Throws
@@ -37,7 +37,7 @@ export class ContainerPorts {
   }
 
   private publishNow(sandbox: Sandbox, bindings: readonly PortBinding[]): PublishedPort[] {
-    const { publisher, networks } = this.given
+    const { publisher, networks } = this.deps
     const endpoint = this.endpointOf(sandbox.containerId)
     if (!endpoint || bindings.length === 0) return []
     const hostIp = networks.bridgeDriver.options(networks.resolve(endpoint.networkId)).hostIp ?? '0.0.0.0'
@@ -48,17 +48,17 @@ export class ContainerPorts {
 
   /** The currently published ports. */
   published(containerId: string): PublishedPort[] {
-    return (this.given.endpoints.sandbox(containerId)?.published ?? []).map(publicPort)
+    return (this.deps.endpoints.sandbox(containerId)?.published ?? []).map(publicPort)
   }
 
   /** Restores the ports that an earlier daemon published. */
   adopt({ containerId, published }: Sandbox): void {
-    this.given.publisher.adopt(containerId, this.given.endpoints.ofContainer(containerId), published)
+    this.deps.publisher.adopt(containerId, this.deps.endpoints.ofContainer(containerId), published)
   }
 
   /** Removes the ports of a container and these endpoints. */
   withdraw({ containerId, published }: Sandbox, endpoints: readonly Endpoint[]): void {
-    this.given.publisher.withdraw(containerId, endpoints, published)
+    this.deps.publisher.withdraw(containerId, endpoints, published)
   }
 
   /**
@@ -66,7 +66,7 @@ export class ContainerPorts {
    * endpoint that was just removed, if any. Returns whether anything changed. Throws like `publish`.
    */
   move(sandbox: Sandbox, gone?: Endpoint): boolean {
-    const { publisher, endpoints } = this.given
+    const { publisher, endpoints } = this.deps
     const { containerId, published } = sandbox
     if (published.length === 0) return this.publishNow(sandbox, sandbox.bindings ?? []).length > 0
     const sources = [...endpoints.ofContainer(containerId), ...(gone ? [gone] : [])]
@@ -89,7 +89,7 @@ export class ContainerPorts {
 
   /** The endpoint that publishes a container's ports. Undefined for `host`, `none` and internal networks. */
   endpointOf(containerId: string): Endpoint | undefined {
-    const { endpoints, networks } = this.given
+    const { endpoints, networks } = this.deps
     const ofBridges = endpoints
       .ofContainer(containerId)
       .filter((endpoint) => networks.get(endpoint.networkId)?.driver === 'bridge')
@@ -98,12 +98,12 @@ export class ContainerPorts {
 
   /** Closes sockets. The rules stay. */
   close(): void {
-    this.given.publisher.close()
+    this.deps.publisher.close()
   }
 }
 
 /** Creates the publisher of a host's ports. */
-export function createPublisher(given: {
+export function createPublisher(deps: {
   kernel: HostKernel
   table: HostTable
   servesLoopback6: () => boolean
@@ -112,13 +112,13 @@ export function createPublisher(given: {
   rng: Rng
   log: Logger
 }): Publisher {
-  const { kernel, table, servesLoopback6, unruled, log } = given
+  const { kernel, table, servesLoopback6, unruled, log } = deps
   const range = kernel.run(() => readSysctl('net/ipv4/ip_local_port_range')) ?? ''
   const [first = 32_768, last = 60_999] = range
     .split(/\s+/)
     .filter((part) => part !== '')
     .map(Number)
-  const relays = new FamilyRelays(given)
+  const relays = new FamilyRelays(deps)
   const relay = {
     start: relays.start.bind(relays),
     hasIpv6: () => !kernel.publishesElsewhere && kernel.run(() => readSysctl('net/ipv6/conf/all/disable_ipv6')) === '0',

@@ -25,11 +25,11 @@ export const relayedProtocols: readonly Protocol[] = ['tcp', 'udp']
 
 /** Creates relays on this host. They end with the daemon, and start again with it. */
 export class FamilyRelays {
-  constructor(private readonly given: { kernel: HostKernel; clock: Clock; rng: Rng; log: Logger }) {}
+  constructor(private readonly deps: { kernel: HostKernel; clock: Clock; rng: Rng; log: Logger }) {}
 
   /** Relays flows from a listening or bound socket, which the relay then owns. */
   start(protocol: 'tcp' | 'udp', served: ServedSocket, target: ProxyTarget): FamilyRelay {
-    const { kernel, ...rest } = this.given
+    const { kernel, ...rest } = this.deps
     const state = { target }
     if (protocol === 'udp') {
       const relay = new UdpRelay({

@@ -253,10 +253,10 @@ function hostAddresses(
   hostHasIpv6: boolean,
 ): string[] {
   const asked = binding.hostIp ?? ''
-  const given = asked === '' ? defaultHostIp : asked
-  if (isIP(given) === 0 || given.includes('%')) throw invalid(`invalid host IP address: ${given}`)
+  const hostIp = asked === '' ? defaultHostIp : asked
+  if (isIP(hostIp) === 0 || hostIp.includes('%')) throw invalid(`invalid host IP address: ${hostIp}`)
   // Normalize the address, because it is compared with others and written into rules.
-  const address = formatAddress(parseAddress(given))
+  const address = formatAddress(parseAddress(hostIp))
   const relayed = relayedProtocols.includes(binding.protocol)
   if (asked === '' && isWildcard(address)) {
     const both = ['0.0.0.0', '::'].filter(

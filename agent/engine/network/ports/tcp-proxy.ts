@@ -12,7 +12,7 @@ export interface ProxyTarget {
   port: number
 }
 
-export interface TcpProxyGiven {
+export interface TcpProxyDeps {
   /** Opens an unconnected socket that can reach the target. */
   open: (target: ProxyTarget) => number
   /** Sets the targets of new connections. */
@@ -39,13 +39,13 @@ export class TcpProxy implements Disposable {
   private readonly servers: Server[] = []
   private readonly sockets = new Set<Socket>()
 
-  constructor(private readonly given: TcpProxyGiven) {}
+  constructor(private readonly deps: TcpProxyDeps) {}
 
   /** Accepts connections from a listening socket, which this object then owns. */
   listen(fd: number): void {
     const server = createServer({ allowHalfOpen: true, pauseOnConnect: true }, (client) => this.take(client))
     server.maxConnections = connectionsMax
-    server.on('error', (err) => this.given.log.warn('a published port cannot accept a connection', { err }))
+    server.on('error', (err) => this.deps.log.warn('a published port cannot accept a connection', { err }))
     server.listen({ fd })
     this.servers.push(server)
   }
@@ -65,7 +65,7 @@ export class TcpProxy implements Disposable {
   private take(client: Socket): void {
     const sockets = [client]
     const boundary = new ErrorBoundary((err) => {
-      this.given.log.error('a connection to a published port failed and is closed', { err })
+      this.deps.log.error('a connection to a published port failed and is closed', { err })
       for (const socket of sockets) socket.destroy()
     })
     this.follow(boundary.watch(client))
@@ -75,17 +75,17 @@ export class TcpProxy implements Disposable {
         this.join(client, upstream)
       }),
       (thrown: unknown) => {
-        this.given.log.debug('cannot forward a connection to a published port', { err: messageOf(thrown) })
+        this.deps.log.debug('cannot forward a connection to a published port', { err: messageOf(thrown) })
         client.resetAndDestroy()
       },
     )
   }
 
   private async connect(client: Socket): Promise<Socket> {
-    const left = [...this.given.targets()]
+    const left = [...this.deps.targets()]
     let failure: unknown = new Error('no task serves')
     for (let tried = 0; tried < targetsTriedMax && left.length > 0 && !client.destroyed; tried++) {
-      const [target] = left.splice(this.given.rng.below(left.length), 1)
+      const [target] = left.splice(this.deps.rng.below(left.length), 1)
       if (!target) break
       try {
         return await this.connectTo(target)
@@ -97,7 +97,7 @@ export class TcpProxy implements Disposable {
   }
 
   private connectTo(target: ProxyTarget): Promise<Socket> {
-    const { clock, open } = this.given
+    const { clock, open } = this.deps
     return new Promise((resolve, reject) => {
       const socket = new Socket({ fd: open(target), allowHalfOpen: true })
       const timer = clock.setTimer(connectTimeoutMs, () =>
@@ -121,7 +121,7 @@ export class TcpProxy implements Disposable {
     this.follow(upstream)
     if (client.destroyed) return void upstream.destroy()
     const { remoteAddress, remotePort, localAddress, localPort } = client
-    if (this.given.header && remoteAddress !== undefined && localAddress !== undefined) {
+    if (this.deps.header && remoteAddress !== undefined && localAddress !== undefined) {
       upstream.write(
         proxyHeader({
           sourceAddress: remoteAddress,

@@ -6,7 +6,7 @@ import type { Logger } from '#base/log.js'
 import { familyOf } from '../../kernel/address-bytes.js'
 import type { ProxyTarget } from './tcp-proxy.js'
 
-export interface UdpRelayGiven {
+export interface UdpRelayDeps {
   /** Opens a socket that can reach the target, bound to any port. */
   open: (target: ProxyTarget) => number
   target: () => ProxyTarget
@@ -40,15 +40,15 @@ export class UdpRelay implements Disposable {
 
   /** A datagram that fails is lost, as on any network. */
   private readonly boundary = new ErrorBoundary((err) =>
-    this.given.log.debug('cannot forward a datagram to a published port', { err }),
+    this.deps.log.debug('cannot forward a datagram to a published port', { err }),
   )
 
-  constructor(private readonly given: UdpRelayGiven) {}
+  constructor(private readonly deps: UdpRelayDeps) {}
 
   /** Receives datagrams from a bound socket, which this object then owns. */
   listen({ fd, family }: ServedSocket): void {
     const socket = this.boundary.watch(createSocket(`udp${family}`))
-    socket.on('error', (err) => this.given.log.warn('a published port cannot receive a datagram', { err }))
+    socket.on('error', (err) => this.deps.log.warn('a published port cannot receive a datagram', { err }))
     socket.on('message', (message, peer) => this.take(message, peer))
     socket.bind({ fd })
     this.socket = socket
@@ -70,30 +70,30 @@ export class UdpRelay implements Disposable {
     const key = `${peer.address} ${peer.port}`
     const client = this.clients.get(key) ?? this.open(key, peer)
     this.touch(key, client)
-    const { address, port } = this.given.target()
+    const { address, port } = this.deps.target()
     client.upstream.send(message, port, address, () => undefined)
   }
 
   private open(key: string, peer: RemoteInfo): Client {
     const [oldest] = this.clients.keys()
     if (this.clients.size >= clientsMax && oldest !== undefined) this.drop(oldest)
-    const target = this.given.target()
+    const target = this.deps.target()
     const upstream = this.boundary.watch(createSocket(`udp${familyOf(target.address)}`))
     const client: Client = { upstream, peer, lastMs: 0 }
     upstream.on('error', () => this.drop(key))
     upstream.on('message', (message, { address, port }) => {
-      const { address: wanted, port: wantedPort } = this.given.target()
+      const { address: wanted, port: wantedPort } = this.deps.target()
       if (address !== wanted || port !== wantedPort) return
       this.touch(key, client)
       this.socket?.send(message, peer.port, peer.address, () => undefined)
     })
-    upstream.bind({ fd: this.given.open(target) })
-    this.timer ??= this.given.clock.setTimer(sweepPeriodMs, () => this.sweep())
+    upstream.bind({ fd: this.deps.open(target) })
+    this.timer ??= this.deps.clock.setTimer(sweepPeriodMs, () => this.sweep())
     return client
   }
 
   private touch(key: string, client: Client): void {
-    client.lastMs = this.given.clock.monotonicMs()
+    client.lastMs = this.deps.clock.monotonicMs()
     this.clients.delete(key)
     this.clients.set(key, client)
   }
@@ -105,8 +105,8 @@ export class UdpRelay implements Disposable {
   }
 
   private sweep(): void {
-    const nowMs = this.given.clock.monotonicMs()
+    const nowMs = this.deps.clock.monotonicMs()
     for (const [key, { lastMs }] of this.clients) if (nowMs - lastMs >= idleMs) this.drop(key)
-    this.timer = this.clients.size > 0 ? this.given.clock.setTimer(sweepPeriodMs, () => this.sweep()) : undefined
+    this.timer = this.clients.size > 0 ? this.deps.clock.setTimer(sweepPeriodMs, () => this.sweep()) : undefined
   }
 }

@@ -14,20 +14,20 @@ const deleteAfterMs = 1_000
 export class LingeringLinks implements Disposable {
   private readonly timers = new Map<string, Timer>()
 
-  constructor(private readonly given: { kernel: HostKernel; clock: Clock; log: Logger }) {}
+  constructor(private readonly deps: { kernel: HostKernel; clock: Clock; log: Logger }) {}
 
   /** The namespace with the other end of this link was released. */
   add(name: string): void {
     this.timers.get(name)?.cancel()
     this.timers.set(
       name,
-      this.given.clock.setTimer(deleteAfterMs, () => void this.remove(name)),
+      this.deps.clock.setTimer(deleteAfterMs, () => void this.remove(name)),
     )
   }
 
   /** Deletes those that are left at once. After a crash, the next daemon does. */
   [Symbol.dispose](): void {
-    const { links } = this.given.kernel
+    const { links } = this.deps.kernel
     for (const [name, timer] of this.timers) {
       timer.cancel()
       try {
@@ -42,7 +42,7 @@ export class LingeringLinks implements Disposable {
 
   private async remove(name: string): Promise<void> {
     try {
-      await this.given.kernel.remover.remove([name])
+      await this.deps.kernel.remover.remove([name])
     } catch (err) {
       this.logFailure(name, err)
     }
@@ -50,6 +50,6 @@ export class LingeringLinks implements Disposable {
   }
 
   private logFailure(name: string, err: unknown): void {
-    this.given.log.warn('cannot delete the interface of an ended container', { interface: name, err })
+    this.deps.log.warn('cannot delete the interface of an ended container', { interface: name, err })
   }
 }

@@ -7,7 +7,7 @@ import type { LinkOpening } from '../../firewall/host-ruleset.js'
 import type { HostTable } from '../../firewall/host-table.js'
 import type { BridgeDriver } from './bridge-driver.js'
 
-export interface LinkedContainersGiven {
+export interface LinkedContainersDeps {
   kernel: HostKernel
   table: HostTable
   endpoints: EndpointTable
@@ -27,11 +27,11 @@ export class LinkedContainers {
   /** Bridges whose ports this host forwards packets between. */
   private readonly proxyingBridges = new Set<string>()
 
-  constructor(private readonly given: LinkedContainersGiven) {}
+  constructor(private readonly deps: LinkedContainersDeps) {}
 
   /** Whether the network isolates its containers. */
   isolatesContainers(network: StoredNetwork): boolean {
-    return network.driver === this.given.driver.name && !this.given.driver.options(network).icc
+    return network.driver === this.deps.driver.name && !this.deps.driver.options(network).icc
   }
 
   /** The links that should be open on these networks. */
@@ -42,7 +42,7 @@ export class LinkedContainers {
   /** Updates the kernel after a change of the network's endpoints. Throws the kernel's error. */
   reconcile(network: StoredNetwork): void {
     if (!this.isolatesContainers(network)) return
-    const { device } = this.given.driver.options(network)
+    const { device } = this.deps.driver.options(network)
     const openings = this.openingsOn(network)
     if (openings.length > 0) this.enableProxyArp(network, device)
     if (network.enableIpv6)
@@ -50,17 +50,17 @@ export class LinkedContainers {
         device,
         new Set(openings.flatMap(({ source, target }) => [source, target]).filter((address) => address.includes(':'))),
       )
-    this.given.table.setOpenings(device, openings)
+    this.deps.table.setOpenings(device, openings)
     if (openings.length === 0 && this.proxyingBridges.delete(device)) this.disableProxyArp(device)
   }
 
   private openingsOn(network: StoredNetwork): LinkOpening[] {
-    return openingsBetween(this.given.driver.options(network).device, this.given.endpoints.ofNetwork(network.id))
+    return openingsBetween(this.deps.driver.options(network).device, this.deps.endpoints.ofNetwork(network.id))
   }
 
   /** Makes the host forward packets between ports of the bridge, and answer for neighbours without a delay. */
   private enableProxyArp(network: StoredNetwork, device: string): void {
-    const { kernel } = this.given
+    const { kernel } = this.deps
     this.proxyingBridges.add(device)
     kernel.run(() => {
       if (network.enableIpv4) {
@@ -76,14 +76,14 @@ export class LinkedContainers {
 
   /** Without links, answer that a neighbour is unreachable, so that clients do not wait for it. */
   private disableProxyArp(device: string): void {
-    this.given.kernel.run(() => {
+    this.deps.kernel.run(() => {
       writeSysctlIfPresent(`net/ipv4/conf/${device}/proxy_arp_pvlan`, '0')
       writeSysctlIfPresent(`net/ipv6/conf/${device}/proxy_ndp`, '0')
     })
   }
 
   private answerFor(device: string, wanted: ReadonlySet<string>): void {
-    const { links } = this.given.kernel
+    const { links } = this.deps.kernel
     const index = links.find(device)?.index
     if (index === undefined) return
     const present =

@@ -61,15 +61,15 @@ export function readPool(plugin: string, value: unknown): string {
   return prefixText(parseSubnet(value))
 }
 
-/** The addresses that the plugin chose. `given` are those that it was given, which it may only repeat. */
+/** The addresses that the plugin chose. `requested` are those that it was given, which it may only repeat. */
 export function readInterface<T extends Readonly<Record<'Address' | 'AddressIPv6' | 'MacAddress', string>>>(
   plugin: string,
   value: unknown,
-  given: T,
+  requested: T,
 ): { ipv4?: AddressInSubnet; ipv6?: AddressInSubnet; mac?: string } {
   const own = fieldsOf(value)
   const readChoice = (name: keyof T & string): unknown => {
-    const asked = given[name]
+    const asked = requested[name]
     const answer = own[name]
     if (asked === '' || answer === undefined || answer === null || answer === '') return asked === '' ? answer : ''
     if (String(answer).toLowerCase() !== String(asked).toLowerCase())

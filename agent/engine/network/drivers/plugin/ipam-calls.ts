@@ -34,11 +34,11 @@ export class IpamCalls {
     const { PoolID: id, Pool, Data } = await this.call('RequestPool', request, allocationTimeoutMs)
     if (!isName(id)) throw internal(`plugin ${this.name} allocated an address pool without an id`)
     try {
-      const given = readPool(this.name, Pool)
-      if (parseSubnet(given).family !== family)
-        throw internal(`plugin ${this.name} allocated ${given} for IPv${family}`)
+      const allocated = readPool(this.name, Pool)
+      if (parseSubnet(allocated).family !== family)
+        throw internal(`plugin ${this.name} allocated ${allocated} for IPv${family}`)
       const gateway = readAddress(this.name, 'a gateway', (Data as Record<string, unknown> | null)?.[gatewayLabel])
-      return { id, addressSpace, subnet: given, gateway: gateway ? usualSpelling(gateway) : '' }
+      return { id, addressSpace, subnet: allocated, gateway: gateway ? usualSpelling(gateway) : '' }
     } catch (thrown) {
       await this.releasePool(id).catch(() => undefined)
       throw thrown
@@ -53,11 +53,11 @@ export class IpamCalls {
   ): Promise<AddressInSubnet> {
     const request = { PoolID: pool.id, Address: wanted, Options: options }
     const { Address } = await this.call('RequestAddress', request, allocationTimeoutMs)
-    const given = readAddress(this.name, 'an address', Address)
-    const isInPool = given !== undefined && containsAddress(parseSubnet(pool.subnet), given.address)
-    if (isInPool && (wanted === '' || addressNumber(wanted) === addressNumber(given.address)))
-      return { ...given, address: usualSpelling(given) }
-    if (given) await this.releaseAddress(pool.id, given.address).catch(() => undefined)
+    const allocated = readAddress(this.name, 'an address', Address)
+    const isInPool = allocated !== undefined && containsAddress(parseSubnet(pool.subnet), allocated.address)
+    if (isInPool && (wanted === '' || addressNumber(wanted) === addressNumber(allocated.address)))
+      return { ...allocated, address: usualSpelling(allocated) }
+    if (allocated) await this.releaseAddress(pool.id, allocated.address).catch(() => undefined)
     const expected = isInPool ? wanted : `an address of ${pool.subnet}`
     throw internal(
       `plugin ${this.name} answered with ${JSON.stringify(Address)?.slice(0, 200)}, which is not ${expected}`,

@@ -206,9 +206,9 @@ export class IpamPlugins {
 const poolOf = (network: StoredNetwork, address: string): PluginPool | undefined =>
   network.pools?.find(({ subnet }) => containsAddress(parseSubnet(subnet), address))
 
-function gatewayFor(network: StoredNetwork, given: AddressInSubnet | undefined): string {
-  if (!given || network.internal) return ''
-  const subnet = network.ipam.config.find((one) => containsAddress(parseSubnet(one.subnet), given.address))
+function gatewayFor(network: StoredNetwork, allocated: AddressInSubnet | undefined): string {
+  if (!allocated || network.internal) return ''
+  const subnet = network.ipam.config.find((one) => containsAddress(parseSubnet(one.subnet), allocated.address))
   return subnet?.gateway ?? ''
 }
 
@@ -216,9 +216,9 @@ function gatewayFor(network: StoredNetwork, given: AddressInSubnet | undefined):
 function wantedSubnets({ ipam, enableIpv4 = true, enableIpv6 = false }: NetworkSpec): [Family, IpamConfig][] {
   const families = [...(enableIpv4 ? [4 as const] : []), ...(enableIpv6 ? [6 as const] : [])]
   return families.flatMap((family): [Family, IpamConfig][] => {
-    const given = (ipam?.config ?? []).filter(({ subnet }) => subnet && parseSubnet(subnet).family === family)
+    const named = (ipam?.config ?? []).filter(({ subnet }) => subnet && parseSubnet(subnet).family === family)
     // An entry without a subnet has the plugin choose one, for IPv4.
     const open = family === 4 ? (ipam?.config ?? []).find(({ subnet }) => !subnet) : undefined
-    return (given.length > 0 ? given : [open ?? {}]).map((config) => [family, config])
+    return (named.length > 0 ? named : [open ?? {}]).map((config) => [family, config])
   })
 }

@@ -6,7 +6,7 @@ import type { NetworkSpec } from '../../types.js'
 import { IpamPlugins } from './ipam-plugins.js'
 import { PluginDriver } from './plugin-driver.js'
 
-export interface NetworkPluginsGiven {
+export interface NetworkPluginsDeps {
   plugins: Plugins
   kernel: HostKernel
   log: Logger
@@ -21,13 +21,13 @@ export class NetworkPlugins {
   /** Drivers that know this address. */
   private readonly informed = new Set<string>()
 
-  constructor(private readonly given: NetworkPluginsGiven) {
-    this.ipam = new IpamPlugins(given.plugins, given.log)
+  constructor(private readonly deps: NetworkPluginsDeps) {
+    this.ipam = new IpamPlugins(deps.plugins, deps.log)
   }
 
   /** The driver of this name, whether or not such a plugin exists. The same object each time. */
   driver(name: string): PluginDriver {
-    const known = this.drivers.get(name) ?? new PluginDriver(name, this.given)
+    const known = this.drivers.get(name) ?? new PluginDriver(name, this.deps)
     this.drivers.set(name, known)
     return known
   }

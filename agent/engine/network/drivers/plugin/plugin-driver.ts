@@ -28,7 +28,7 @@ const protocolNumbers = { tcp: 6, udp: 17, sctp: 132 } as const
 /** DiscoveryType of libnetwork. */
 const nodeDiscovery = 1
 
-export interface PluginDriverGiven {
+export interface PluginDriverDeps {
   plugins: Plugins
   kernel: HostKernel
   log: Logger
@@ -46,7 +46,7 @@ export class PluginDriver implements NetworkDriver {
 
   constructor(
     readonly name: string,
-    private readonly given: PluginDriverGiven,
+    private readonly deps: PluginDriverDeps,
   ) {}
 
   validate(): void {
@@ -102,7 +102,7 @@ export class PluginDriver implements NetworkDriver {
       await this.call('DeleteNetwork', { NetworkID: network.id })
     } catch (err) {
       if (kindOf(err) === ErrorKind.unavailable) throw err
-      this.given.log.warn('a plugin could not delete a network', { plugin: this.name, network: network.name, err })
+      this.deps.log.warn('a plugin could not delete a network', { plugin: this.name, network: network.name, err })
     }
   }
 
@@ -129,7 +129,7 @@ export class PluginDriver implements NetworkDriver {
       const { ipv4, ipv6, mac } = readInterface(this.name, answer['Interface'], addresses)
       const joined = await this.call('Join', { ...ids, SandboxKey: sandboxPath, Options: ports }, allocationTimeoutMs)
       const { device, ipv4Gateway, ipv6Gateway, routes, disableGatewayService } = readJoin(this.name, joined)
-      const link = device && this.given.kernel.links.find(device.name)
+      const link = device && this.deps.kernel.links.find(device.name)
       if (device && !link)
         throw internal(`plugin ${this.name} names the device ${device.name}, which this host does not have`)
       const hasRoute =
@@ -213,7 +213,7 @@ export class PluginDriver implements NetworkDriver {
     const device = endpoint.plugin?.device
     const link = device === undefined ? undefined : sandbox.links.find(endpoint.interfaceName)
     if (device === undefined || !link) return
-    const { kernel } = this.given
+    const { kernel } = this.deps
     using host = kernel.run(() => Netns.current())
     sandbox.links.apply(
       new LinkBatch()
@@ -245,7 +245,7 @@ export class PluginDriver implements NetworkDriver {
       await this.call('DeleteEndpoint', idsOf(endpoint))
     } catch (err) {
       if (kindOf(err) === ErrorKind.unavailable) throw err
-      this.given.log.warn('a plugin could not delete an endpoint', { plugin: this.name, err })
+      this.deps.log.warn('a plugin could not delete an endpoint', { plugin: this.name, err })
     }
   }
 
@@ -261,7 +261,7 @@ export class PluginDriver implements NetworkDriver {
   }
 
   private moveIn(device: string, endpoint: Endpoint, sandbox: OpenSandbox): void {
-    const { links } = this.given.kernel
+    const { links } = this.deps.kernel
     // The daemon may have died after it renamed the device.
     const link = links.find(device) ?? links.find(endpoint.hostLink)
     if (!link) throw internal(`the device ${device} of plugin ${this.name} is gone: restart the container`)
@@ -277,7 +277,7 @@ export class PluginDriver implements NetworkDriver {
   }
 
   private call(method: string, body: unknown, timeoutMs = callTimeoutMs): Promise<Record<string, unknown>> {
-    return this.given.plugins.call(this.name, interfaceName, method, body, timeoutMs)
+    return this.deps.plugins.call(this.name, interfaceName, method, body, timeoutMs)
   }
 
   /** Calls a method whose failure changes nothing here. False if the plugin does not answer. */
@@ -287,7 +287,7 @@ export class PluginDriver implements NetworkDriver {
       return true
     } catch (err) {
       if (!(err instanceof UnknownMethodError))
-        this.given.log.warn(`a network plugin failed at ${method}`, { plugin: this.name, err })
+        this.deps.log.warn(`a network plugin failed at ${method}`, { plugin: this.name, err })
       return kindOf(err) !== ErrorKind.unavailable
     }
   }

@@ -23,19 +23,19 @@ const defaultRotationMs = 12 * 3_600_000
 
 /** Creates a host's encryption. Without options, only the kernel encrypts, with keys that a reboot removes. */
 export function createEncryption(
-  given: { kernel: HostKernel; clock: Clock; log: Logger; netnsDir: string },
+  deps: { kernel: HostKernel; clock: Clock; log: Logger; netnsDir: string },
   options: EncryptionOptions | undefined,
 ): Encryption {
-  const folder = options?.folder ?? join(dirname(given.netnsDir), 'wireguard')
+  const folder = options?.folder ?? join(dirname(deps.netnsDir), 'wireguard')
   return new Encryption({
     tunnels: new HostTunnels({
-      kernel: given.kernel,
-      clock: given.clock,
+      kernel: deps.kernel,
+      clock: deps.clock,
       folder,
       program: options?.program ?? (() => Promise.resolve(undefined)),
     }),
-    clock: given.clock,
-    log: given.log,
+    clock: deps.clock,
+    log: deps.log,
     keyFile: options?.keyFile ?? join(folder, 'keys.json'),
     rotationMs: options?.rotationMs ?? defaultRotationMs,
     ...(options?.idleMs !== undefined && { idleMs: options.idleMs }),

@@ -20,7 +20,7 @@ import { newKeyPair, tunnelAddressOf } from './keys.js'
 import type { TunnelSpace } from './tunnel-space.js'
 import { usableNodes } from './usable-nodes.js'
 
-export interface EncryptionGiven {
+export interface EncryptionDeps {
   tunnels: Tunnels
   clock: Clock
   log: Logger
@@ -89,8 +89,8 @@ export class Encryption implements Disposable {
   private idleTimer: Timer | undefined
   private handshakeTimer: Timer | undefined
 
-  constructor(private readonly given: EncryptionGiven) {
-    this.store = KeyStore.open(given.keyFile, given.log)
+  constructor(private readonly deps: EncryptionDeps) {
+    this.store = KeyStore.open(deps.keyFile, deps.log)
   }
 
   listen(listener: EncryptionListener): void {
@@ -106,7 +106,7 @@ export class Encryption implements Disposable {
 
   /** The namespace for VXLAN sockets of encrypted networks, and the MTU there. Throws `unavailable` before `use`. */
   inside(): { space: TunnelSpace; mtu: number } {
-    const { space } = this.given.tunnels
+    const { space } = this.deps.tunnels
     if (!space || this.tunnels.length === 0) throw unavailable('encryption has not begun on this node yet')
     return { space, mtu: this.mtu }
   }
@@ -133,7 +133,7 @@ export class Encryption implements Disposable {
     if (this.isAnnounced()) return
     let resolve: () => void = () => undefined
     const announced = new Promise<void>((settle) => this.awaitingAnnouncement.add((resolve = settle)))
-    await withTimeout(this.given.clock, announceMsMax, announced, () => unavailable('late')).catch(() => undefined)
+    await withTimeout(this.deps.clock, announceMsMax, announced, () => unavailable('late')).catch(() => undefined)
     this.awaitingAnnouncement.delete(resolve)
   }
 
@@ -174,7 +174,7 @@ export class Encryption implements Disposable {
       own,
       this.nodes,
     )
-    for (const line of refused) this.given.log.warn(line)
+    for (const line of refused) this.deps.log.warn(line)
     if (this.tunnels.length > 0) this.retainLeavingKeys(usable)
     this.nodes = usable
     if (this.tunnels.length > 0) await this.exclusively(() => this.reconcileTunnels())
@@ -185,7 +185,7 @@ export class Encryption implements Disposable {
     this.closed = true
     for (const timer of [this.ticker, this.idleTimer, this.handshakeTimer]) timer?.cancel()
     for (const tunnel of this.tunnels) tunnel.close()
-    this.given.tunnels.close()
+    this.deps.tunnels.close()
   }
 
   private exclusively<T>(act: () => Promise<T>): Promise<T> {
@@ -210,7 +210,7 @@ export class Encryption implements Disposable {
       if (this.tunnels.length === 0) await this.tearDown()
       throw thrown
     }
-    this.given.log.info('encrypted networks are ready', {
+    this.deps.log.info('encrypted networks are ready', {
       keys: this.tunnels.map(({ key, name }) => `${key.publicKey} on ${name}`),
     })
     this.listener?.announce()
@@ -218,7 +218,7 @@ export class Encryption implements Disposable {
   }
 
   private async openTunnel(stored: StoredKey): Promise<void> {
-    const { tunnels, log } = this.given
+    const { tunnels, log } = this.deps
     if (this.tunnels.some(({ key }) => key.publicKey === stored.publicKey)) return
     let key = stored
     if (!tunnels.hasRoomFor(key)) {
@@ -240,7 +240,7 @@ export class Encryption implements Disposable {
   }
 
   private newKey(present: readonly StoredKey[]): StoredKey {
-    const { tunnels, clock } = this.given
+    const { tunnels, clock } = this.deps
     const port = tunnels.choosePort(present.map((one) => one.port))
     return {
       ...newKeyPair(),
@@ -256,7 +256,7 @@ export class Encryption implements Disposable {
     this.tunnels = []
     this.ticker?.cancel()
     for (const tunnel of tunnels) tunnel.close()
-    await this.given.tunnels.end()
+    await this.deps.tunnels.end()
     this.routed.clear()
     this.leaving.clear()
     await this.store.clear()
@@ -285,7 +285,7 @@ export class Encryption implements Disposable {
       this.scheduleNextStep()
       if (this.tunnels.some(({ isQuiet }) => isQuiet)) this.scheduleHandshakes()
     } catch (err) {
-      this.given.log.error('cannot update the paths of encrypted networks', { err })
+      this.deps.log.error('cannot update the paths of encrypted networks', { err })
       this.scheduleCheck(retryMs)
     }
   }
@@ -293,10 +293,10 @@ export class Encryption implements Disposable {
   /** Peers that should start the handshake may not have known this node yet. */
   private scheduleHandshakes(): void {
     this.handshakeTimer?.cancel()
-    this.handshakeTimer = this.given.clock.setTimer(handshakeDelayMs, () => {
+    this.handshakeTimer = this.deps.clock.setTimer(handshakeDelayMs, () => {
       this.exclusively(async () => {
         for (const tunnel of this.tunnels) await tunnel.startHandshakes()
-      }).catch((thrown: unknown) => this.given.log.debug(`cannot start the WireGuard handshake: ${messageOf(thrown)}`))
+      }).catch((thrown: unknown) => this.deps.log.debug(`cannot start the WireGuard handshake: ${messageOf(thrown)}`))
     })
   }
 
@@ -306,7 +306,7 @@ export class Encryption implements Disposable {
 
   /** Keys that existing nodes no longer have. Those of removed nodes go at once. */
   private retainLeavingKeys(next: readonly EncryptedNode[]): void {
-    const untilMs = this.given.clock.monotonicMs() + peerGraceMs
+    const untilMs = this.deps.clock.monotonicMs() + peerGraceMs
     const there = new Set(next.map(({ nodeId }) => nodeId))
     const used = new Set(next.flatMap(({ keys }) => keys.map(({ publicKey }) => publicKey)))
     for (const [publicKey, { nodeId }] of this.leaving)
@@ -319,7 +319,7 @@ export class Encryption implements Disposable {
   }
 
   private leavingPeers(): Peer[] {
-    const nowMs = this.given.clock.monotonicMs()
+    const nowMs = this.deps.clock.monotonicMs()
     for (const [publicKey, { untilMs }] of this.leaving) if (untilMs <= nowMs) this.leaving.delete(publicKey)
     return [...this.leaving.values()].map(({ peer }) => peer)
   }
@@ -336,14 +336,14 @@ export class Encryption implements Disposable {
     for (const [peerKey, name] of paths.tunnels) {
       const tunnel = tunnels.find(({ key }) => key.publicKey === name)
       if (!tunnel || this.routed.get(peerKey) === tunnel) continue
-      this.given.tunnels.route(tunnelAddressOf(peerKey), tunnel)
+      this.deps.tunnels.route(tunnelAddressOf(peerKey), tunnel)
       this.routed.set(peerKey, tunnel)
     }
     this.paths = paths
     if (differs(before.keys, paths.keys)) await this.listener?.moved()
     for (const peerKey of this.routed.keys()) {
       if (paths.tunnels.has(peerKey)) continue
-      this.given.tunnels.unroute(tunnelAddressOf(peerKey))
+      this.deps.tunnels.unroute(tunnelAddressOf(peerKey))
       this.routed.delete(peerKey)
     }
     this.sweep()
@@ -353,8 +353,8 @@ export class Encryption implements Disposable {
   private sweep(): void {
     if (this.swept || !this.informed) return
     const known = new Set([...this.routed.keys()].map(tunnelAddressOf))
-    for (const destination of this.given.tunnels.routed())
-      if (!known.has(destination)) this.given.tunnels.unroute(destination)
+    for (const destination of this.deps.tunnels.routed())
+      if (!known.has(destination)) this.deps.tunnels.unroute(destination)
     this.swept = true
   }
 
@@ -373,7 +373,7 @@ export class Encryption implements Disposable {
     const waitMs = step.step === 'wait' ? step.forMs : 0
     const names = this.tunnels.map(({ key }) => key.publicKey)
     const leavingMs = Math.min(
-      ...[...this.leaving.values()].map(({ untilMs }) => untilMs - this.given.clock.monotonicMs()),
+      ...[...this.leaving.values()].map(({ untilMs }) => untilMs - this.deps.clock.monotonicMs()),
     )
     this.scheduleCheck(
       Math.max(
@@ -389,10 +389,10 @@ export class Encryption implements Disposable {
   private scheduleCheck(afterMs: number): void {
     this.ticker?.cancel()
     if (this.closed || !this.wanted) return
-    this.ticker = this.given.clock.setTimer(Math.min(afterMs, timerMsMax), () => {
+    this.ticker = this.deps.clock.setTimer(Math.min(afterMs, timerMsMax), () => {
       this.exclusively(() => this.checkTunnels()).catch((err: unknown) => {
         if (this.closed) return
-        this.given.log.error('encrypted networks do not work on this node', { err })
+        this.deps.log.error('encrypted networks do not work on this node', { err })
         this.scheduleCheck(retryMs)
       })
     })
@@ -401,7 +401,7 @@ export class Encryption implements Disposable {
   private async checkTunnels(): Promise<void> {
     if (!this.wanted) return
     if (this.tunnels.length === 0 || this.tunnels.length < this.store.keys.length) return this.begin()
-    if ([...this.leaving.values()].some(({ untilMs }) => untilMs <= this.given.clock.monotonicMs()))
+    if ([...this.leaving.values()].some(({ untilMs }) => untilMs <= this.deps.clock.monotonicMs()))
       await this.reconcileTunnels()
     else if (this.informed) await this.updatePaths()
     const { step } = this.rotationStep()
@@ -412,7 +412,7 @@ export class Encryption implements Disposable {
   }
 
   private rotationStep(): ReturnType<typeof nextStep> {
-    const { clock, rotationMs } = this.given
+    const { clock, rotationMs } = this.deps
     const nowMs = clock.monotonicMs()
     const [oldest, newest] = [this.tunnels[0], this.tunnels.at(-1)]
     const overlap = oldest !== undefined && newest !== undefined && oldest !== newest
@@ -440,7 +440,7 @@ export class Encryption implements Disposable {
 
   /** The monotonic time at which a key was made, read once: the wall clock may be set while the key is used. */
   private createdAtMs(tunnel: OpenTunnel): number {
-    const { clock, rotationMs } = this.given
+    const { clock, rotationMs } = this.deps
     let atMs = this.keyTimes.get(tunnel)
     if (atMs === undefined) {
       const ageMs = Math.min(rotationMs, Math.max(0, clock.nowMs() - tunnel.key.createdAtMs))
@@ -450,7 +450,7 @@ export class Encryption implements Disposable {
   }
 
   private async beginRotation(): Promise<void> {
-    this.given.log.info('changing the encryption key')
+    this.deps.log.info('changing the encryption key')
     this.settledAtMs = undefined
     const key = this.newKey(this.store.keys)
     await this.store.save([...this.store.keys, key])
@@ -473,20 +473,20 @@ export class Encryption implements Disposable {
     // Other nodes already use the new key. Move the remaining routes first.
     await this.updatePaths()
     old.close()
-    await this.given.tunnels.remove(old.key.slot)
+    await this.deps.tunnels.remove(old.key.slot)
     await this.store.save(rest.map(({ key }) => key))
     this.withdrawn = false
     this.settledAtMs = undefined
-    this.given.log.info('the encryption key has changed', { key: rest.at(-1)?.key.publicKey })
+    this.deps.log.info('the encryption key has changed', { key: rest.at(-1)?.key.publicKey })
   }
 
   /** Ends encryption after a while without users. */
   private awaitUsers(): void {
     this.idleTimer?.cancel()
     if (this.users.size > 0 || this.closed) return
-    this.idleTimer = this.given.clock.setTimer(this.given.idleMs ?? defaultIdleMs, () => {
+    this.idleTimer = this.deps.clock.setTimer(this.deps.idleMs ?? defaultIdleMs, () => {
       if (this.users.size === 0)
-        this.end().catch((err: unknown) => this.given.log.warn('cannot end encryption', { err }))
+        this.end().catch((err: unknown) => this.deps.log.warn('cannot end encryption', { err }))
     })
   }
 }

@@ -28,7 +28,7 @@ export interface Tunnels {
   close(): void
 }
 
-export interface HostTunnelsGiven {
+export interface HostTunnelsDeps {
   kernel: HostKernel
   clock: Clock
   /** A folder that is empty after a reboot. */
@@ -41,24 +41,22 @@ export interface HostTunnelsGiven {
 export class HostTunnels implements Tunnels {
   private opened: TunnelSpace | undefined
 
-  constructor(private readonly given: HostTunnelsGiven) {}
+  constructor(private readonly deps: HostTunnelsDeps) {}
 
   get space(): TunnelSpace | undefined {
     return this.opened
   }
 
   choosePort(taken: readonly number[]): number {
-    return choosePort(this.given.kernel, taken)
+    return choosePort(this.deps.kernel, taken)
   }
 
   hasRoomFor({ slot, port }: StoredKey): boolean {
-    return (
-      this.need().links.find(interfaceName(this.given.folder, slot)) !== undefined || isFree(this.given.kernel, port)
-    )
+    return this.need().links.find(interfaceName(this.deps.folder, slot)) !== undefined || isFree(this.deps.kernel, port)
   }
 
   open(key: StoredKey, mtu: number): Promise<OpenTunnel> {
-    return Tunnel.open(key, mtu, { ...this.given, space: this.need() })
+    return Tunnel.open(key, mtu, { ...this.deps, space: this.need() })
   }
 
   route(destination: string, { name, address }: OpenTunnel): void {
@@ -74,8 +72,8 @@ export class HostTunnels implements Tunnels {
   }
 
   remove(slot: Slot): Promise<void> {
-    return removeInterface(interfaceName(this.given.folder, slot), {
-      ...this.given,
+    return removeInterface(interfaceName(this.deps.folder, slot), {
+      ...this.deps,
       ...(this.opened && { space: this.opened }),
     })
   }
@@ -92,11 +90,11 @@ export class HostTunnels implements Tunnels {
   }
 
   private get path(): string {
-    return join(this.given.folder, 'netns')
+    return join(this.deps.folder, 'netns')
   }
 
   private need(): TunnelSpace {
-    mkdirSync(this.given.folder, { recursive: true, mode: 0o700 })
+    mkdirSync(this.deps.folder, { recursive: true, mode: 0o700 })
     return (this.opened ??= TunnelSpace.open(this.path))
   }
 }

@@ -11,7 +11,7 @@ import { KernelDevice } from './kernel-device.js'
 import type { Slot, StoredKey } from './key-store.js'
 import { tunnelAddressOf } from './keys.js'
 import type { TunnelSpace } from './tunnel-space.js'
-import { endUserspace, findUserspace, startUserspace, widenSockets, type UserspaceGiven } from './userspace.js'
+import { endUserspace, findUserspace, startUserspace, widenSockets, type UserspaceDeps } from './userspace.js'
 
 /** One of a node's WireGuard interfaces, with one key, to all other nodes. */
 export interface OpenTunnel {
@@ -34,7 +34,7 @@ export interface OpenTunnel {
   close(): void
 }
 
-export interface TunnelGiven extends UserspaceGiven {
+export interface TunnelDeps extends UserspaceDeps {
   space: TunnelSpace
 }
 
@@ -81,25 +81,25 @@ export class Tunnel implements OpenTunnel {
    * Adopts an earlier daemon's interface if it has this key, else creates one. Rejects with `unsupported` and the
    * reason if this host has no working WireGuard.
    */
-  static async open(key: StoredKey, mtu: number, given: TunnelGiven): Promise<Tunnel> {
-    const name = interfaceName(given.folder, key.slot)
-    const found = await Tunnel.adopt(key, name, given)
+  static async open(key: StoredKey, mtu: number, deps: TunnelDeps): Promise<Tunnel> {
+    const name = interfaceName(deps.folder, key.slot)
+    const found = await Tunnel.adopt(key, name, deps)
     if (found) return found
-    await removeInterface(name, given)
+    await removeInterface(name, deps)
     if (!existsSync('/proc/net/if_inet6'))
       throw new StatusError(
         'unsupported',
         'this kernel runs without IPv6, which is needed inside of tunnels: start it without ipv6.disable=1',
       )
     try {
-      const tunnel = await Tunnel.make(key, name, Math.max(mtu, interfaceMtuMin), given)
+      const tunnel = await Tunnel.make(key, name, Math.max(mtu, interfaceMtuMin), deps)
       await tunnel.device.configure({ settings: { privateKey: key.privateKey, port: key.port } })
-      given.space.bringUp(name, tunnel.address)
-      if (tunnel.ended) await widenSockets(name, key.port, given)
+      deps.space.bringUp(name, tunnel.address)
+      if (tunnel.ended) await widenSockets(name, key.port, deps)
       tunnel.peers = new Map()
       return tunnel
     } catch (thrown) {
-      await removeInterface(name, given)
+      await removeInterface(name, deps)
       throw thrown
     }
   }
@@ -163,29 +163,29 @@ export class Tunnel implements OpenTunnel {
     for (const peer of set) peers.set(peer.publicKey, peer)
   }
 
-  private static async adopt(key: StoredKey, name: string, given: TunnelGiven): Promise<Tunnel | undefined> {
-    const link = given.space.links.find(name)
+  private static async adopt(key: StoredKey, name: string, deps: TunnelDeps): Promise<Tunnel | undefined> {
+    const link = deps.space.links.find(name)
     if (!link?.up) return undefined
-    const kernel = link.kind === 'wireguard' ? given.space.netns.run(() => KernelWireguard.open()) : undefined
-    const userspace = kernel ? undefined : await findUserspace(name, given.clock)
-    const device = kernel ? new KernelDevice(kernel, given.space.links, name) : userspace
+    const kernel = link.kind === 'wireguard' ? deps.space.netns.run(() => KernelWireguard.open()) : undefined
+    const userspace = kernel ? undefined : await findUserspace(name, deps.clock)
+    const device = kernel ? new KernelDevice(kernel, deps.space.links, name) : userspace
     if (!device) return undefined
     const state = await device.read().catch(() => undefined)
     if (state?.publicKey === key.publicKey && state.port === key.port) {
-      given.space.bringUp(name, tunnelAddressOf(key.publicKey))
+      deps.space.bringUp(name, tunnelAddressOf(key.publicKey))
       return new Tunnel(key, name, device, userspace?.closed)
     }
     device.close()
     return undefined
   }
 
-  private static async make(key: StoredKey, name: string, mtu: number, given: TunnelGiven): Promise<Tunnel> {
-    const { kernel, space } = given
-    if (tryCreateInKernel(name, mtu, given)) {
+  private static async make(key: StoredKey, name: string, mtu: number, deps: TunnelDeps): Promise<Tunnel> {
+    const { kernel, space } = deps
+    if (tryCreateInKernel(name, mtu, deps)) {
       const wireguard = space.netns.run(() => KernelWireguard.open())
       if (wireguard) return new Tunnel(key, name, new KernelDevice(wireguard, space.links, name), undefined)
     }
-    const connection = await startUserspace(name, given)
+    const connection = await startUserspace(name, deps)
     const index = kernel.links.find(name)?.index
     if (index === undefined) throw new StatusError('unsupported', `the WireGuard program made no interface ${name}`)
     // The program reads the MTU in its own namespace, so the interface moves afterwards. Its encrypted packets stay
@@ -197,7 +197,7 @@ export class Tunnel implements OpenTunnel {
 }
 
 /** False if the kernel has no WireGuard. Created in the host's namespace, where its encrypted packets stay. */
-function tryCreateInKernel(name: string, mtu: number, { kernel, space }: TunnelGiven): boolean {
+function tryCreateInKernel(name: string, mtu: number, { kernel, space }: TunnelDeps): boolean {
   try {
     kernel.links.apply(new LinkBatch().addLink({ name, mtu, netnsFd: space.netns.fd }, { kind: 'wireguard' }))
     return true
@@ -212,10 +212,10 @@ function tryCreateInKernel(name: string, mtu: number, { kernel, space }: TunnelG
 /** Removes an interface, wherever an interrupted start left it. */
 export async function removeInterface(
   name: string,
-  given: Pick<TunnelGiven, 'kernel' | 'clock' | 'folder'> & { space?: TunnelSpace },
+  deps: Pick<TunnelDeps, 'kernel' | 'clock' | 'folder'> & { space?: TunnelSpace },
 ): Promise<void> {
-  await endUserspace(name, given)
-  for (const links of [given.kernel.links, given.space?.links]) {
+  await endUserspace(name, deps)
+  for (const links of [deps.kernel.links, deps.space?.links]) {
     const index = links?.find(name)?.index
     if (index !== undefined) links?.apply(new LinkBatch().deleteLink(index))
   }

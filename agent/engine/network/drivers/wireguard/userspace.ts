@@ -25,7 +25,7 @@ const killSignal = 9
 
 export const socketPathOf = (name: string): string => join(socketFolder, `${name}.sock`)
 
-export interface UserspaceGiven {
+export interface UserspaceDeps {
   kernel: HostKernel
   clock: Clock
   /** A folder that is empty after a reboot, for process ids. */
@@ -44,8 +44,8 @@ export async function findUserspace(name: string, clock: Clock): Promise<UapiCon
  * Starts the program. Its interface is then in the host's namespace, down and without configuration. Rejects with
  * `unsupported` and the reason if it cannot work on this host.
  */
-export async function startUserspace(name: string, given: UserspaceGiven): Promise<UapiConnection> {
-  const program = await given.program()
+export async function startUserspace(name: string, deps: UserspaceDeps): Promise<UapiConnection> {
+  const program = await deps.program()
   if (program === undefined) {
     throw unsupported(
       'neither the kernel has WireGuard nor is the program wireguard-go installed: install the package wireguard-go, or load the kernel module wireguard',
@@ -54,20 +54,20 @@ export async function startUserspace(name: string, given: UserspaceGiven): Promi
   checkTun()
   // Its messages would need a reader for as long as it runs, so it runs silently. After a failure, it is started again
   // to read the reason.
-  const child = spawn(program, name, given, 'silent')
+  const child = spawn(program, name, deps, 'silent')
   const process = identify(child.pid)
-  if (process) writeFileSync(processFile(given.folder, name), JSON.stringify(process), { mode: 0o600 })
+  if (process) writeFileSync(processFile(deps.folder, name), JSON.stringify(process), { mode: 0o600 })
   let ended = false
   void child.ended.then(() => (ended = true))
-  const deadline = given.clock.monotonicMs() + startTimeoutMs
-  while (!ended && given.clock.monotonicMs() < deadline) {
-    const connection = await findUserspace(name, given.clock)
+  const deadline = deps.clock.monotonicMs() + startTimeoutMs
+  while (!ended && deps.clock.monotonicMs() < deadline) {
+    const connection = await findUserspace(name, deps.clock)
     if (connection) return connection
-    await delay(given.clock, pollMs)
+    await delay(deps.clock, pollMs)
   }
   child.kill('SIGKILL')
   throw unsupported(
-    `${program} does not work on this host: ${ended ? await readStartError(program, name, given) : 'it does not answer'}`,
+    `${program} does not work on this host: ${ended ? await readStartError(program, name, deps) : 'it does not answer'}`,
   )
 }
 
@@ -78,7 +78,7 @@ export async function startUserspace(name: string, given: UserspaceGiven): Promi
 export async function widenSockets(
   name: string,
   port: number,
-  { clock, folder }: Pick<UserspaceGiven, 'clock' | 'folder'>,
+  { clock, folder }: Pick<UserspaceDeps, 'clock' | 'folder'>,
 ): Promise<void> {
   const process = readProcess(processFile(folder, name))
   const deadline = clock.monotonicMs() + socketsTimeoutMs
@@ -96,18 +96,18 @@ export async function widenSockets(
 }
 
 /** Ends the process of an interface, if there is one. The interface goes with it. */
-export async function endUserspace(name: string, given: Pick<UserspaceGiven, 'clock' | 'folder'>): Promise<void> {
-  const connection = await findUserspace(name, given.clock)
+export async function endUserspace(name: string, deps: Pick<UserspaceDeps, 'clock' | 'folder'>): Promise<void> {
+  const connection = await findUserspace(name, deps.clock)
   rmSync(socketPathOf(name), { force: true })
   if (connection)
-    await withTimeout(given.clock, stopTimeoutMs, connection.closed, () => new Error('late')).catch(() => undefined)
+    await withTimeout(deps.clock, stopTimeoutMs, connection.closed, () => new Error('late')).catch(() => undefined)
   connection?.close()
-  const process = readProcess(processFile(given.folder, name))
+  const process = readProcess(processFile(deps.folder, name))
   if (process && isAlive(process)) sendSignal(process, killSignal)
-  rmSync(processFile(given.folder, name), { force: true })
+  rmSync(processFile(deps.folder, name), { force: true })
 }
 
-function spawn(program: string, name: string, { kernel }: UserspaceGiven, level: 'silent' | 'error'): SpawnedProcess {
+function spawn(program: string, name: string, { kernel }: UserspaceDeps, level: 'silent' | 'error'): SpawnedProcess {
   // A new process is in the namespace of the thread that starts it. Its encrypted packets leave from there.
   const output = level === 'error' ? ('output' as const) : ('ignore' as const)
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', LOG_LEVEL: level }
@@ -117,15 +117,15 @@ function spawn(program: string, name: string, { kernel }: UserspaceGiven, level:
 }
 
 /** The output of the program when it is started again. */
-async function readStartError(program: string, name: string, given: UserspaceGiven): Promise<string> {
-  const child = spawn(program, name, given, 'error')
+async function readStartError(program: string, name: string, deps: UserspaceDeps): Promise<string> {
+  const child = spawn(program, name, deps, 'error')
   const texts = ['', '']
   for (const [i, descriptor] of [1, 2].entries()) {
     child
       .reader(descriptor)
       .on('data', (chunk: Buffer) => (texts[i] = `${texts[i] ?? ''}${chunk.toString('utf8')}`.slice(0, 16_384)))
   }
-  const { clock } = given
+  const { clock } = deps
   await withTimeout(clock, stopTimeoutMs, child.ended, () => new Error('late')).catch(() => child.kill('SIGKILL'))
   // Its greeting is in a box of characters.
   const lines = texts

@@ -4,7 +4,7 @@ import { storedNetwork } from '#engine/network/cluster/stored-network.js'
 import type { EndpointTable } from '#engine/network/endpoint-table.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import type { HostTable } from '#engine/network/firewall/host-table.js'
-import { Networks, type NetworksGiven } from '#engine/network/networks.js'
+import { Networks, type NetworksDeps } from '#engine/network/networks.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { systemRng } from '#sys/system-rng.js'
@@ -40,7 +40,7 @@ class Fixture {
       options: {},
       overlayDir: '/nowhere',
       encryption: {},
-    } as unknown as NetworksGiven
+    } as unknown as NetworksDeps
     this.networks = new Networks(given)
     this.networks.overlayDriver.removeNetwork = async ({ id }) => {
       this.removed.push(id)
