@@ -13,12 +13,14 @@ import { IngressRouter } from './ingress/ingress-router.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
-import type { TableRow, Touched } from '#engine/network/cluster/cluster-tables.js'
+import type { ClusterTables, TableRow, Touched } from '#engine/network/cluster/cluster-tables.js'
 import { Repairs, type Part } from './repairs.js'
 import { isNodeLocal, nodeLocalSpec, storedNetwork } from '#engine/network/cluster/stored-network.js'
 
 export interface ClusterNetworkingDeps {
   controller: NetworkController
+  /** The tables that the controller's name server reads too. */
+  tables: ClusterTables
   clock: Clock
   log: Logger
   /** Called when this node's own data has changed and the managers need it. */
@@ -45,17 +47,16 @@ export class ClusterNetworking implements Disposable {
   private noIngress: string | undefined
 
   constructor(private readonly deps: ClusterNetworkingDeps) {
-    const { controller, log } = deps
-    const { tables } = controller
+    const { controller, log, tables } = deps
     this.balancer = new VipBalancer(tables, () => controller.dataPath?.nodeId ?? '', log)
-    this.ingress = new IngressRouter(controller, { clock: deps.clock, rng: controller.rng, log })
+    this.ingress = new IngressRouter(controller, tables, { clock: deps.clock, rng: controller.rng, log })
     this.repairs = new Repairs({
       clock: deps.clock,
       rng: controller.rng,
       log,
       exclusively: (act) => this.work.run(act),
     })
-    controller.tables.troubles = () => this.repairs.troubles
+    tables.troubles = () => this.repairs.troubles
     controller.watch(this.balancer)
     controller.watch(this.ingress)
     controller.encryption.listen({ announce: () => deps.announce?.(), moved: () => this.syncEncryptedRemotes() })
@@ -71,8 +72,7 @@ export class ClusterNetworking implements Disposable {
 
   /** Removes all networks, after the node left its swarm and its tasks are gone. */
   async end(): Promise<void> {
-    const { controller } = this.deps
-    const { tables } = controller
+    const { controller, tables } = this.deps
     await this.ingress.end()
     tables.setLostNodes(new Set())
     const touched = tables.apply('complete', [])
@@ -93,8 +93,7 @@ export class ClusterNetworking implements Disposable {
    */
   async apply(kind: 'complete' | 'incremental', rows: readonly TableRow[], port: number): Promise<void> {
     await this.work.run(async () => {
-      const { controller } = this.deps
-      const { tables } = controller
+      const { controller, tables } = this.deps
       const dataPath = controller.dataPath
       if (dataPath && port > 0 && dataPath.port !== port) await controller.setDataPath({ ...dataPath, port })
       const slice = new TimeSlice()
@@ -122,7 +121,7 @@ export class ClusterNetworking implements Disposable {
    * flows stay.
    */
   async setLostNodes(nodeIds: ReadonlySet<string>): Promise<void> {
-    await this.work.run(() => this.updateBalancing(this.deps.controller.tables.setLostNodes(nodeIds)))
+    await this.work.run(() => this.updateBalancing(this.deps.tables.setLostNodes(nodeIds)))
   }
 
   /** Resolves when this node balances new flows by the tables, or has failed to for so long that nobody should wait. */
@@ -142,8 +141,7 @@ export class ClusterNetworking implements Disposable {
    * name, and `unsupported` with the reason if the network is encrypted and this host cannot encrypt.
    */
   async ensure(network: Network): Promise<string> {
-    const { controller } = this.deps
-    const { tables } = controller
+    const { controller, tables } = this.deps
     if (isNodeLocal(network)) {
       await controller.networks.ensureOnNode(nodeLocalSpec(network), {
         id: network.id,
@@ -213,7 +211,7 @@ export class ClusterNetworking implements Disposable {
 
   /** Updates the routes to remote endpoints of a network. */
   private remotesPartOf(id: string): Part {
-    const name = this.deps.controller.tables.networks.get(id)?.network.spec.name ?? id
+    const name = this.deps.tables.networks.get(id)?.network.spec.name ?? id
     return {
       key: `network ${id}`,
       network: name,
@@ -249,14 +247,13 @@ export class ClusterNetworking implements Disposable {
   }
 
   private wakeTableWaiters(networkId: string): void {
-    if (!this.deps.controller.tables.networks.has(networkId)) return
+    if (!this.deps.tables.networks.has(networkId)) return
     for (const resolve of this.awaited.get(networkId) ?? []) resolve()
     this.awaited.delete(networkId)
   }
 
   private async syncRemotes(networkId: string): Promise<void> {
-    const { controller } = this.deps
-    const { tables } = controller
+    const { controller, tables } = this.deps
     const table = tables.networks.get(networkId)
     // Plugins find the other nodes themselves.
     if (!table || isPluginDriver(table.network.spec.driver.name)) return
@@ -284,7 +281,7 @@ export class ClusterNetworking implements Disposable {
 
   /** Only a few endpoints changed: skip the others. */
   private async moveRemotes(networkId: string, moves: Touched['moves']): Promise<void> {
-    if (isPluginDriver(this.deps.controller.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
+    if (isPluginDriver(this.deps.tables.networks.get(networkId)?.network.spec.driver.name ?? '')) return
     const gone = moves.flatMap(({ before }) => (before ? this.remotesOf(before) : []))
     const come = moves.flatMap(({ after }) => (after ? this.remotesOf(after) : []))
     await this.deps.controller.networks.overlayDriver.changeRemotes(networkId, gone, come)
@@ -294,7 +291,7 @@ export class ClusterNetworking implements Disposable {
   private remotesOf({ networkId, nodeId, nodeAddress, addresses, macAddress }: NetworkEndpoint): Reachable[] {
     const ipv4 = addresses.find((address) => !address.includes(':'))
     if (nodeId === this.deps.controller.dataPath?.nodeId || ipv4 === undefined) return []
-    const network = this.deps.controller.tables.networks.get(networkId)?.network
+    const network = this.deps.tables.networks.get(networkId)?.network
     return [
       {
         mac: macAddress ?? macOfIpv4(ipv4),
@@ -313,7 +310,8 @@ export class ClusterNetworking implements Disposable {
 
   /** False if the ingress network is encrypted, has published ports, and this host cannot encrypt. */
   private async prepareIngress(): Promise<boolean> {
-    const { networks, tables } = this.deps.controller
+    const { tables } = this.deps
+    const { networks } = this.deps.controller
     const table = [...tables.networks.values()].find(
       ({ network: { spec } }) => spec.ingress && isEncrypted(spec.driver.options),
     )
@@ -335,13 +333,14 @@ export class ClusterNetworking implements Disposable {
   }
 
   private async syncEncryptedRemotes(): Promise<void> {
-    for (const [id, { network }] of this.deps.controller.tables.networks)
+    for (const [id, { network }] of this.deps.tables.networks)
       if (isEncrypted(network.spec.driver.options)) await this.attempt(this.remotesPartOf(id))
   }
 
   /** The rows of the nodes tell who is on encrypted networks. */
   private async syncEncryptedNodes(): Promise<void> {
-    const { encryption, tables, dataPath } = this.deps.controller
+    const { tables } = this.deps
+    const { encryption, dataPath } = this.deps.controller
     const nodes = [...tables.peers.values()].flatMap(({ nodeId, address, encryption: offered }) =>
       offered ? [{ nodeId, address, keys: offered.keys }] : [],
     )

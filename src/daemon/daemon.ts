@@ -145,6 +145,7 @@ export async function startDaemon(
     const dumper = scope.use(new StateDumper({ parts, swarm, folder: config['exec-root'], clock }))
     const view = new ClusterView({
       controller: parts.networks,
+      tables: parts.networkTables,
       engine: parts.engine,
       control: () => swarm.membership?.manager?.control,
       needControl: () => swarm.control(),

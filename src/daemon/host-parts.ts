@@ -29,6 +29,8 @@ import { Registries } from '#engine/image/registry/registries.js'
 import { HostFiles } from '#engine/file-processes/host-files.js'
 import { FileProcessPool } from '#engine/file-processes/pool.js'
 import { FileThreads } from '#engine/file-threads/pool.js'
+import { ClusterNames } from '#agent/network/cluster-names.js'
+import { ClusterTables } from '#engine/network/cluster/cluster-tables.js'
 import { CsiDrivers, csiFolders } from '#agent/csi/drivers.js'
 import { NodeVolumes } from '#agent/csi/node-volumes.js'
 import { AttachedNetworks } from '#agent/executor/attached-networks.js'
@@ -84,6 +86,8 @@ export interface HostParts {
   csiDrivers: CsiDrivers
   clusterVolumes: NodeVolumes
   networks: NetworkController
+  /** The managers' data about the swarm's networks. Empty outside a swarm. */
+  networkTables: ClusterTables
   /** The host's network, for a daemon without root. */
   outside?: OutsideNetwork
   /** The same for containers, with the networks of the swarm. */
@@ -255,6 +259,7 @@ export async function openHostParts(
   await requireLogDriver(config['log-driver'], plugins)
   if (rootless) scope.use(new NameServers(execRoot, log))
   const router = rootless && openRouter(rootless, execRoot, clock, log.child({ part: 'network' }))
+  const networkTables = new ClusterTables()
   const networks = await NetworkController.open({
     store: networkStore(db.bucket('networks')),
     netnsDir: join(execRoot, 'netns'),
@@ -273,6 +278,7 @@ export async function openHostParts(
       ...(router && { outside: router, forwardNoDrop: true }),
     },
     plugins,
+    overlayNames: new ClusterNames(networkTables),
     dnsStandby: {
       folder: execRoot,
       command: ownCommand(HiddenCommand.serveNames),
@@ -364,6 +370,7 @@ export async function openHostParts(
     csiDrivers,
     clusterVolumes,
     networks,
+    networkTables,
     ...(router && { outside: router }),
     attached,
     engine,

@@ -36,10 +36,11 @@ async function main(words: readonly string[]): Promise<number> {
   }
   if (words[0] === HiddenCommand.serveNames && words[1] !== undefined) {
     const { serveSavedNames } = await import('#engine/network/dns/standby-server.js')
+    const { ClusterNames } = await import('#agent/network/cluster-names.js')
     outliveTerminal()
     const replaced = new AbortController()
     process.on('SIGTERM', () => replaced.abort())
-    await serveSavedNames(words[1], systemClock, systemRng, replaced.signal)
+    await serveSavedNames(words[1], new ClusterNames(), systemClock, systemRng, replaced.signal)
     return 0
   }
   if (words[0] === checkHostCommand) {

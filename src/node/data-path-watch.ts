@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import type { ClusterTables } from '#engine/network/cluster/cluster-tables.js'
 import { DataPathProbe, type ProbeResult } from '#agent/network/probe/data-path-probe.js'
 import type { ProcessIdentity } from '#engine/kernel/process.js'
 import type { NetworkController } from '#engine/network/controller.js'
@@ -11,6 +12,7 @@ import { endStandIn, startStandIn } from './probe-stand-in.js'
 
 export interface DataPathWatchGiven {
   controller: NetworkController
+  tables: ClusterTables
   /** The folder that only this daemon uses. */
   execRoot: string
   /** Called with the nodes that cannot be reached, whenever they change. */
@@ -47,7 +49,7 @@ export class DataPathWatch {
     this.place = place
     this.stopped = new AbortController()
     // The next probe does not know the last one's results.
-    if (this.given.controller.tables.lost.size > 0) this.given.onLost(new Set())
+    if (this.given.tables.lost.size > 0) this.given.onLost(new Set())
     await endStandIn(this.given.execRoot, this.given.clock)
     await this.open()
   }
@@ -80,16 +82,16 @@ export class DataPathWatch {
 
   private async open(): Promise<void> {
     const { place, nodeId } = this
-    const { controller, clock, rng, log } = this.given
+    const { controller, tables, clock, rng, log } = this.given
     if (!place) return
     try {
       const probe = await DataPathProbe.open({
         nodeId,
         address: controller.kernel.localAddress(place.dataPathAddress),
         onHost: (act) => controller.kernel.run(act),
-        peers: () => controller.tables.peers.values(),
-        nodeCount: () => controller.tables.nodeCount,
-        isBusy: () => controller.tables.hasServices,
+        peers: () => tables.peers.values(),
+        nodeCount: () => tables.nodeCount,
+        isBusy: () => tables.hasServices,
         onResult: (result) => this.report(result),
         onLost: (nodeIds) => this.given.onLost(nodeIds),
         onManagerCall: (host, port) => place.suggestManager(host, port),

@@ -81,12 +81,14 @@ export class LocalAgent implements AgentSide {
     this.files = new TmpfsFileKeeper(join(deps.config['exec-root'], 'tasks'))
     this.cluster = new ClusterNetworking({
       controller: deps.parts.networks,
+      tables: deps.parts.networkTables,
       clock: deps.clock,
       log: deps.log.child({ part: 'network' }),
       announce: () => this.place?.describeAgain(),
     })
     this.dataPath = new DataPathWatch({
       controller: deps.parts.networks,
+      tables: deps.parts.networkTables,
       execRoot: deps.config['exec-root'],
       clock: deps.clock,
       rng: deps.rng,
@@ -112,7 +114,7 @@ export class LocalAgent implements AgentSide {
       // Keep the order also across sessions.
       onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
         this.applying.run(async () => {
-          deps.parts.networks.tables.nodeCount = nodeCount
+          deps.parts.networkTables.nodeCount = nodeCount
           await this.cluster.apply(kind, changes, dataPathPort)
           // This is the first message of a session, so whatever waited for the managers can continue.
           if (kind !== 'complete') return

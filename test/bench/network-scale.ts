@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { join } from 'node:path'
 import { deleteNetns, listNetns } from '#engine/kernel/netns.js'
+import { ClusterNames } from '#agent/network/cluster-names.js'
+import { ClusterTables } from '#engine/network/cluster/cluster-tables.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import type { TableRow } from '#engine/network/cluster/cluster-tables.js'
 import { NetworkController } from '#engine/network/controller.js'
@@ -210,6 +212,7 @@ class ScaleNode implements AsyncDisposable {
   static async start(): Promise<ScaleNode> {
     const hosts = new NetworkHost()
     const rng = seededRng(randomBytes(4).readUInt32LE())
+    const tables = new ClusterTables()
     const controller = await NetworkController.open({
       store: new MemoryNetworkStore(),
       netnsDir: hosts.netnsDir,
@@ -219,9 +222,10 @@ class ScaleNode implements AsyncDisposable {
       rng,
       ids: idSource(rng),
       hostNetns: hosts.host,
+      overlayNames: new ClusterNames(tables),
     })
     await controller.recover(new Set())
-    const cluster = new ClusterNetworking({ controller, clock: systemClock, log: nullLogger })
+    const cluster = new ClusterNetworking({ controller, tables, clock: systemClock, log: nullLogger })
     await cluster.begin(nodeId(0), nodeAddress(0))
     return new ScaleNode(hosts, controller, cluster)
   }

@@ -39,7 +39,7 @@ describe('names in containers', function () {
     })
     controller = await hosts.controller()
     await controller.recover(new Set())
-    cluster = new ClusterNetworking({ controller, clock: hosts.clock, log: nullLogger })
+    cluster = new ClusterNetworking({ controller, tables: hosts.tables, clock: hosts.clock, log: nullLogger })
     await cluster.begin('n1', '192.0.2.1')
     await cluster.apply('complete', rows(), 4789)
     await cluster.ensure(clusterNetwork('back'))
@@ -393,7 +393,7 @@ describe('names in containers', function () {
     controller[Symbol.dispose]()
     controller = await hosts.controller()
     await controller.recover(new Set(['c']))
-    cluster = new ClusterNetworking({ controller, clock: hosts.clock, log: nullLogger })
+    cluster = new ClusterNetworking({ controller, tables: hosts.tables, clock: hosts.clock, log: nullLogger })
     assert.deepEqual(dataOf(await ask('example.org')), ['198.51.100.7'])
     assert.equal(codeOf(await ask('tasks.web')), codes.serverFailure)
     const timers = hosts.clock.pendingTimers

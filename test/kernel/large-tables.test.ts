@@ -25,7 +25,7 @@ describe('large tables of networks', function () {
     hosts = new NetworkHost()
     controller = await hosts.controller()
     await controller.recover(new Set())
-    cluster = new ClusterNetworking({ controller, clock: hosts.clock, log: nullLogger })
+    cluster = new ClusterNetworking({ controller, tables: hosts.tables, clock: hosts.clock, log: nullLogger })
     await cluster.begin('n1', '192.0.2.1')
     await cluster.apply('complete', all(), 4789)
   })

@@ -138,7 +138,12 @@ describe('macvlan networks in the kernel', () => {
     await networks.removeSandbox(ids.one)
     await networks.removeNetwork('lan')
 
-    using cluster = new ClusterNetworking({ controller: networks, clock: systemClock, log: nullLogger })
+    using cluster = new ClusterNetworking({
+      controller: networks,
+      tables: host.tables,
+      clock: systemClock,
+      log: nullLogger,
+    })
     const network = clusterNetwork('lan', { driver: { name: 'macvlan', options: {} }, configFrom: 'settings' })
     const { id } = network
     assert.deepEqual(await Promise.all([cluster.ensure(network), cluster.ensure(network)]), ['lan', 'lan'])

@@ -243,7 +243,12 @@ describe('network and IPAM plugins', () => {
     })
 
     const network = { ...planned, driverState: { name: 'veths', options } }
-    using cluster = new ClusterNetworking({ controller: networks, clock: systemClock, log: nullLogger })
+    using cluster = new ClusterNetworking({
+      controller: networks,
+      tables: host.tables,
+      clock: systemClock,
+      log: nullLogger,
+    })
     await cluster.begin('n1', '192.0.2.1')
     await cluster.apply(
       'complete',

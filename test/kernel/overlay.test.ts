@@ -98,13 +98,14 @@ describe('overlay networks in the kernel', function () {
     await one.apply('incremental', [broken, row('e', '10.0.9.4', two)])
     assert.deepEqual(one.cluster?.incomplete, ['network back'])
     const controller = one.controller ?? assert.fail()
-    const { tables } = controller
+    const { tables } = one
     assert.match(tables.troublesOf('back').join(), /^not everything on a network can be reached: ./)
     assert.deepEqual(tables.troublesOf('narrow'), [])
     const given = {
       controller,
       networks: tables.networks,
       peers: tables.peers,
+      troublesOf: (id: string) => tables.troublesOf(id),
       hostname: 'h1',
       clock: systemClock,
       rng: controller.rng,

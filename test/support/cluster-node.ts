@@ -1,6 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { deleteNetns, listNetns } from '#engine/kernel/netns.js'
+import { ClusterNames } from '#agent/network/cluster-names.js'
+import { ClusterTables } from '#engine/network/cluster/cluster-tables.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import type { TableRow } from '#engine/network/cluster/cluster-tables.js'
 import { NetworkController } from '#engine/network/controller.js'
@@ -18,6 +20,7 @@ import { clusterNetwork } from './network-rows.js'
 export class ClusterNode {
   controller: NetworkController | undefined
   cluster: ClusterNetworking | undefined
+  tables = new ClusterTables()
   private readonly store: NetworkStore = new MemoryNetworkStore()
   readonly netnsDir: string
   readonly overlayDir: string
@@ -35,6 +38,7 @@ export class ClusterNode {
 
   async start(live: readonly string[] = []): Promise<void> {
     const rng = seededRng(randomBytes(4).readUInt32LE())
+    this.tables = new ClusterTables()
     this.controller = await NetworkController.open({
       store: this.store,
       netnsDir: this.netnsDir,
@@ -44,9 +48,15 @@ export class ClusterNode {
       rng,
       ids: idSource(rng),
       hostNetns: this.hostNetns,
+      overlayNames: new ClusterNames(this.tables),
     })
     await this.controller.recover(new Set(live))
-    this.cluster = new ClusterNetworking({ controller: this.controller, clock: systemClock, log: this.log })
+    this.cluster = new ClusterNetworking({
+      controller: this.controller,
+      tables: this.tables,
+      clock: systemClock,
+      log: this.log,
+    })
     await this.cluster.begin(this.id, this.address)
   }
 

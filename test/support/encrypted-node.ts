@@ -2,6 +2,8 @@ import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { deleteNetns, listNetns } from '#engine/kernel/netns.js'
+import { ClusterNames } from '#agent/network/cluster-names.js'
+import { ClusterTables } from '#engine/network/cluster/cluster-tables.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import type { TableRow } from '#engine/network/cluster/cluster-tables.js'
 import { NetworkController } from '#engine/network/controller.js'
@@ -36,6 +38,7 @@ export interface EncryptedNodeSettings {
 export class EncryptedNode {
   controller: NetworkController | undefined
   cluster: ClusterNetworking | undefined
+  tables = new ClusterTables()
   readonly netnsDir: string
   readonly overlayDir: string
   readonly tunnelDir: string
@@ -60,6 +63,7 @@ export class EncryptedNode {
     const rng = seededRng(randomBytes(4).readUInt32LE())
     const { rotationMs = 3_600_000, idleMs = 60_000 } = this.settings
     const program = 'program' in this.settings ? this.settings.program : wireguardProgram
+    this.tables = new ClusterTables()
     this.controller = await NetworkController.open({
       store: this.store,
       netnsDir: this.netnsDir,
@@ -69,6 +73,7 @@ export class EncryptedNode {
       rng,
       ids: idSource(rng),
       hostNetns: this.hostNetns,
+      overlayNames: new ClusterNames(this.tables),
       encryption: {
         keyFile: this.keyFile,
         folder: this.tunnelDir,
@@ -78,7 +83,13 @@ export class EncryptedNode {
       },
     })
     await this.controller.recover(new Set(live))
-    this.cluster = new ClusterNetworking({ controller: this.controller, clock: systemClock, log: nullLogger, announce })
+    this.cluster = new ClusterNetworking({
+      controller: this.controller,
+      tables: this.tables,
+      clock: systemClock,
+      log: nullLogger,
+      announce,
+    })
     await this.cluster.begin(this.id, this.address)
   }
 

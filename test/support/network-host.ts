@@ -11,6 +11,8 @@ import { createNetns, deleteNetns, inNetns, listNetns, Netns } from '#engine/ker
 import type { Plugins } from '#engine/plugin-protocol/plugins.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { writeSysctlIfPresent } from '#engine/kernel/sysctl.js'
+import { ClusterNames } from '#agent/network/cluster-names.js'
+import { ClusterTables } from '#engine/network/cluster/cluster-tables.js'
 import { NetworkController } from '#engine/network/controller.js'
 import type { NetworkStore } from '#engine/network/store.js'
 import type { NetworkOptions } from '#engine/network/options.js'
@@ -58,6 +60,8 @@ export class NetworkHost implements Disposable {
   readonly rng = seededRng(randomBytes(4).readUInt32LE())
   /** The plugins for new controllers. */
   plugins: Plugins | undefined
+  /** The managers' tables of the newest controller. */
+  tables = new ClusterTables()
   private readonly controllers: NetworkController[] = []
   private readonly servers: { close(): void }[] = []
 
@@ -95,6 +99,7 @@ export class NetworkHost implements Disposable {
   }
 
   async controller(options: NetworkOptions = {}, log: Logger = nullLogger): Promise<NetworkController> {
+    this.tables = new ClusterTables()
     const controller = await NetworkController.open({
       store: this.store,
       netnsDir: this.netnsDir,
@@ -104,6 +109,7 @@ export class NetworkHost implements Disposable {
       ids: idSource(this.rng),
       hostNetns: this.host,
       options,
+      overlayNames: new ClusterNames(this.tables),
       ...(this.plugins && { plugins: this.plugins }),
     })
     this.controllers.push(controller)

@@ -7,11 +7,11 @@ import type { Rng } from '#base/rng.js'
 import { deepEqual } from '#model/equality.js'
 import { AddressBook } from './address-book.js'
 import { LinkedContainers } from './drivers/bridge/linked-containers.js'
-import { ClusterTables } from './cluster/cluster-tables.js'
 import { ContainerConnections } from './container-connections.js'
 import { ContainerPorts, createPublisher } from './ports/container-ports.js'
 import { ContainerSandboxes } from './container-sandboxes.js'
 import { DnsService } from './dns/dns-service.js'
+import { noOverlayNames, type OverlayNames } from './dns/overlay-names.js'
 import { DnsStandby, type DnsStandbyOptions } from './dns/standby.js'
 import { EndpointTable } from './endpoint-table.js'
 import { memberOf, publicEndpoint } from './endpoint-view.js'
@@ -62,6 +62,8 @@ export interface NetworkControllerOptions {
   options?: NetworkOptions
   /** The host's plugins. By default there are none. */
   plugins?: Plugins
+  /** Without it, no name resolves on overlay networks. */
+  overlayNames?: OverlayNames
   /** Without it, names resolve in containers only while this controller is open. */
   dnsStandby?: DnsStandbyOptions
 }
@@ -74,8 +76,6 @@ export class NetworkController implements Disposable {
   readonly kernel: HostKernel
   readonly networks: Networks
   readonly firewall: HostFirewall
-  /** The managers' data about the cluster's networks. Empty outside a swarm. */
-  readonly tables = new ClusterTables()
   readonly encryption: Encryption
   private readonly plugins: NetworkPlugins | undefined
   private readonly dns: DnsService
@@ -92,7 +92,7 @@ export class NetworkController implements Disposable {
   private exposed: { port: number; held: HeldPort | undefined } | undefined
 
   private constructor(private readonly deps: NetworkControllerOptions) {
-    const { store, netnsDir, clock, options = {} } = deps
+    const { store, netnsDir, clock, options = {}, overlayNames = noOverlayNames } = deps
     this.kernel = new HostKernel(deps.hostNetns, options.outside)
     this.firewall = new HostFirewall({ ...deps, kernel: this.kernel, options })
     this.encryption = createEncryption({ ...deps, kernel: this.kernel }, deps.encryption)
@@ -132,21 +132,21 @@ export class NetworkController implements Disposable {
     }
     this.connections = new ContainerConnections(shared)
     this.sandboxes = new ContainerSandboxes({ ...shared, connections: this.connections })
-    this.dnsStandby = deps.dnsStandby && new DnsStandby({ ...deps, ...deps.dnsStandby, tables: this.tables })
+    this.dnsStandby = deps.dnsStandby && new DnsStandby({ ...deps, ...deps.dnsStandby, overlayNames })
     this.dns = new DnsService({
       ...deps,
       inherited: this.dnsStandby?.inherited,
       onChange: () => this.dnsStandby?.namesChanged(),
-      tables: this.tables,
+      overlayNames,
       network: (id) => this.networks.get(id),
       endpointsOf: (id) => this.endpoints.ofNetwork(id),
       onHost: (act) => this.kernel.run(act),
     })
     this.watchers.add(this.dns)
-    this.tables.onChange = () => {
-      this.dns.tablesChanged()
-      this.dnsStandby?.tablesChanged()
-    }
+    overlayNames.watch(() => {
+      this.dns.overlayNamesChanged()
+      this.dnsStandby?.overlayNamesChanged()
+    })
     this.networks.overlayDriver.setDataPath(this.dataPath)
   }
 

@@ -3,7 +3,7 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
 import { TrackedFlows } from '#engine/kernel/conntrack.js'
-import type { ClusterNetwork, Touched } from '#engine/network/cluster/cluster-tables.js'
+import type { ClusterNetwork, ClusterTables, Touched } from '#engine/network/cluster/cluster-tables.js'
 import { storedNetwork } from '#engine/network/cluster/stored-network.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { SandboxWatcher } from '#engine/network/sandbox-watchers.js'
@@ -47,9 +47,10 @@ export class IngressRouter implements SandboxWatcher, Disposable {
 
   constructor(
     private readonly controller: NetworkController,
+    private readonly tables: ClusterTables,
     private readonly deps: { clock: Clock; rng: Rng; log: Logger },
   ) {
-    const { kernel, tables, networks } = controller
+    const { kernel, networks } = controller
     this.held = new IngressPorts({ kernel, ...deps })
     this.device = new IngressDevice(kernel, networks.overlayDriver)
     this.callers = new IngressCallers((id) => networks.get(id))
@@ -166,7 +167,7 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   }
 
   private ingressNetwork(): ClusterNetwork | undefined {
-    return [...this.controller.tables.networks.values()].find(({ network }) => network.spec.ingress)
+    return [...this.tables.networks.values()].find(({ network }) => network.spec.ingress)
   }
 
   private async reconcilePorts(table: ClusterNetwork): Promise<void> {
@@ -221,7 +222,8 @@ export class IngressRouter implements SandboxWatcher, Disposable {
   private portsOf(table: ClusterNetwork): Map<string, MeshPort> {
     const ports = new Map<string, MeshPort>()
     for (const { serviceId, ports: published, preferLocal, proxyProtocolPorts } of table.services.values()) {
-      const { tables, dataPath } = this.controller
+      const { tables } = this
+      const { dataPath } = this.controller
       const serving = tables.backends(table.network.id, serviceId)
       const choice = { preferredNode: preferLocal ? dataPath?.nodeId : undefined, lost: tables.lost }
       const addresses = ([4, 6] as const).flatMap((family) => backendsOf(serving, choice, family))

@@ -12,7 +12,7 @@ import type {
 } from '#model/service-trace.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import { clusterScope } from '#engine/network/dns/names.js'
+import { clusterScope } from '../cluster-names.js'
 import { vniOption } from '#model/network.js'
 import { preferReachable, type ClusterNetwork } from '#engine/network/cluster/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
@@ -22,6 +22,8 @@ export interface TraceDeps {
   /** The networks to search, by id: this node's, and on a manager all others too. */
   networks: ReadonlyMap<string, ClusterNetwork>
   peers: ReadonlyMap<string, NetworkPeer>
+  /** The problems of a network on this node, in sentences. */
+  troublesOf: (networkId: string) => string[]
   hostname: string
   clock: Clock
   rng: Rng
@@ -62,7 +64,7 @@ export async function traceService(
   )
   if (request.network !== undefined && overlays.length === 0)
     throw notFound(`service ${first.service.name} is not on network ${request.network}`)
-  const problems = [...new Set(found.flatMap(({ table }) => controller.tables.troublesOf(table.network.id)))].map(
+  const problems = [...new Set(found.flatMap(({ table }) => deps.troublesOf(table.network.id)))].map(
     (text) => `on node ${hostname}: ${text}; it is tried again`,
   )
   const vantageOf = originFinder(deps, container)

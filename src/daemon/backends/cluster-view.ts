@@ -15,6 +15,7 @@ import { endpointsOf, peerOf, servicesOf } from '#manager/dispatcher/network-tab
 
 export interface ClusterViewGiven {
   controller: NetworkController
+  tables: ClusterTables
   engine: Engine
   /** Undefined on workers. */
   control: () => Control | undefined
@@ -32,7 +33,7 @@ export class ClusterView {
 
   /** Undefined if neither this node nor, if asked, a manager knows. */
   async rows(networkId: string, ask: boolean): Promise<NetworkRows | undefined> {
-    const { networks, peers } = this.given.controller.tables
+    const { networks, peers } = this.given.tables
     const table = networks.get(networkId)
     if (table) return rowsOf(table, peers)
     const control = ask ? this.given.control() : undefined
@@ -41,17 +42,23 @@ export class ClusterView {
     return rowsOf(must(fetched.networks.get(networkId), 'a network that was fetched has a table'), fetched.peers)
   }
 
+  /** The problems of a network on this node, in sentences. */
+  troublesOf(networkId: string): string[] {
+    return this.given.tables.troublesOf(networkId)
+  }
+
   /** Throws like `traceService`, and `notFound` for an unknown container. */
   async trace(request: TraceRequest): Promise<ServiceTrace> {
-    const { controller, engine, clock, rng } = this.given
+    const { controller, tables, engine, clock, rng } = this.given
     const container = request.container === undefined ? undefined : engine.find(request.container)
-    const networks = new Map<string, ClusterNetwork>(controller.tables.networks)
-    const peers = new Map<string, NetworkPeer>(controller.tables.peers)
+    const networks = new Map<string, ClusterNetwork>(tables.networks)
+    const peers = new Map<string, NetworkPeer>(tables.peers)
     const service = await this.addForeign(request.service, networks, peers)
     const from = container && { id: container.id, name: container.name }
     if (service && ![...networks.values()].some(({ services }) => services.has(service.id)))
       return this.offNetworks(service, from)
-    return traceService({ controller, networks, peers, hostname: hostname(), clock, rng }, request, from)
+    const troublesOf = (networkId: string): string[] => this.troublesOf(networkId)
+    return traceService({ controller, networks, peers, troublesOf, hostname: hostname(), clock, rng }, request, from)
   }
 
   /** Traces from another node, which needs a manager. Throws `unavailable` if that node is not connected. */

@@ -22,7 +22,7 @@ export function networksBackend(networks: NetworkController, engine: Engine, vie
   }
   return {
     rows: (networkId, ask) => view.rows(networkId, ask),
-    problems: (networkId) => networks.tables.troublesOf(networkId),
+    problems: (networkId) => view.troublesOf(networkId),
     trace: (request, node) => (node === undefined ? view.trace(request) : view.traceFrom(node, request)),
     checkConfiguration: async (body) => networks.networks.checkForCluster(specOf(body)),
     isGlobalDriver: (name) => networks.isGlobalDriver(name),

@@ -4,7 +4,6 @@ import { unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { inNetns } from '../../kernel/netns.js'
-import type { ClusterNetwork, ClusterTables } from '../cluster/cluster-tables.js'
 import type { SandboxWatcher } from '../sandbox-watchers.js'
 import { gatewayEndpoint } from '../endpoint.js'
 import type { Endpoint, StoredNetwork } from '../endpoint.js'
@@ -23,25 +22,26 @@ import {
   responseCodeOf,
 } from './message.js'
 import type { Query } from './message.js'
-import { clusterScope, localScope, withLinks } from './names.js'
+import { localScope, withLinks } from './names.js'
 import type { NameScope } from './names.js'
+import type { OverlayNames } from './overlay-names.js'
 import type { LocalNames } from './saved-names.js'
 import { resolve, type Resolved } from './zone.js'
 
-/** The sockets and network tables that the name server takes over from the previous daemon. */
+/** The sockets and names that the name server takes over from the previous daemon. */
 export interface Inherited {
   /** By container. */
   sockets: Map<string, ListenerSockets>
-  /** They stand in for the managers' tables until those arrive. */
-  tables?: ClusterTables
+  /** They stand in until the current names are complete. */
+  overlayNames?: OverlayNames
 }
 
 export interface DnsServiceDeps {
-  /** Sockets are deleted from it as listeners take them over, and the tables once the managers have sent theirs. */
+  /** Sockets are deleted from it as listeners take them over, and the names once the current ones are complete. */
   inherited?: Inherited | undefined
-  /** Called when `served` may have changed. */
+  /** Called when `snapshot` may have changed. */
   onChange?: () => void
-  tables: ClusterTables
+  overlayNames: OverlayNames
   /** Networks of this host by id. */
   network: (id: string) => StoredNetwork | undefined
   /** The endpoints of a network on this host. */
@@ -72,16 +72,16 @@ interface Client {
 const forwardingMax = 100
 const restartFirstMs = 1_000
 const restartMaxMs = 60_000
-/** How long a query waits for the managers' first tables. Resolvers give up after 5 s (resolv.conf(5)). */
-const tablesWaitMs = 2_000
+/** How long a query waits for the first names of overlay networks. Resolvers give up after 5 s (resolv.conf(5)). */
+const namesWaitMs = 2_000
 /** How long an ending name server waits for upstream servers. */
 const drainMaxMs = 2_000
 
 /** The name server at 127.0.0.11 of this node's containers. */
 export class DnsService implements SandboxWatcher, Disposable {
   private readonly clients = new Map<string, Client>()
-  /** Wakes the queries that wait for the managers' first tables. */
-  private readonly awaitingTables = new Set<() => void>()
+  /** Wakes the queries that wait for the first names of overlay networks. */
+  private readonly awaitingNames = new Set<() => void>()
 
   constructor(private readonly deps: DnsServiceDeps) {}
 
@@ -129,11 +129,11 @@ export class DnsService implements SandboxWatcher, Disposable {
     await this.clients.get(containerId)?.listener
   }
 
-  /** Call it after each change of the tables. */
-  tablesChanged(): void {
-    if (!this.deps.tables.isComplete) return
-    delete this.deps.inherited?.tables
-    for (const wake of [...this.awaitingTables]) wake()
+  /** Call it after each change of the names on overlay networks. */
+  overlayNamesChanged(): void {
+    if (!this.deps.overlayNames.isComplete) return
+    delete this.deps.inherited?.overlayNames
+    for (const wake of [...this.awaitingNames]) wake()
   }
 
   /** The containers whose queries are answered now, with their listeners in the same order. */
@@ -205,11 +205,11 @@ export class DnsService implements SandboxWatcher, Disposable {
     if (query === 'malformed') return headerOnly(bytes, ResponseCode.formatError)
     if (!isPlainQuery(query)) return failureOf(query, ResponseCode.notImplemented)
     let found = this.lookUp(client, query)
-    if (found.kind === 'forward' && hasOneLabel(query) && this.lacksTable(client)) {
-      await this.awaitTables(client)
+    if (found.kind === 'forward' && hasOneLabel(query) && this.lacksNames(client)) {
+      await this.awaitNames(client)
       found = this.lookUp(client, query)
     }
-    const isUnsure = this.lacksTable(client)
+    const isUnsure = this.lacksNames(client)
     const response =
       found.kind === 'forward' ? await this.forwardQuery(client, query, bytes, protocol) : answerTo(query, found)
     // Clients remember that a name does not exist, but ask again after a failure.
@@ -222,29 +222,29 @@ export class DnsService implements SandboxWatcher, Disposable {
     return resolve({ scopes: this.scopesOf(client), subnets: this.subnetsOf(client), rng: this.deps.rng }, question)
   }
 
-  private tableOf(networkId: string): ClusterNetwork | undefined {
-    return this.deps.tables.networks.get(networkId) ?? this.deps.inherited?.tables?.networks.get(networkId)
+  private overlayScopeOf(networkId: string): NameScope | undefined {
+    return this.deps.overlayNames.scopeOf(networkId) ?? this.deps.inherited?.overlayNames?.scopeOf(networkId)
   }
 
   /** Whether the names of one of its networks are still unknown: skepd 0.1.0 leaves none to its successor. */
-  private lacksTable({ endpoints }: Client): boolean {
-    if (this.deps.tables.isComplete) return false
+  private lacksNames({ endpoints }: Client): boolean {
+    if (this.deps.overlayNames.isComplete) return false
     return endpoints.some(
-      ({ networkId }) => this.deps.network(networkId)?.driver === 'overlay' && !this.tableOf(networkId),
+      ({ networkId }) => this.deps.network(networkId)?.driver === 'overlay' && !this.overlayScopeOf(networkId),
     )
   }
 
-  private async awaitTables(client: Client): Promise<void> {
+  private async awaitNames(client: Client): Promise<void> {
     if (client.forwarding >= forwardingMax) return
     client.forwarding++
     await new Promise<void>((wake) => {
-      const timer = this.deps.clock.setTimer(tablesWaitMs, () => end())
+      const timer = this.deps.clock.setTimer(namesWaitMs, () => end())
       const end = (): void => {
         timer.cancel()
-        this.awaitingTables.delete(end)
+        this.awaitingNames.delete(end)
         wake()
       }
-      this.awaitingTables.add(end)
+      this.awaitingNames.add(end)
     })
     client.forwarding--
   }
@@ -279,8 +279,8 @@ export class DnsService implements SandboxWatcher, Disposable {
       if (!network || networkName === 'bridge' || networkName === gatewayNetworkName) return []
       if (network.driver !== 'overlay')
         return [withLinks(localScope(networkName, this.deps.endpointsOf(networkId)), links)]
-      const table = this.tableOf(networkId)
-      return table ? [withLinks(clusterScope(table), links)] : []
+      const scope = this.overlayScopeOf(networkId)
+      return scope ? [withLinks(scope, links)] : []
     })
   }
 

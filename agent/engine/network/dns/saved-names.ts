@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import { readBootRecord } from '../../kernel/boot-record.js'
 import type { ProcessIdentity } from '../../kernel/process.js'
-import { ClusterTables, type TableRow } from '../cluster/cluster-tables.js'
 import type { Endpoint, StoredNetwork } from '../endpoint.js'
 import type { ListenerSockets } from './dns-listener.js'
+import type { OverlayNames } from './overlay-names.js'
 import type { ResolverSettings } from '../types.js'
 
 /**
@@ -26,15 +26,8 @@ export interface SavedNames extends LocalNames {
   hostNetns?: string
 }
 
-/** The managers' tables of the clients' networks. */
-export interface SavedTables {
-  rows: TableRow[]
-  /** The nodes that did not answer on the data path. */
-  lost: string[]
-}
-
 export const namesPath = (folder: string): string => join(folder, 'names.json')
-export const tablesPath = (folder: string): string => join(folder, 'name-tables.json')
+export const overlayNamesPath = (folder: string): string => join(folder, 'name-tables.json')
 
 const firstDescriptor = 3
 
@@ -48,23 +41,6 @@ export function readSavedNames(folder: string): SavedNames | undefined {
 }
 
 /** Empty if none were saved. */
-export function readSavedTables(folder: string): ClusterTables {
-  const { rows = [], lost = [] } = readBootRecord<SavedTables>(tablesPath(folder)) ?? {}
-  const tables = new ClusterTables()
-  tables.apply('complete', rows)
-  tables.setLostNodes(new Set(lost))
-  return tables
-}
-
-export function tablesToSave(tables: ClusterTables, networkIds: readonly string[]): SavedTables {
-  const rows = networkIds.flatMap((id): TableRow[] => {
-    const table = tables.networks.get(id)
-    if (!table) return []
-    return [
-      { action: 'update', network: table.network },
-      ...[...table.services.values()].map((service): TableRow => ({ action: 'update', service })),
-      ...[...table.endpoints.values()].map((endpoint): TableRow => ({ action: 'update', endpoint })),
-    ]
-  })
-  return { rows, lost: [...tables.lost] }
+export function readSavedOverlayNames(folder: string, names: OverlayNames): OverlayNames {
+  return names.fromRecord(readBootRecord(overlayNamesPath(folder)))
 }

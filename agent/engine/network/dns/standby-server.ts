@@ -3,17 +3,24 @@ import { delay, type Clock } from '#base/clock.js'
 import { nullLogger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { inNetns } from '../../kernel/netns.js'
-import { ClusterTables } from '../cluster/cluster-tables.js'
 import { DnsService } from './dns-service.js'
-import { readSavedNames, readSavedTables, socketsOf } from './saved-names.js'
+import type { OverlayNames } from './overlay-names.js'
+import { readSavedNames, readSavedOverlayNames, socketsOf } from './saved-names.js'
 
 const checkEveryMs = 2_000
 
 /**
  * Runs as the child of the holder of the name servers' sockets, while no daemon does. Answers from the last daemon's
  * files until the signal is aborted, a daemon has another holder, or the last of the containers has ended.
+ * `overlayNames` is empty, and only reads the saved names.
  */
-export async function serveSavedNames(folder: string, clock: Clock, rng: Rng, signal: AbortSignal): Promise<void> {
+export async function serveSavedNames(
+  folder: string,
+  overlayNames: OverlayNames,
+  clock: Clock,
+  rng: Rng,
+  signal: AbortSignal,
+): Promise<void> {
   const holderPid = process.ppid
   const saved = readSavedNames(folder)
   if (saved?.holder.pid !== holderPid) return
@@ -21,11 +28,11 @@ export async function serveSavedNames(folder: string, clock: Clock, rng: Rng, si
   const networks = new Map(saved.networks.map((one) => [one.network.id, one]))
   const sockets = new Map(clients.map(({ containerId }, index) => [containerId, socketsOf(index)]))
   using dns = new DnsService({
-    tables: new ClusterTables(),
+    overlayNames,
     network: (id) => networks.get(id)?.network,
     endpointsOf: (id) => networks.get(id)?.endpoints ?? [],
     onHost: (act) => (hostNetns === undefined ? act() : inNetns(hostNetns, act)),
-    inherited: { tables: readSavedTables(folder), sockets },
+    inherited: { overlayNames: readSavedOverlayNames(folder, overlayNames), sockets },
     clock,
     rng,
     log: nullLogger,

@@ -6,11 +6,11 @@ import { writeBootRecord } from '../../kernel/boot-record.js'
 import { childrenOf, copyDescriptor, identify, sendSignal, withPidfd } from '../../kernel/process.js'
 import type { ProcessIdentity } from '../../kernel/process.js'
 import { spawnWithFds, type SpawnedProcess } from '../../kernel/spawn.js'
-import type { ClusterTables } from '../cluster/cluster-tables.js'
 import type { DnsListener, ListenerSockets } from './dns-listener.js'
 import type { DnsService, Inherited } from './dns-service.js'
+import type { OverlayNames } from './overlay-names.js'
 import { PacedWork } from './paced-work.js'
-import { namesPath, readSavedNames, readSavedTables, socketsOf, tablesPath, tablesToSave } from './saved-names.js'
+import { namesPath, overlayNamesPath, readSavedNames, readSavedOverlayNames, socketsOf } from './saved-names.js'
 import type { SavedNames } from './saved-names.js'
 
 /**
@@ -32,7 +32,7 @@ export interface DnsStandbyOptions {
 }
 
 interface DnsStandbyDeps extends DnsStandbyOptions {
-  tables: ClusterTables
+  overlayNames: OverlayNames
   hostNetns?: string
   clock: Clock
   log: Logger
@@ -57,16 +57,19 @@ export class DnsStandby {
   private dns: DnsService | undefined
   private networkIds: readonly string[] = []
   private readonly savingNames: PacedWork
-  private readonly savingTables: PacedWork
+  private readonly savingOverlayNames: PacedWork
 
   constructor(private readonly deps: DnsStandbyDeps) {
     const { folder, clock, log } = deps
     const last = readSavedNames(folder)
     this.lastHolder = last?.holder
-    this.inherited = { sockets: last ? copySockets(last) : new Map(), ...(last && { tables: readSavedTables(folder) }) }
+    this.inherited = {
+      sockets: last ? copySockets(last) : new Map(),
+      ...(last && { overlayNames: readSavedOverlayNames(folder, deps.overlayNames) }),
+    }
     const warn = (err: unknown): void => log.warn('names may not resolve while this daemon is away: retrying', { err })
     this.savingNames = new PacedWork(clock, () => this.saveNames(), warn)
-    this.savingTables = new PacedWork(clock, () => this.saveTables(), warn)
+    this.savingOverlayNames = new PacedWork(clock, () => this.saveOverlayNames(), warn)
   }
 
   /** Replaces the last daemon's processes. Call it when `dns` serves all running containers. */
@@ -82,13 +85,13 @@ export class DnsStandby {
     if (this.dns) this.savingNames.request()
   }
 
-  tablesChanged(): void {
-    if (this.networkIds.length > 0) this.savingTables.request()
+  overlayNamesChanged(): void {
+    if (this.networkIds.length > 0) this.savingOverlayNames.request()
   }
 
   /** Saves what is left to save, and tells the holder that this daemon ends. Does nothing the second time. */
   end(): void {
-    for (const work of [this.savingNames, this.savingTables]) work.end()
+    for (const work of [this.savingNames, this.savingOverlayNames]) work.end()
     this.dns = undefined
     this.closeUnusedSockets()
     this.holder?.child.writer(0).destroy()
@@ -102,7 +105,7 @@ export class DnsStandby {
     try {
       if (listeners.length === 0) {
         this.holder = undefined
-        for (const path of [namesPath(folder), tablesPath(folder)]) rmSync(path, { force: true })
+        for (const path of [namesPath(folder), overlayNamesPath(folder)]) rmSync(path, { force: true })
       } else {
         this.holder = before && isSameList(before.listeners, listeners) ? before : this.startHolder(listeners)
         const saved: SavedNames = { ...names, holder: this.holder.identity, ...(hostNetns && { hostNetns }) }
@@ -121,14 +124,14 @@ export class DnsStandby {
     const networkIds = names.networks.flatMap(({ network }) => (network.driver === 'overlay' ? [network.id] : []))
     const hasNewNetwork = networkIds.some((id) => !this.networkIds.includes(id))
     this.networkIds = networkIds
-    if (hasNewNetwork) this.savingTables.request()
+    if (hasNewNetwork) this.savingOverlayNames.request()
   }
 
-  private saveTables(): void {
-    const { folder, tables } = this.deps
-    // Until the managers have sent tables, those of the last daemon are the best.
-    if (tables.isComplete && this.networkIds.length > 0)
-      writeBootRecord(tablesPath(folder), tablesToSave(tables, this.networkIds))
+  private saveOverlayNames(): void {
+    const { folder, overlayNames } = this.deps
+    // Until the current names are complete, the last daemon's names are the best.
+    if (overlayNames.isComplete && this.networkIds.length > 0)
+      writeBootRecord(overlayNamesPath(folder), overlayNames.toRecord(this.networkIds))
   }
 
   private startHolder(listeners: readonly DnsListener[]): Holder {
