@@ -13,9 +13,9 @@ import { IngressRouter } from './ingress/ingress-router.js'
 import { VipBalancer } from './vip/vip-balancer.js'
 import { macOfNode } from '#engine/network/drivers/overlay/data-path.js'
 import type { Reachable } from '#engine/network/drivers/overlay/forwarding.js'
-import type { ClusterTables, TableRow, Touched } from '#engine/network/cluster/cluster-tables.js'
+import type { ClusterTables, TableRow, Touched } from './tables/cluster-tables.js'
 import { Repairs, type Part } from './repairs.js'
-import { isNodeLocal, nodeLocalSpec, storedNetwork } from '#engine/network/cluster/stored-network.js'
+import { isNodeLocal, nodeLocalSpec, storedNetwork } from './tables/stored-network.js'
 
 export interface ClusterNetworkingDeps {
   controller: NetworkController

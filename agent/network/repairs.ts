@@ -3,7 +3,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
-import type { Trouble } from '#engine/network/cluster/cluster-tables.js'
+import type { Trouble } from './tables/cluster-tables.js'
 
 /** A part of this node's networks that is updated on its own. */
 export interface Part {

@@ -36,7 +36,7 @@ async function main(words: readonly string[]): Promise<number> {
   }
   if (words[0] === HiddenCommand.serveNames && words[1] !== undefined) {
     const { serveSavedNames } = await import('#engine/network/dns/standby-server.js')
-    const { ClusterNames } = await import('#agent/network/cluster-names.js')
+    const { ClusterNames } = await import('#agent/network/tables/cluster-names.js')
     outliveTerminal()
     const replaced = new AbortController()
     process.on('SIGTERM', () => replaced.abort())

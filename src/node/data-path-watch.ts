@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
-import type { ClusterTables } from '#engine/network/cluster/cluster-tables.js'
+import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import { DataPathProbe, type ProbeResult } from '#agent/network/probe/data-path-probe.js'
 import type { ProcessIdentity } from '#engine/kernel/process.js'
 import type { NetworkController } from '#engine/network/controller.js'

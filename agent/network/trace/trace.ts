@@ -12,9 +12,9 @@ import type {
 } from '#model/service-trace.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import { clusterScope } from '../cluster-names.js'
+import { clusterScope } from '../tables/cluster-names.js'
 import { vniOption } from '#model/network.js'
-import { preferReachable, type ClusterNetwork } from '#engine/network/cluster/cluster-tables.js'
+import { preferReachable, type ClusterNetwork } from '../tables/cluster-tables.js'
 import { askName, checkPort, type AskedPort, type Within } from './trace-checks.js'
 
 export interface TraceDeps {

@@ -1,6 +1,6 @@
 import type { NetworkEndpoint } from '#model/network-table.js'
 import { familyOf } from '#engine/kernel/address-bytes.js'
-import { preferReachable } from '#engine/network/cluster/cluster-tables.js'
+import { preferReachable } from '../tables/cluster-tables.js'
 
 /** Rules for these numbers of backends exist from the start, so that a change only touches set elements. */
 export const usualSizes = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10]

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { AddressBook } from '#engine/network/address-book.js'
-import { storedNetwork } from '#engine/network/cluster/stored-network.js'
+import { storedNetwork } from '#agent/network/tables/stored-network.js'
 import { ManualClock } from '#test/support/manual-clock.js'
 import { clusterNetwork } from '#test/support/network-rows.js'
 import fc from 'fast-check'

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import type { AddressBook } from '#engine/network/address-book.js'
-import { storedNetwork } from '#engine/network/cluster/stored-network.js'
+import { storedNetwork } from '#agent/network/tables/stored-network.js'
 import type { EndpointTable } from '#engine/network/endpoint-table.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import type { HostTable } from '#engine/network/firewall/host-table.js'

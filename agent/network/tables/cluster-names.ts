@@ -1,10 +1,5 @@
 import type { NetworkEndpoint, NetworkService } from '#model/network-table.js'
-import {
-  ClusterTables,
-  preferReachable,
-  type ClusterNetwork,
-  type TableRow,
-} from '#engine/network/cluster/cluster-tables.js'
+import { ClusterTables, preferReachable, type ClusterNetwork, type TableRow } from './cluster-tables.js'
 import type { NameScope } from '#engine/network/dns/names.js'
 import type { OverlayNames } from '#engine/network/dns/overlay-names.js'
 

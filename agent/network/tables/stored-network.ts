@@ -1,6 +1,6 @@
 import { askedIpam, isPluginDriver, type Network } from '#model/network.js'
-import type { StoredNetwork } from '../endpoint.js'
-import type { NetworkSpec } from '../types.js'
+import type { StoredNetwork } from '#engine/network/endpoint.js'
+import type { NetworkSpec } from '#engine/network/types.js'
 
 /** A cluster network in the form that this host stores. */
 export function storedNetwork(network: Network): StoredNetwork {
