@@ -101,9 +101,10 @@ const layers: Record<string, readonly string[]> = {
 
   // The swarm's networking on a node, on top of the engine's networks.
   'agent/network': [...networkBase, 'agent/engine/network/*', 'agent/engine/plugin-protocol', 'agent/network/*'],
-  'agent/network/ingress': [...networkBase, 'agent/engine/network/*', 'agent/network/vip'],
-  'agent/network/vip': [...networkBase, 'agent/engine/network/firewall'],
-  'agent/network/trace': networkBase,
+  'agent/network/ingress': [...networkBase, 'agent/engine/network/*', 'agent/network/tables', 'agent/network/vip'],
+  'agent/network/vip': [...networkBase, 'agent/engine/network/firewall', 'agent/network/tables'],
+  'agent/network/trace': [...networkBase, 'agent/network/tables'],
+  'agent/network/tables': [...foundations, 'agent/engine/network'],
   'agent/network/probe': [...foundations, 'agent/engine/kernel'],
 
   // The container engine knows nothing of swarms: containers > {runtime, image, snapshot, network, volume} > kernel.
