@@ -3,6 +3,8 @@ import { chmodSync } from 'node:fs'
 import { must } from '#base/assert.js'
 import { seededRng, shuffled } from '#base/rng.js'
 import { TarType } from '#base/tar/header.js'
+import { digestOf } from '#buildkit/digest.js'
+import { buildkit } from '#buildkit/gen/buildkit.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { buildFolder } from '../support/build-folder.js'
@@ -15,6 +17,7 @@ import {
   type CacheKind,
   type Project,
 } from '../support/build-trials.js'
+import { BuildKitClient } from '../support/buildkit-client.js'
 import { fileParts, imageParts, type Variant } from '../support/build-variants.js'
 import { tarOf } from '../support/tar.js'
 import { startLab } from './support.js'
@@ -111,6 +114,37 @@ describe('a build with a cache', function () {
     const fresh = await trials.buildFromNothing(project, 'buildkit', 'local')
     assertSameImage(await trials.build(project, 'buildkit', ['--no-cache']), fresh, '--no-cache')
     assert.equal(await host.docker('run', '--rm', '--network', 'none', 'trial', 'cat', '/first', '/second'), 'made')
+  })
+
+  it('repeats the command of a graph for other files, and with an empty cache mount if it ignores the cache', async () => {
+    const encode = (op: buildkit.control.IOp): Buffer => Buffer.from(buildkit.control.Op.encode(op).finish())
+    const inputs = (...ops: Buffer[]): { digest: string }[] => ops.map((op) => ({ digest: digestOf(op) }))
+    const sources = ['docker-image://docker.io/library/busybox:latest', 'local://context'].map((identifier) =>
+      encode({ source: { identifier } }),
+    )
+    const command = encode({
+      inputs: inputs(...sources),
+      exec: {
+        meta: { args: ['sh', '-c', 'cat /in/file >>/cache/seen; cp /cache/seen /'], env: ['PATH=/bin'], cwd: '/' },
+        mounts: [
+          { input: 0, dest: '/', output: 0 },
+          { input: 1, dest: '/in', output: -1, readonly: true },
+          { input: -1, dest: '/cache', output: -1, mountType: 3, cacheOpt: { id: 'graph' } },
+        ],
+        network: 2,
+      },
+    })
+    const def = [...sources, command, encode({ inputs: inputs(command) })]
+    const solve = async (file: string, ignoreCache = false): Promise<string> => {
+      await using client = await BuildKitClient.connect(host.socketPath, { folders: { context: { file } } })
+      const metadata = { [digestOf(command)]: { ignoreCache } }
+      await client.solve({ def, metadata }, { type: 'moby', attrs: { name: 'solved' } })
+      return await host.docker('run', '--rm', '--network', 'none', 'solved', '/bin/cat', '/seen')
+    }
+    assert.deepEqual(
+      [await solve('a'), await solve('a'), await solve('b'), await solve('b', true)],
+      ['a', 'a', 'ab', 'b'],
+    )
   })
 
   it('leaves out what Docker does for a .dockerignore', async () => {

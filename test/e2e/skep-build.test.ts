@@ -250,7 +250,8 @@ describe('skep build', function () {
       'in.txt': 'context\n',
     })
     await build(['-t', 'mounted', folder])
-    await build(['-t', 'mounted', '--no-cache', folder])
+    // Another option repeats the commands. `--no-cache` would also empty the mounts.
+    await build(['-t', 'mounted', '--shm-size', '32m', folder])
     const [count, place] = (await run('mounted', 'cat', '/count')).split('\n')
     assert.equal(count, '2')
     assert.match(place ?? '', /^drwx------\s+\d+ 5\s/)
@@ -266,7 +267,7 @@ describe('skep build', function () {
     assert.equal(await host.skep('builder', 'prune', '-f', '--reserved-space', '1g'), 'Total reclaimed space: 0B')
     assert.match(await host.skep('builder', 'prune', '-f'), /Deleted build cache objects:\n([0-9a-f]{25}\n)+/)
     assert.ok((await cached()) < before)
-    assert.match(await build([folder], classic), /Using cache/)
+    assert.match(await build(['--shm-size', '32m', folder], classic), /Using cache/)
     await host.skep('builder', 'prune', '-af')
     assert.equal(await cached(), 0)
     assert.doesNotMatch(await build([folder], classic), /Using cache/)

@@ -373,13 +373,8 @@ export class BuildRun {
       proxies: this.deps.proxies,
       ...(session !== undefined && { session: () => this.deps.sessions.find(session, this.signal) }),
     }
-    const { commit, place } = await fetchGit(git, false, join(this.folder, String(this.folders++)), access, this.signal)
-    return new FolderSource(
-      place,
-      this.deps.files,
-      this.signal,
-      git.folder === '' ? undefined : `${commit}:${git.folder}`,
-    )
+    const { place } = await fetchGit(git, false, join(this.folder, String(this.folders++)), access, this.signal)
+    return new FolderSource(place, this.deps.files, this.signal)
   }
 
   /**

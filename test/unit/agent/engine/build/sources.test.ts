@@ -2,8 +2,18 @@ import { strict as assert } from 'node:assert'
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { FolderSource } from '#engine/build/copy-source.js'
+import { filesHere } from '#engine/build/file-work.js'
 import { copySources, findSources } from '#engine/build/sources.js'
 import { HeldFolder } from '#engine/snapshot/held-folder.js'
+
+describe('the files of a commit', () => {
+  it('have another digest for each directory, also for those with the same name', async () => {
+    const source = new FolderSource('/repository', filesHere, new AbortController().signal, 'commit')
+    const [server, client] = await Promise.all([source.describe(['server/src']), source.describe(['client/src'])])
+    assert.notEqual(server.digest, client.digest)
+  })
+})
 
 describe('copies into a folder that others write to', () => {
   let folder: string
