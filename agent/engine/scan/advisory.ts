@@ -76,8 +76,7 @@ export function parseRecord(record: unknown): ParsedRecord | undefined {
       ...rating,
       summary: firstLine(text ?? ''),
       ranges: known,
-      // Databases also write out the versions of each range, which would be most of their size.
-      versions: texts(versions).filter((version) => !isInRanges(known, version, orderOf(key))),
+      versions: versionsOutside(known, texts(versions), key),
     }
     return [{ ecosystem: key, name, advisory }]
   })
@@ -125,6 +124,19 @@ function eventsOf(range: unknown): RangeEvent[][] {
     ),
   )
   return found.length > 0 ? [found] : []
+}
+
+/** Longer lists of versions are written by programs, in order. */
+const handWrittenVersionsMax = 20
+
+/**
+ * Databases also write out the versions of each range, which would be most of the index. Comparing all of them takes
+ * 7 s for a million, so a long list counts as such a copy if both its ends are in the ranges.
+ */
+function versionsOutside(ranges: RangeEvent[][], versions: string[], ecosystem: string): string[] {
+  const isInside = (version = ''): boolean => isInRanges(ranges, version, orderOf(ecosystem))
+  const isCopy = versions.length > handWrittenVersionsMax && isInside(versions[0]) && isInside(versions.at(-1))
+  return isCopy ? [] : versions.filter((version) => !isInside(version))
 }
 
 function firstLine(text: string): string {

@@ -225,6 +225,10 @@ describe('vulnerabilities of packages', () => {
     const listed = record('PYSEC-2', { affected: affected('PyPI', 'flask', always, { fixed: '2.1' }) })
     const found = await scanWith([listed], [{ type: 'pypi', name: 'flask', version: '9.9' }])
     assert.deepEqual(found, { rated: ['PYSEC-2 unknown'] })
+    const [entry] = affected('PyPI', 'flask', always, { fixed: '2.1' })
+    const versions = [...Array.from({ length: 50 }, (_, minor) => `1.${minor}`), '9.9']
+    const long = record('PYSEC-2', { affected: [{ ...entry, versions }] })
+    assert.deepEqual(await scanWith([long], [{ type: 'pypi', name: 'flask', version: '9.9' }]), found)
   })
 
   it('are looked up in an index, which follows the files of the database', async () => {
