@@ -209,7 +209,7 @@ export class ClusterNetworking implements Disposable {
     if (await this.prepareIngress()) await (touched ? this.ingress.update(touched) : this.ingress.applyAll())
   }
 
-  /** Updates the routes to remote endpoints of a network. */
+  /** The part that updates the routes to a network's remote endpoints. */
   private remotesPartOf(id: string): Part {
     const name = this.deps.tables.networks.get(id)?.network.spec.name ?? id
     return {
@@ -337,7 +337,7 @@ export class ClusterNetworking implements Disposable {
       if (isEncrypted(network.spec.driver.options)) await this.attempt(this.remotesPartOf(id))
   }
 
-  /** The rows of the nodes tell who is on encrypted networks. */
+  /** Passes the nodes that are on encrypted networks, with their keys, to the encryption. */
   private async syncEncryptedNodes(): Promise<void> {
     const { tables } = this.deps
     const { encryption, dataPath } = this.deps.controller

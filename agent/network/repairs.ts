@@ -27,7 +27,7 @@ interface Failing {
   reason: string
   backoff: Backoff
   retry: Timer | undefined
-  /** Ends the wait of `settled` callers. */
+  /** Ends the wait of `waitUntilBalanced`. */
   end: () => void
   ended: Promise<void>
   bound: Timer | undefined

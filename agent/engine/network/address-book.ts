@@ -14,7 +14,7 @@ export type EndpointAddresses = Pick<
   'ipv4Address' | 'ipv4PrefixLength' | 'ipv4Gateway' | 'ipv6Address' | 'ipv6PrefixLength' | 'ipv6Gateway'
 >
 
-/** Allocates the addresses of all networks but those of IPAM plugins, with one address space for each subnet. */
+/** Allocates the addresses of all networks except networks of IPAM plugins, with one address space for each subnet. */
 export class AddressBook {
   private readonly spaces = new Map<string, AddressSpace[]>()
 

@@ -106,8 +106,8 @@ export class ContainerConnections {
   }
 
   /**
-   * Tells the plugins which endpoint has the container's default route and publishes its ports. `portsChanged` tells the
-   * same endpoint again. Throws a plugin's refusal.
+   * Tells the plugins which endpoint has the container's default route and publishes its ports. `portsChanged` tells
+   * the same endpoint again. Throws a plugin's refusal.
    */
   async choosePublisher(containerId: string, portsChanged = false): Promise<void> {
     const { networks, endpoints } = this.deps
@@ -176,8 +176,8 @@ export class ContainerConnections {
   }
 
   /**
-   * Removes the record and addresses of an endpoint, which `act` removes from its driver. Plugins that do not answer are
-   * told by the next daemon.
+   * Removes the record and addresses of an endpoint, which `act` removes from its driver. Plugins that do not answer
+   * are told by the next daemon.
    */
   async retire(endpoint: Endpoint, act: () => void | Promise<void>): Promise<void> {
     const { networks, endpoints, addresses, ipamPlugins } = this.deps

@@ -6,7 +6,7 @@ import { gatewayEndpoint } from './endpoint.js'
 import type { Endpoint } from './endpoint.js'
 import { switchIpv6 } from './interface-ipv6.js'
 
-/** The namespaces of containers. Each is kept by a file, named after the container, in one folder. */
+/** The namespaces of containers. Each is kept by a file, named after the container, in one directory. */
 export class ContainerNamespaces {
   constructor(private readonly folder: string) {}
 
@@ -30,7 +30,7 @@ export class ContainerNamespaces {
     deleteNetns(this.path(containerId))
   }
 
-  /** The container ids of the files in the folder. */
+  /** The container ids of the files in the directory. */
   list(): string[] {
     return listNetns(this.folder)
   }

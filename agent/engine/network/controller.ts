@@ -47,13 +47,13 @@ import type { Encryption } from './drivers/wireguard/encryption.js'
 
 export interface NetworkControllerOptions {
   store: NetworkStore
-  /** The folder of the containers' namespaces, which must be empty after a reboot: `<exec-root>/netns`. */
+  /** The directory of the containers' namespaces, which must be empty after a reboot: `<exec-root>/netns`. */
   netnsDir: string
   log: Logger
   clock: Clock
   rng: Rng
   ids: IdSource
-  /** The folder of the overlay networks' namespaces. The default is `overlay` beside the containers' folder. */
+  /** The directory of the overlay networks' namespaces. The default is `overlay` beside the containers' directory. */
   overlayDir?: string
   /** How to encrypt networks. Without it, only the kernel encrypts, with keys that a reboot removes. */
   encryption?: EncryptionOptions
@@ -314,7 +314,7 @@ export class NetworkController implements Disposable {
     return publicNetwork(this.networks.resolve(ref))
   }
 
-  /** The same with its containers. */
+  /** Finds a network as `find` does, and adds its containers. */
   inspect(ref: string): NetworkDetails {
     const network = this.networks.resolve(ref)
     const members = this.endpoints.ofNetwork(network.id).map((endpoint) => [endpoint.containerId, memberOf(endpoint)])

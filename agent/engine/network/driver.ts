@@ -33,7 +33,7 @@ export interface CreatedEndpoint {
  * is called.
  *
  * Plugins answer late, and only once. They have methods of their own for that, which are called before the synchronous
- * ones: `examine` and `registerNetwork`, `createEndpoint`, `leaving`.
+ * ones: `examine` and `registerNetwork`, `createEndpoint`, `beforeLeave`.
  */
 export interface NetworkDriver {
   readonly name: string
@@ -74,8 +74,8 @@ export interface NetworkDriver {
   /** Resolves when the container can reach everything on the network. Without it, that is right after `join`. */
   waitUntilReachable?(network: StoredNetwork): Promise<void>
   /**
-   * The endpoint has the container's default route from now on, and publishes its ports, which may have changed. Without
-   * `bindings`, it has it no more.
+   * The endpoint has the container's default route from now on, and publishes its ports, which may have changed.
+   * Without `bindings`, it has it no more.
    */
   setExternalConnectivity?(endpoint: Endpoint, bindings: readonly PortBinding[] | undefined): Promise<void>
   /** Called while the container's namespace still has the endpoint's interface. Never rejects. */

@@ -15,7 +15,7 @@ export interface Endpoint extends EndpointInfo {
   hostLink: string
   /** On networks with isolated containers: the ids or names of containers whose exposed ports this one can reach. */
   linkedTo?: string[]
-  /** On such networks, and on those of plugins: the ports that linked containers can reach. */
+  /** With isolated containers or a plugin's driver: the ports that linked containers can reach. */
   exposedPorts?: ExposedPort[]
   /** Further addresses of the interface that the user asked for. */
   linkLocalAddresses?: string[]

@@ -11,8 +11,8 @@ import { Nft } from '../kernel/nft.js'
 const udp = 17
 
 /**
- * The host's network namespace: the daemon's own, or that of the given file. Kernel sockets are opened there once and
- * stay in it.
+ * The host's network namespace: the daemon's own, or the namespace in the given file. Kernel sockets are opened there
+ * once and stay in it.
  */
 export class HostKernel implements Disposable {
   readonly links: Links

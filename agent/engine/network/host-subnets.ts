@@ -19,8 +19,8 @@ const shortestPrefix = { 4: 8, 6: 16 } as const
 const everyHost = ['127.0.0.0/8', '169.254.0.0/16', '::1/128', 'fe80::/10'].map(parseSubnet)
 
 /**
- * The subnets that a host is connected to: those of its interfaces' addresses and of routes without a gateway, except
- * those of the devices `own` and any within another. The largest come first, at most `max` of them.
+ * The subnets that a host is connected to, by its interfaces' addresses and its routes without a gateway. Leaves out
+ * the devices `own`, and subnets within another. The largest come first, at most `max` of them.
  */
 export function hostSubnets({ links, addresses, routes }: HostLinks, own: ReadonlySet<string>, max: number): string[] {
   const names = new Map(links.map(({ index, name }) => [index, name]))

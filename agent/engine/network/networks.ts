@@ -56,7 +56,7 @@ export interface NetworksDeps {
   rng: Rng
   ids: IdSource
   options: NetworkOptions
-  /** The folder of the overlay networks' namespaces. */
+  /** The directory of the overlay networks' namespaces. */
   overlayDir: string
   encryption: Encryption
   forwarding: Forwarding
@@ -377,7 +377,9 @@ export class Networks {
     return whole
   }
 
-  /** The request with the daemon's default options for its driver, and with the IP families that the options ask for. */
+  /**
+   * The request with the daemon's default options for its driver, and with the IP families that the options ask for.
+   */
   private withDefaults(spec: NetworkSpec): NetworkSpec & { enableIpv4: boolean; enableIpv6: boolean } {
     const options = { ...this.deps.options.defaultDriverOptions?.[spec.driver || 'bridge'], ...spec.options }
     // A field overrules its option, which would then mislead in `network inspect`.

@@ -27,7 +27,7 @@ export const gatewayNetworkSpec: NetworkSpec = {
 
 /**
  * Whether a device is made by the daemon alone. One that is there before its network is left by a daemon with another
- * data folder, and nobody else's.
+ * data directory, and nobody else's.
  */
 export function isOwnDevice(device: string, options: NetworkOptions): boolean {
   return (

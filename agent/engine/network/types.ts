@@ -1,6 +1,6 @@
 /**
- * The plain values that this folder exchanges with others. Addresses are text (`172.17.0.2`, `fd00::2`), prefixes are
- * `172.17.0.0/16`, times are milliseconds since the Unix epoch.
+ * The plain values that the engine's networking exchanges with others. Addresses are text (`172.17.0.2`, `fd00::2`),
+ * prefixes are `172.17.0.0/16`, times are milliseconds since the Unix epoch.
  */
 
 /** An IP version. */
@@ -163,11 +163,11 @@ export interface PublishedPort {
 /** The network namespace of a container. */
 export type SandboxMode =
   | { kind: 'own' }
-  /** The daemon's own. */
+  /** The daemon's own namespace. */
   | { kind: 'host' }
-  /** Its own, with nothing but `lo`. */
+  /** A namespace of its own, with nothing but `lo`. */
   | { kind: 'none' }
-  /** That of another container. */
+  /** The namespace of another container. */
   | { kind: 'container'; containerId: string }
 
 export interface SandboxInfo {

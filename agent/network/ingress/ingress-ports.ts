@@ -44,7 +44,9 @@ export class IngressPorts {
     return this.refused.size > 0
   }
 
-  /** Reserves these ports and releases all others. Returns those that rules should redirect, where they were free. */
+  /**
+   * Reserves these ports and releases all others. Returns the ports that rules should redirect, where they were free.
+   */
   hold(wanted: ReadonlyMap<string, MeshPort>): Map<string, IngressPort> {
     for (const [key, one] of this.taken) {
       const port = wanted.get(key)

@@ -22,6 +22,38 @@ import { IngressTable } from './ingress-table.js'
 import { LocalRoutes } from './local-routes.js'
 import { StaleFlows } from '../vip/stale-flows.js'
 
+/*
+ * The ingress: every node answers on a service's published ports, and the task sees the client's own address.
+ *
+ * A client asks node A for port 8080, and the task listens on port 80 on node B:
+ *
+ *   client ──▶ node A:8080
+ *                │ 1. DNAT to the task's address on the ingress network, port 80, and a mark      ingress-ruleset.ts
+ *                │ 2. the mark routes the packet to the device sk-ingress                         ingress-device.ts
+ *                ▼
+ *              VXLAN: the source address is still the client's, the source MAC address is A's
+ *                │
+ *                ▼
+ *              the task's namespace on node B
+ *                │ 3. the source MAC address gives the flow the mark of node A                    task-ruleset.ts
+ *                │ 4. the task answers, and the mark selects a route through node A               return-routes.ts
+ *                ▼
+ *              VXLAN
+ *                │
+ *                ▼
+ *   client ◀── node A: 5. connection tracking reverses the DNAT
+ *
+ * Without steps 3 and 4, the answer would leave by B's default route, from an address that the client never asked.
+ * Docker avoids that by replacing the client's address. A node's MAC address and mark follow from its data path
+ * address, so nodes need not exchange them.
+ *
+ * Three cases differ:
+ * - If the task runs on node A itself, IPv4 TCP from outside goes through the task's own bridge (local-routes.ts).
+ * - If the client is a container on node A, its bridge address means nothing on other hosts, so it is replaced
+ *   (ingress-callers.ts).
+ * - With the PROXY protocol, the daemon accepts the connection and opens another to the task (ingress-ports.ts).
+ */
+
 /** How often to check that the host still has the address of its device on the ingress network. */
 const addressCheckMs = 3_000
 

@@ -25,7 +25,7 @@ export interface IngressPort {
 }
 
 /**
- * The bit that marks packets that may reach a task of this host through the task's own bridge: those that came to a
+ * The mark bit of packets that may reach a task of this host through the task's own bridge, because they came to a
  * port from outside. For packets from a container, the bridge would send answers past this host.
  */
 export const localRouteMark = 0x0400_0000

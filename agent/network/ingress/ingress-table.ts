@@ -25,7 +25,7 @@ export class IngressTable implements Disposable {
   constructor(private readonly kernel: HostKernel) {}
 
   /**
-   * Loads everything into a new table in pieces, and then removes the old one, so that rules always exist. `more`
+   * Loads everything into a new table in chunks, and then removes the old one, so that rules always exist. `more`
    * returns other elements for the table of this name. Rejects with the kernel's error.
    */
   async load(

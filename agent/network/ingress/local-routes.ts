@@ -92,7 +92,7 @@ export class LocalRoutes {
 
   private begin(): Map<string, NextHop | undefined> {
     this.kernel.links.apply(new LinkBatch().addRule(rule))
-    // Those of an earlier daemon are set again, or removed.
+    // Routes of an earlier daemon are set again, or removed.
     return this.readRoutes()
   }
 

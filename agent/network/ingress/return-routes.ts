@@ -58,7 +58,7 @@ type FamilyPort = DatagramPort & { family: Family }
  */
 export class ReturnRoutes {
   private readonly tasks = new Map<string, Task>()
-  /** Whether the kernel can keep flows of different nodes apart. */
+  /** Whether the kernel has connection tracking zones, which separate the flows of different nodes. */
   private hasConntrackZones = true
 
   constructor(
@@ -71,7 +71,7 @@ export class ReturnRoutes {
     },
   ) {}
 
-  /** `near` is the task's endpoint on a bridge of this host, if that has its default route. */
+  /** `localEndpoint` is the task's endpoint on a bridge of this host, if that has its default route. */
   set(
     containerId: string,
     path: string,

@@ -23,7 +23,7 @@ export interface TaskIngress {
   nodes: readonly IngressNode[]
   /** The device by which its own host sends flows to the first of the addresses. */
   localDevice?: string
-  /** Whether to keep flows from different nodes apart. Not every kernel can. */
+  /** Whether to give each node's flows a connection tracking zone. Not every kernel has zones. */
   hasConntrackZones: boolean
 }
 
@@ -31,7 +31,7 @@ export interface TaskIngress {
  * Stands for "through the own host's bridge": the mark of such flows in the task's namespace, and their routing table.
  */
 export const localMark = 0x0400_0000
-/** The connection tracking zone of those flows. */
+/** The connection tracking zone of flows through the own host's bridge. */
 const localZone = 1
 
 /** The table's two names. A new table is complete before the old one is removed, so that rules always exist. */
@@ -103,9 +103,9 @@ const standInPrefix = '169.254.255.'
 const standInsMax = 254
 
 /**
- * A client in a far network may have an address that means the task itself or a broadcast here. The task sees such a client under a
- * stand-in address. The kernel checks the source before it could translate it for the flow, so each packet is
- * rewritten, outside of connection tracking.
+ * A client in a far network may have an address that means the task itself or a broadcast here. The task sees such a
+ * client under a stand-in address. The kernel checks the source before it could translate it for the flow, so each
+ * packet is rewritten, outside of connection tracking.
  */
 function standIns(devices: readonly string[], here: string, own: TaskIngress['own']): string {
   // Before Linux 5.14, the first address of a subnet is a broadcast address too.

@@ -11,7 +11,7 @@ import { PeerReach } from './peer-reach.js'
 
 /**
  * The format of requests and answers: the magic number, one byte for the kind, a number that the answer repeats, and an
- * id: that of the requested node in a request, that of the answering node in an answer. All have the same length, so
+ * id, which names the requested node in a request and the answering node in an answer. All have the same length, so
  * that an answer is never longer than its request.
  */
 const magic = Buffer.from('skep-dp1')
@@ -89,8 +89,8 @@ interface Peer {
 
 /**
  * Checks whether other nodes can be reached at their data path addresses. It sends UDP probes, at a rate that does not
- * grow with the cluster, and answers those of others. A node that misses an answer is probed again soon, and is lost
- * after a few more. A lost node is back with its next answer, unless it was lost a moment ago.
+ * grow with the cluster, and answers other nodes' probes. A node that misses an answer is probed again soon, and is
+ * lost after a few more. A lost node is back with its next answer, unless it was lost a moment ago.
  */
 export class DataPathProbe implements Disposable {
   private readonly peers = new Map<string, Peer>()
@@ -236,7 +236,7 @@ export class DataPathProbe implements Disposable {
   }
 
   /**
-   * Uses a connected socket, which hears refusals: if only the daemon has ended, the node's containers can still be
+   * Uses a connected socket, which receives refusals: if only the daemon has ended, the node's containers can still be
    * reached. This is done only for nodes that answered there, because the address could otherwise be another host's.
    */
   private askAlone(peer: Peer, asked: Asked, bytes: Buffer): void {

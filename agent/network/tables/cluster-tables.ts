@@ -29,7 +29,7 @@ export interface ClusterNetwork {
 export interface Touched {
   /** Ids of networks that were added or whose endpoints changed. */
   networks: Set<string>
-  /** Those of them whose rows must all be checked. */
+  /** Ids of the changed networks whose rows must all be checked. */
   whole: Set<string>
   /** Endpoints that were added, removed or moved. */
   moves: { networkId: string; before?: NetworkEndpoint; after?: NetworkEndpoint }[]
@@ -190,7 +190,7 @@ export class ClusterTables {
   }
 }
 
-/** Those on nodes that answer on the data path, or all if there are none. */
+/** The endpoints on nodes that answer on the data path, or all endpoints if there are none. */
 export function preferReachable<E extends { nodeId: string }>(
   endpoints: readonly E[],
   lost: ReadonlySet<string>,

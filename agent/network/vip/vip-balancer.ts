@@ -46,8 +46,8 @@ interface Client {
 }
 
 /**
- * Virtual IPs in the namespaces of this node's containers. Thousands of services are loaded in pieces, so that the
- * event loop is not blocked. Each piece uses the tables as they are at its turn.
+ * Virtual IPs in the namespaces of this node's containers. Thousands of services are loaded in chunks, so that the
+ * event loop is not blocked. Each chunk uses the tables as they are at its turn.
  */
 export class VipBalancer implements SandboxWatcher, Disposable {
   private readonly clients = new Map<string, Client>()

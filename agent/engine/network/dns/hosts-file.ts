@@ -9,7 +9,7 @@ export interface HostsFile {
   names: readonly string[]
   /** `--add-host` values: `name:address` or `name=address`. The address may be `host-gateway`. */
   extraHosts?: readonly string[]
-  /** The addresses for `host-gateway`: those of the default bridge. */
+  /** The addresses for `host-gateway`, which are the default bridge's addresses. */
   hostGateways?: readonly string[]
   /** Omits the loopback names, which another file provides. */
   withoutLoopback?: true

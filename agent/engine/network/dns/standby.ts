@@ -23,9 +23,9 @@ const sigkill = 9
 const sigterm = 15
 
 export interface DnsStandbyOptions {
-  /** The folder of its files, which only this daemon uses. */
+  /** The directory of its files, which only this daemon uses. */
   folder: string
-  /** The program, with arguments, that calls `serveSavedNames`. The folder is added. */
+  /** The program, with arguments, that calls `serveSavedNames`. The directory is added. */
   command: readonly string[]
   /** Called with each process that may outlive the daemon. */
   onProcess: (pid: number) => void
@@ -45,9 +45,9 @@ interface Holder {
 }
 
 /**
- * Keeps names resolving in containers while the daemon is away, however it ends. A shell holds the sockets of their name
- * servers, and two files have the names. The shell cannot be given more sockets, so it is replaced when containers come
- * and go. Without containers that use the name server, there is neither shell nor file.
+ * Keeps names resolving in containers while the daemon is away, however it ends. A shell holds the sockets of their
+ * name servers, and two files have the names. The shell cannot be given more sockets, so it is replaced when containers
+ * come and go. Without containers that use the name server, there is neither shell nor file.
  */
 export class DnsStandby {
   /** What the last daemon left. The taker of sockets removes them from the map. */

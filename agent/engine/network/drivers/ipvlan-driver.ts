@@ -11,7 +11,7 @@ const flags: readonly IpvlanFlag[] = ['bridge', 'private', 'vepa']
 
 /**
  * All containers share the MAC address of the host's device, and differ by their IP addresses. In the modes `l3` and
- * `l3s`, the host routes between them and the outside, without neighbour discovery or gateways. The options are those
+ * `l3s`, the host routes between them and the outside, without neighbour discovery or gateways. It takes the options
  * of Docker's driver.
  */
 export class IpvlanDriver extends ParentDriver {

@@ -6,7 +6,7 @@ const modeOption = 'macvlan_mode'
 const modes: readonly MacvlanMode[] = ['bridge', 'private', 'vepa', 'passthru']
 
 /**
- * Each container has its own MAC address on the network of the host's device. The options are those of Docker's driver.
+ * Each container has its own MAC address on the network of the host's device. It takes the options of Docker's driver.
  */
 export class MacvlanDriver extends ParentDriver {
   readonly name = 'macvlan'

@@ -19,7 +19,7 @@ interface TurnedOn {
 const storeKey = 'host/forwarding'
 
 /**
- * How often to check that forwarding is still on. The kernel's notifications would come with those of all settings of
+ * How often to check that forwarding is still on. The kernel's notifications would also report all settings of
  * every interface.
  */
 const checkPeriodMs = 5_000

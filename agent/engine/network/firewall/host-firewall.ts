@@ -20,7 +20,7 @@ export interface HostFirewallDeps {
   options: NetworkOptions
 }
 
-/** Decides which packets of containers pass this host: skep's nftables table, and its place beside other firewalls. */
+/** Decides which packets of containers pass this host: skep's nftables table, and its rules in other firewalls. */
 export class HostFirewall implements Disposable {
   readonly table: HostTable
   /** Repairs this host's nftables tables. */

@@ -21,7 +21,7 @@ const usersChain = '-A FORWARD -j DOCKER-USER'
 
 /**
  * The programs of iptables. Each has rules of its own in the kernel, and a packet must pass all of them. `family` is
- * that of the nftables table in which it keeps them, `listedIn` the file that names the old kind of table.
+ * the family of the nftables table with those rules, `listedIn` the file that names the old kind of table.
  */
 const variants: readonly ({ program: string } & ({ family: string } | { listedIn: string }))[] = [
   { program: 'iptables-nft', family: 'ip' },
@@ -35,7 +35,7 @@ const zone = 'trusted'
 /** While firewalld reloads, this table of its own drops everything. */
 const reloadTable = 'firewalld_policy_drop'
 
-/** The kernel reports changes of nftables. The old iptables has to be looked at. */
+/** The kernel reports changes of nftables. The old iptables has to be polled. */
 const checkPeriodMs = 5_000
 /** A firewall makes many changes when it starts, and some programs change rules all the time. */
 const debounceMs = 200
@@ -61,7 +61,7 @@ export class OtherFirewalls implements Disposable {
   /** When the timer ends. */
   private dueMs = Infinity
   private lastCheckMs = -Infinity
-  /** Whether nftables has to be looked at too. Its firewalls are asked by programs that are slow to start. */
+  /** Whether nftables has to be checked too. Its firewalls are asked by programs that are slow to start. */
   private nftChanged = true
   private closed = false
   private lastFailure = ''
@@ -81,7 +81,7 @@ export class OtherFirewalls implements Disposable {
     return [...this.dropping].sort()
   }
 
-  /** Opens them, and opens them again when they forget it. */
+  /** Adds the rule to the other firewalls, and adds it again when they lose it. */
   start(): Promise<void> {
     this.scheduleCheck(checkPeriodMs)
     return this.open()
@@ -110,7 +110,7 @@ export class OtherFirewalls implements Disposable {
     this.timer?.cancel()
   }
 
-  /** Keeps an earlier look that is due. */
+  /** A check that is due earlier stays. */
   private scheduleCheck(inMs: number): void {
     const dueMs = this.deps.clock.monotonicMs() + inMs
     if (this.closed || this.dueMs <= dueMs) return
@@ -171,7 +171,7 @@ export class OtherFirewalls implements Disposable {
 
   /**
    * The variants that have rules in the kernel. Asking their programs about others could create tables.
-   * Looking at nftables takes milliseconds, because its library reads all rules.
+   * Checking nftables takes milliseconds, because its library reads all rules.
    */
   private listActiveVariants(withNft = true): typeof variants {
     const { kernel, untouched } = this.deps

@@ -98,7 +98,7 @@ export class BridgeDriver implements NetworkDriver {
     this.lingering.add(endpoint.hostLink)
   }
 
-  /** Deletes the interfaces that ended containers have left. Those of running ones stay. */
+  /** Deletes the interfaces that ended containers have left. Interfaces of running containers stay. */
   close(): void {
     this.lingering[Symbol.dispose]()
   }
@@ -206,7 +206,7 @@ export class BridgeDriver implements NetworkDriver {
  * only where a route allows it, and never from other hosts.
  */
 export function loopbackAnswers(index: number): Route {
-  // Its metric differs from that of `lo` and of other devices: equal routes would replace each other.
+  // Each device, `lo` included, has its own metric for this route: equal routes would replace each other.
   return { family: 6, destination: '::1/128', index, table: localTable, local: true, metric: 2_000 + index }
 }
 

@@ -25,7 +25,7 @@ export class LingeringLinks implements Disposable {
     )
   }
 
-  /** Deletes those that are left at once. After a crash, the next daemon does. */
+  /** Deletes the remaining veth pairs at once. After a crash, the next daemon does. */
   [Symbol.dispose](): void {
     const { links } = this.deps.kernel
     for (const [name, timer] of this.timers) {

@@ -16,8 +16,8 @@ export interface LinkedContainersDeps {
 
 /**
  * Opens what `--link` allows on networks with isolated containers (`enable_icc=false`): a container reaches the exposed
- * ports of those it is linked to. Bridge ports stay isolated. The host answers for the linked addresses on the bridge
- * and forwards the packets, and its table drops everything else.
+ * ports of containers it is linked to. Bridge ports stay isolated. The host answers for the linked addresses on the
+ * bridge and forwards the packets, and its table drops everything else.
  */
 export class LinkedContainers {
   /**
@@ -103,7 +103,7 @@ export class LinkedContainers {
   }
 }
 
-/** The openings between endpoints of one network, from each endpoint to those it is linked to. */
+/** The openings between endpoints of one network, from each endpoint to its linked endpoints. */
 export function openingsBetween(bridge: string, endpoints: readonly Endpoint[]): LinkOpening[] {
   return endpoints.flatMap((source) =>
     (source.linkedTo ?? []).flatMap((ref) => {

@@ -10,7 +10,7 @@ const requestsPerBatch = 100
 
 /**
  * The reachable endpoints of one network, and the kernel's entries for them. Thousands of endpoints are loaded in
- * pieces, so that the event loop is not blocked. Each piece uses the data as it is at its turn. This host's own
+ * chunks, so that the event loop is not blocked. Each chunk uses the data as it is at its turn. This host's own
  * endpoints are loaded at once.
  */
 export class ForwardingTable {

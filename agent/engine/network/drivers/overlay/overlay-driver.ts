@@ -43,7 +43,7 @@ export class OverlayDriver implements NetworkDriver {
 
   constructor(
     private readonly kernel: HostKernel,
-    /** The folder of the networks' namespaces, which must be empty after a reboot. */
+    /** The directory of the networks' namespaces, which must be empty after a reboot. */
     private readonly folder: string,
     readonly encryption: Encryption,
     private readonly log: Logger,
@@ -198,7 +198,7 @@ export class OverlayDriver implements NetworkDriver {
     this.remotes.delete(networkId)
   }
 
-  /** Removes networks of an earlier daemon without users. The host itself may use those in `keep`. */
+  /** Removes networks of an earlier daemon without users. The host itself may use the networks in `keep`. */
   removeLeftovers(keep: ReadonlySet<string>): void {
     for (const id of listNetns(this.folder))
       if (!this.active.has(id) && !keep.has(id)) removeSegment(join(this.folder, id))

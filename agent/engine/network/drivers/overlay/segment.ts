@@ -17,7 +17,7 @@ export interface SegmentSettings {
   /** This node's source address for outer packets. With `::`, the route decides. */
   local: string
   mtu: number
-  /** The namespace of the outer packets: the host's own, or that of the encrypted tunnels. */
+  /** The namespace of the outer packets: the host's own, or the namespace of the encrypted tunnels. */
   outer: Links
 }
 
@@ -65,7 +65,7 @@ export class Segment implements Disposable {
   }
 
   /**
-   * Creates the namespace and its devices, after removing those of an interrupted attempt. Throws the kernel's error.
+   * Creates the namespace and its devices, after removing what an interrupted attempt left. Throws the kernel's error.
    */
   static create(path: string, id: string, settings: SegmentSettings): Segment {
     removeSegment(path)

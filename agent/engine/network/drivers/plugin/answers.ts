@@ -5,7 +5,7 @@ import type { StaticRoute } from '../../endpoint.js'
 import type { Family } from '../../types.js'
 
 /**
- * Reads the answers of network and IPAM plugins. Their format is that of libnetwork's remote drivers (`remote.md` and
+ * Reads the answers of network and IPAM plugins. They have the format of libnetwork's remote drivers (`remote.md` and
  * `ipam.md` in its documentation). Everything that cannot be used is refused with an error that names the plugin.
  */
 
@@ -61,7 +61,7 @@ export function readPool(plugin: string, value: unknown): string {
   return prefixText(parseSubnet(value))
 }
 
-/** The addresses that the plugin chose. `requested` are those that it was given, which it may only repeat. */
+/** The addresses that the plugin chose. It may only repeat the addresses in `requested`. */
 export function readInterface<T extends Readonly<Record<'Address' | 'AddressIPv6' | 'MacAddress', string>>>(
   plugin: string,
   value: unknown,

@@ -30,7 +30,7 @@ export class IpamPlugins {
   ) {}
 
   /**
-   * The subnets of a new network. `taken` are those that a subnet of the plugin's choice must not overlap. A rejection
+   * The subnets of a new network. A subnet of the plugin's choice must not overlap the prefixes in `taken`. A rejection
    * leaves nothing allocated, as far as the plugin answers.
    */
   async requestPools(
@@ -114,8 +114,8 @@ export class IpamPlugins {
   }
 
   /**
-   * Repeats what a network and its endpoints have, for plugins that keep nothing over a restart and say so. Failures are
-   * logged.
+   * Repeats what a network and its endpoints have, for plugins that keep nothing over a restart and say so. Failures
+   * are logged.
    */
   async replay(network: StoredNetwork, endpoints: readonly Endpoint[]): Promise<void> {
     const { driver, config, options } = network.ipam
@@ -149,7 +149,7 @@ export class IpamPlugins {
   ): Promise<GivenPool> {
     const driver = spec.ipam?.driver ?? ''
     const request = { addressSpace, subnet, range: ipRange, family, options: spec.ipam?.options ?? {} }
-    // Keep those that this host cannot use until there is another, or the plugin would propose them again.
+    // Keep unusable subnets until there is a usable one, or the plugin would propose them again.
     const refused: PluginPool[] = []
     try {
       for (let tries = 0; tries < proposalsMax; tries++) {

@@ -39,7 +39,7 @@ export class NetworkPlugins {
       if (facts.acrossHosts) await this.announceNode(name)
       return facts
     } catch (thrown) {
-      // Names come from users: keep only those of plugins.
+      // Names come from users: keep only the names of plugins.
       if (!this.informed.has(name)) this.drivers.delete(name)
       throw thrown
     }

@@ -13,7 +13,7 @@ export interface EncryptionOptions {
   program: () => Promise<string | undefined>
   /** How long a key is used. */
   rotationMs: number
-  /** A folder that is empty after a reboot. The default is `wireguard` beside the containers' namespaces. */
+  /** A directory that is empty after a reboot. The default is `wireguard` beside the containers' namespaces. */
   folder?: string
   /** Encryption ends after this long without an encrypted network. */
   idleMs?: number

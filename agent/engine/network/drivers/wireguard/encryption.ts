@@ -118,7 +118,7 @@ export class Encryption implements Disposable {
   }
 
   /**
-   * Makes sure that this node can encrypt. `mtu` is that of packets in tunnels. Rejects with `unsupported` and the
+   * Makes sure that this node can encrypt. `mtu` is the MTU inside the tunnels. Rejects with `unsupported` and the
    * reason if it cannot.
    */
   async use(mtu: number): Promise<void> {
@@ -304,7 +304,7 @@ export class Encryption implements Disposable {
     return this.nodes.flatMap(peersOf)
   }
 
-  /** Keys that existing nodes no longer have. Those of removed nodes go at once. */
+  /** Accepts the old keys of existing nodes a little longer. Keys of removed nodes go at once. */
   private retainLeavingKeys(next: readonly EncryptedNode[]): void {
     const untilMs = this.deps.clock.monotonicMs() + peerGraceMs
     const there = new Set(next.map(({ nodeId }) => nodeId))

@@ -19,7 +19,7 @@ export interface Tunnels {
   /** Routes packets for another node's key through a tunnel. */
   route(destination: string, tunnel: OpenTunnel): void
   unroute(destination: string): void
-  /** The routed destinations, including those of an earlier daemon. */
+  /** The routed destinations, including routes that an earlier daemon set. */
   routed(): string[]
   remove(slot: Slot): Promise<void>
   /** Removes everything, including what an earlier daemon left. */
@@ -31,7 +31,7 @@ export interface Tunnels {
 export interface HostTunnelsDeps {
   kernel: HostKernel
   clock: Clock
-  /** A folder that is empty after a reboot. */
+  /** A directory that is empty after a reboot. */
   folder: string
   /** The path of wireguard-go. Undefined if it is not installed. */
   program: () => Promise<string | undefined>

@@ -53,7 +53,7 @@ export class TunnelSpace implements Disposable {
     this.links.apply(new LinkBatch().setRoute({ family: 6, destination: `${destination}/128`, index, source }))
   }
 
-  /** The remote addresses with routes, including those of an earlier daemon. */
+  /** The remote addresses with routes, including routes that an earlier daemon set. */
   routed(): string[] {
     // Routes that the kernel adds for the interfaces' own addresses have no source.
     return this.links

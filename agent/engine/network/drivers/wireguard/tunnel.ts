@@ -43,12 +43,14 @@ const overheadBytes = { ipv4: 60, ipv6: 80 }
 const usualPort = 51_820
 const portsTried = 20
 
-/** Interfaces accept the outer packets of a network with IPv6's smallest MTU, even if those then travel in fragments. */
+/**
+ * Interfaces accept the outer packets of a network with IPv6's smallest MTU, even if those then travel in fragments.
+ */
 const interfaceMtuMin = 1280 + 70
 /** WireGuard pads packets to a multiple of this, unless they would exceed the interface's MTU. */
 const paddingBytes = 16
 
-/** The largest packet in a tunnel that crosses a device with this MTU in one piece. */
+/** The largest packet in a tunnel that crosses a device with this MTU without fragments. */
 export function tunnelMtu(underlayMtu: number, address: string): number {
   const mtu = underlayMtu - (address.includes(':') ? overheadBytes.ipv6 : overheadBytes.ipv4)
   return mtu < interfaceMtuMin ? mtu - (mtu % paddingBytes) : mtu

@@ -14,7 +14,7 @@ import { UapiConnection } from './uapi-connection.js'
  * configuration through its socket, ends when the socket's file is removed, and outlives the daemon.
  */
 
-/** The program's folder for sockets, which are named after interfaces. */
+/** The program's directory for sockets, which are named after interfaces. */
 const socketFolder = '/var/run/wireguard'
 const startTimeoutMs = 10_000
 const stopTimeoutMs = 3_000
@@ -28,7 +28,7 @@ export const socketPathOf = (name: string): string => join(socketFolder, `${name
 export interface UserspaceDeps {
   kernel: HostKernel
   clock: Clock
-  /** A folder that is empty after a reboot, for process ids. */
+  /** A directory that is empty after a reboot, for process ids. */
   folder: string
   /** The program's path. Undefined if it is not installed. */
   program: () => Promise<string | undefined>
