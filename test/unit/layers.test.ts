@@ -227,6 +227,19 @@ describe('the layers', () => {
     )
   })
 
+  it('have no cycle of imports in the networking, not even of types', () => {
+    const networking = files.filter((file) => /^agent\/(engine\/)?network\//.test(file))
+    const left = new Map(
+      networking.map((file) => [file, importsOf(file).map((target) => pathOf(file, target)?.replace(/js$/, 'ts'))]),
+    )
+    // Files that import none of the others drop out, until only cycles and their importers are left.
+    for (let size = Infinity; left.size < size; ) {
+      size = left.size
+      for (const [file, targets] of left) if (!targets.some((target) => left.has(target ?? ''))) left.delete(file)
+    }
+    assert.deepEqual([...left.keys()], [])
+  })
+
   it('start programs only in src/sys/exec.ts and agent/engine/kernel', () => {
     const spawning = files.filter((file) => importsOf(file).includes('node:child_process'))
     assert.deepEqual(
