@@ -170,7 +170,15 @@ const endToEndBesideOthers = [
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
-    ...['network-subnets', 'rootless', 'full-disk', 'encrypted-network', 'local-volumes'],
+    ...[
+      'network-subnets',
+      'rootless',
+      'full-disk',
+      'encrypted-network',
+      'compose-check',
+      'compose-data',
+      'local-volumes',
+    ],
   ],
 ].map((names) => names.map((name) => `${name}.test.ts`))
 const endToEndAlone = (file) => file.endsWith('.test.ts') && !endToEndBesideOthers.flat().includes(file)

@@ -16,8 +16,8 @@ export interface SeedResult {
   steps: number
   /** The known difference after which the daemons no longer had the same state, so that the seed ended early. */
   endedBy?: string
-  /** The report of a difference that is not known. */
-  failure?: string
+  /** The script and the lines that differ, if the seed ended early. It has failed unless `endedBy` is set. */
+  report?: string
 }
 
 /** Starts a lab with two daemons for each seed that is played at a time. */
@@ -58,14 +58,13 @@ export async function checkSeed(
       if (lines.length === 0) continue
       const known = losesData(outcomes) ? undefined : knownDifferences.find((one) => one.explains(outcomes, lines))
       if (known && docker.state.join('\n') === skep.state.join('\n')) continue
-      if (known) return { steps: index + 1, endedBy: known.name }
-      const failure = [
+      const report = [
         `seed ${seed} differs in step ${index}. Replay it with: npm run compose-check -- --seed ${seed}`,
         scriptOf(steps.slice(0, index + 1)),
         ...lines,
         `docker compose printed:\n${docker.output}skep compose printed:\n${skep.output}`,
       ]
-      return { steps: index + 1, failure: failure.join('\n') }
+      return { steps: index + 1, report: report.join('\n'), ...(known && { endedBy: known.name }) }
     }
     return { steps: steps.length }
   } finally {

@@ -30,6 +30,13 @@ export const knownDifferences: readonly KnownDifference[] = [
       lines.every((line) => / mounts .* at \/(data|cache)|: volume /.test(line)),
   },
   {
+    // docker compose connects containers to a replaced network without their aliases, so that the names of their
+    // services no longer resolve.
+    name: 'containers keep their aliases in a replaced network',
+    explains: ({ docker }, lines) =>
+      /Network \S+ Created/.test(docker.output) && lines.every((line) => /^only skep: .* has the alias /.test(line)),
+  },
+  {
     // docker compose fails to replace a network if a container of one of its services is not in it yet.
     name: 'a network is replaced although a container is not in it',
     explains: ({ docker }) => docker.code === 1 && docker.output.includes('is not connected to network'),

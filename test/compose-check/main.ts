@@ -32,12 +32,15 @@ try {
     Array.from({ length: jobs }, async (_, job) => {
       const options = { job, ...(values.skep !== undefined && { skep: resolve(values.skep) }) }
       for (let seed = queue.shift(); seed !== undefined; seed = queue.shift()) {
-        const { steps, endedBy, failure } = await checkSeed(lab, seed, options)
+        const { steps, endedBy, report } = await checkSeed(lab, seed, options)
         totals.seeds++
         totals.steps += steps
-        if (failure !== undefined) totals.failed++
+        const hasFailed = report !== undefined && endedBy === undefined
+        if (hasFailed) totals.failed++
         if (endedBy !== undefined) endedEarly.set(endedBy, (endedEarly.get(endedBy) ?? 0) + 1)
-        console.log(failure ?? `seed ${seed}: ${steps} steps${endedBy === undefined ? '' : `, ended by: ${endedBy}`}`)
+        if (report !== undefined && (hasFailed || values.seed)) console.log(report)
+        if (!hasFailed)
+          console.log(`seed ${seed}: ${steps} steps${endedBy === undefined ? '' : `, ended by: ${endedBy}`}`)
       }
     }),
   )

@@ -21,8 +21,7 @@ describe('skep compose beside docker compose', function () {
 
   for (const seed of seeds)
     it(`leaves the same containers, volumes and networks after each command of seed ${seed}`, async () => {
-      const { failure, endedBy } = await checkSeed(lab as Lab, seed)
-      if (failure !== undefined) assert.fail(failure)
-      assert.equal(endedBy, undefined)
+      const { report } = await checkSeed(lab as Lab, seed)
+      if (report !== undefined) assert.fail(report)
     })
 })
