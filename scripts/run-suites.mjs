@@ -170,6 +170,7 @@ const endToEndBesideOthers = [
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
+    'build-cache',
     ...[
       'network-subnets',
       'rootless',
