@@ -180,6 +180,7 @@ const endToEndBesideOthers = [
       'compose-data',
       'local-volumes',
     ],
+    'transports',
   ],
 ].map((names) => names.map((name) => `${name}.test.ts`))
 const endToEndAlone = (file) => file.endsWith('.test.ts') && !endToEndBesideOthers.flat().includes(file)
