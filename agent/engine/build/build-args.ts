@@ -75,6 +75,10 @@ export class BuildArgs {
     return [...this.globals.keys()]
   }
 
+  isGlobal(name: string): boolean {
+    return this.globals.has(name)
+  }
+
   readonly global: LookUp = (name) => this.globals.get(name)
 
   /** The ARGs of one stage. A stage based on another starts with that one's. */

@@ -127,10 +127,20 @@ function words(text: string, { lookUp, escape, budget }: Surroundings): string[]
 }
 
 const portMax = 65_535
+/** All ports of the three protocols. */
+const exposedMax = 3 * (portMax + 1)
 
 /** The ports of EXPOSE, each as `80/tcp`. A word may have several, as the value of a variable. Throws `invalid`. */
 export function exposedPorts(words: readonly string[]): string[] {
-  return words.flatMap((word) => word.split(/\s+/).flatMap((one) => (one === '' ? [] : ports(one))))
+  let count = 0
+  return words
+    .flatMap((word) => word.split(/\s+/).filter((one) => one !== ''))
+    .flatMap((one) => {
+      const range = ports(one)
+      if ((count += range.length) > exposedMax)
+        throw invalid(`EXPOSE has more than ${exposedMax} ports: remove repeated ranges`)
+      return range
+    })
 }
 
 function ports(text: string): string[] {

@@ -4,7 +4,7 @@ import { invalid } from '#base/errors.js'
 export type LookUp = (name: string) => string | undefined
 
 /** Far more than real builds need. A variable that doubles on each line gets there within 20 lines. */
-const insertedCharactersMax = 16 * 1024 * 1024
+const insertedCharactersMax = 4 * 1024 * 1024
 /** Defaults and patterns within one another: `${a:-${b:-c}}`. */
 const depthMax = 100
 

@@ -178,7 +178,7 @@ export class DockerfileCheck {
     const expanded = (word: string): ExpandedWord => {
       const result = expandWord(word, args.global, escape)
       for (const name of result.missing) {
-        if (args.globalNames.includes(name)) continue
+        if (args.isGlobal(name) || !linter.wants(undefinedArgInFrom)) continue
         linter.report(undefinedArgInFrom, rangeOf(from), name, similarWordHint(name, args.globalNames))
       }
       return result

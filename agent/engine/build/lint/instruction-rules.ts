@@ -120,7 +120,7 @@ export class InstructionCheck {
     const { scope, around, linter } = this
     const { value, missing } = expandWord(word, scope.lookUp, around.escape, around.args.budget)
     for (const name of scope.isComplete ? missing : []) {
-      if (scope.isDeclared(name)) continue
+      if (scope.isDeclared(name) || !linter.wants(undefinedVar)) continue
       linter.report(undefinedVar, rangeOf(instruction), name, similarWordHint(name, scope.names, '$'))
     }
     return value

@@ -44,11 +44,15 @@ export class Linter {
     return this.options.error
   }
 
-  report<Words extends string[]>(rule: Rule<Words>, lines: LineRange, ...words: Words): void {
+  /** Whether a warning of this rule would be kept. */
+  wants(rule: Pick<Rule<never>, 'name' | 'isExperimental'>): boolean {
     const { skip, experimental } = this.options
     const named = (list: readonly string[]): boolean => list.includes(rule.name) || (list[0] === 'all' && !list[1])
-    if (rule.isExperimental ? !named(experimental) : named(skip)) return
-    if (this.found.length >= warningsMax) return
+    return this.found.length < warningsMax && (rule.isExperimental ? named(experimental) : !named(skip))
+  }
+
+  report<Words extends string[]>(rule: Rule<Words>, lines: LineRange, ...words: Words): void {
+    if (!this.wants(rule)) return
     const { name, description } = rule
     const { first, last } = lines
     this.found.push({ rule: name, description, url: pageOf(rule), text: rule.text(...words), lines: { first, last } })

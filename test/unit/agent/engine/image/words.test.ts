@@ -23,8 +23,12 @@ describe('words of a Dockerfile', () => {
       assert.throws(() => expand(nested(operator, 20_000), lookUp, '\\'), /more than 100 variables within one another/)
   })
 
+  it('refuse ranges of ports that are repeated without end', () => {
+    assert.throws(() => applyChanges({}, [`EXPOSE ${'1-65535 '.repeat(1000)}`]), /EXPOSE has more than 196608 ports/)
+  })
+
   it('refuse variables that multiply, in one word or over many instructions', () => {
-    const tooMuch = /cannot expand \$A: variables add up to more than 16777216 characters/
+    const tooMuch = /cannot expand \$A: variables add up to more than 4194304 characters/
     const doubled = (times: number) => applyChanges({ Env: ['A=0123456789'] }, Array<string>(times).fill('ENV A=$A$A'))
     assert.equal(doubled(16).Env?.[0]?.length, 2 + 10 * 2 ** 16)
     assert.throws(() => doubled(40), tooMuch)
