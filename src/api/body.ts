@@ -2,6 +2,7 @@ import { isAscii } from 'node:buffer'
 import type { IncomingHttpHeaders } from 'node:http'
 import type { Readable } from 'node:stream'
 import { invalid, messageOf } from '#base/errors.js'
+import { requireShallow } from '#base/json-depth.js'
 import { HeavyTurns } from '#base/heavy-turns.js'
 import type { Check } from '#model/json-check.js'
 import { jsonFault } from './json-fault.js'
@@ -66,5 +67,8 @@ export async function readJson<T>(
     throw invalid(jsonFault(content, messageOf(cause)), cause)
   }
   if (parsed === null && whenEmpty !== undefined) return whenEmpty
-  return isReviewed ? checkReviewedJson(content, parsed, check) : check(parsed, '')
+  const checked = isReviewed ? checkReviewedJson(content, parsed, check) : check(parsed, '')
+  // Unknown fields are gone by now, whatever their depth.
+  requireShallow(checked, 'the request body')
+  return checked
 }

@@ -1,8 +1,8 @@
-import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { resolve } from 'node:path'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
-import { decodeText } from '#base/text-file.js'
+import { requireShallow } from '#base/json-depth.js'
+import { readTextFile } from '#sys/read-text.js'
 import { Endpoints } from '#engine/image/registry/endpoints.js'
 import { Proxies, type ProxySettings } from '#engine/image/registry/proxies.js'
 import { findDatabase } from '#engine/scan/database.js'
@@ -167,7 +167,7 @@ export function proxySettings(config: DaemonConfig, environment: NodeJS.ProcessE
 function readConfigFile(path: string, required: boolean): Record<string, unknown> {
   let text: string
   try {
-    text = decodeText(readFileSync(path), path)
+    text = readTextFile(path)
   } catch (thrown) {
     if (errnoOf(thrown) === 'ENOENT' && !required) return {}
     throw invalid(`unable to read the configuration file ${path}: ${messageOf(thrown)}`, thrown)
@@ -177,6 +177,7 @@ function readConfigFile(path: string, required: boolean): Record<string, unknown
   try {
     const parsed: unknown = JSON.parse(text)
     if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) throw new Error('an object is expected')
+    requireShallow(parsed, 'it')
     return parsed as Record<string, unknown>
   } catch (thrown) {
     throw invalid(`unable to configure the daemon with file ${path}: ${messageOf(thrown)}`, thrown)

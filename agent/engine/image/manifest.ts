@@ -1,5 +1,6 @@
 import type { ImageConfig } from '#model/engine-api/image.js'
 import { invalid } from '#base/errors.js'
+import { requireShallow } from '#base/json-depth.js'
 import { isDigest, MediaType, type Descriptor, type Digest, type Platform } from './descriptor.js'
 
 /** The largest document, as in registries. No real manifest or configuration comes near. */
@@ -58,6 +59,7 @@ export function parseObject(data: Uint8Array | string, what: string): Json {
     throw invalid(`${what} is damaged: it is not JSON`, cause)
   }
   if (!isObject(parsed)) throw invalid(`${what} is damaged: it is not a JSON object`)
+  requireShallow(parsed, what)
   return parsed
 }
 

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
+import { requireShallow } from '#base/json-depth.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 
 type Json = Record<string, unknown>
@@ -136,13 +137,15 @@ function authsOf(value: unknown): Record<string, StoredAuth> {
 }
 
 function objectOf(text: string, what: string): Json {
+  let parsed: unknown
   try {
-    const parsed: unknown = text.trim() === '' ? {} : JSON.parse(text)
-    if (isObject(parsed)) return parsed
+    parsed = text.trim() === '' ? {} : JSON.parse(text)
   } catch (cause) {
     throw invalid(`${what} is not JSON: ${messageOf(cause)}`, cause)
   }
-  throw invalid(`${what} is not a JSON object`)
+  if (!isObject(parsed)) throw invalid(`${what} is not a JSON object`)
+  requireShallow(parsed, what)
+  return parsed
 }
 
 function isObject(value: unknown): value is Json {
