@@ -1,7 +1,7 @@
 import type { Config, Secret } from '#model/secret.js'
 import type { Task } from '#model/task.js'
 import type { VolumeAssignment } from '#model/volume.js'
-import type { AssignmentsMessage } from '#wire/dispatcher-service.js'
+import type { AssignmentsMessage } from '#wire/services/dispatcher-service.js'
 
 /** Work for this node. `complete` names everything, and what it omits is gone. `incremental` contains changes. */
 export interface Assignments {

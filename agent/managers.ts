@@ -1,5 +1,5 @@
 import type { Rng } from '#base/rng.js'
-import type { WeightedPeer } from '#wire/dispatcher-service.js'
+import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 
 /**
  * The managers that this node knows, which are remembered across restarts. One is chosen at random in proportion to its

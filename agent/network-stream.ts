@@ -1,7 +1,7 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
-import type { DispatcherMethods, NetworkChange, NetworksMessage } from '#wire/dispatcher-service.js'
+import type { DispatcherMethods, NetworkChange, NetworksMessage } from '#wire/services/dispatcher-service.js'
 import type { Client } from '#wire/service-table.js'
 
 /** Changes of network tables. `complete` names everything, and what it omits is gone. */

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { deepEqual, reportsEqual } from '#model/equality.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import type { TaskStatusUpdate } from '#wire/dispatcher-service.js'
+import type { TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 
 /** The most statuses in one report. */
 const batchMax = 200

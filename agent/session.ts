@@ -15,8 +15,8 @@ import {
   type ReportDataPathRequest,
   type SessionMessage,
   type WeightedPeer,
-} from '#wire/dispatcher-service.js'
-import type { ConnectionPool } from '#wire/grpc-client.js'
+} from '#wire/services/dispatcher-service.js'
+import type { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import type { Client } from '#wire/service-table.js'
 import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'

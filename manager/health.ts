@@ -1,4 +1,4 @@
-import type { HealthMethods, HealthCheckResponse } from '#wire/health-service.js'
+import type { HealthMethods, HealthCheckResponse } from '#wire/services/health-service.js'
 import type { Handlers } from '#wire/service-table.js'
 
 type Status = HealthCheckResponse['status']

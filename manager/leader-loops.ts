@@ -1,6 +1,6 @@
 import { csiQuestion, type CsiAnswer } from '#model/csi.js'
 import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
-import type { IdentitySource } from '#wire/tls-identity.js'
+import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
 import type { ReleasedAddresses } from './allocator/released-addresses.js'

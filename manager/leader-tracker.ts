@@ -1,4 +1,4 @@
-import type { Leader, Leadership } from '#wire/leader-proxy.js'
+import type { Leader, Leadership } from '#wire/forwarding/leader-proxy.js'
 import type { RaftNode } from './raft/node.js'
 
 /**

@@ -1,7 +1,7 @@
 import type { Clock } from '#base/clock.js'
-import { ConnectionPool } from '#wire/grpc-client.js'
-import { GrpcServer, type GrpcServerOptions } from '#wire/grpc-server.js'
-import type { IdentitySource } from '#wire/tls-identity.js'
+import { ConnectionPool } from '#wire/grpc/grpc-client.js'
+import { GrpcServer, type GrpcServerOptions } from '#wire/grpc/grpc-server.js'
+import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import type { ServedMethod, Transport } from '#wire/transport.js'
 
 /** Connections to other managers by address (host:port). */

@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
 import { withTimeout, type Clock, type Timer } from '#base/clock.js'
 import { Reachability } from '#model/node.js'
-import { NotAppliedError } from '#wire/error-status.js'
+import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type { Membership } from './control/deps.js'
 import type { RaftNode } from './raft/node.js'
 import type { MemberStatus } from './raft/node-types.js'

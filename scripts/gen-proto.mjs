@@ -12,7 +12,7 @@ const root = dirname(dirname(fileURLToPath(import.meta.url)))
 const bin = (name) => join(root, 'node_modules/protobufjs-cli/bin', name)
 const run = (name, args) => execFileSync(process.execPath, [bin(name), ...args], { stdio: 'inherit', cwd: root })
 
-// Only encode and decode are needed: src/wire/codec.ts converts messages to model objects itself, in one pass.
+// Only encode and decode are needed: src/wire/encoding/codec.ts converts messages to model objects itself, in one pass.
 const flags = [
   '-t',
   'static-module',

@@ -1,5 +1,5 @@
 import type { Topology, VolumeAccess } from '#model/volume.js'
-import { codec, type Codec, type GeneratedType } from '#wire/codec.js'
+import { codec, type Codec, type GeneratedType } from '#wire/encoding/codec.js'
 import { csi } from '#wire/gen/csi.js'
 
 /** Drivers answer with ids and short texts. */

@@ -13,9 +13,9 @@ import {
   type NodeIdentity as CertificateIdentity,
 } from '#pki/node-certificate.js'
 import { backdateMs, parseCertificate, splitPem } from '#pki/root-ca.js'
-import type { CaMethods } from '#wire/ca-service.js'
+import type { CaMethods } from '#wire/services/ca-service.js'
 import type { Client } from '#wire/service-table.js'
-import type { IdentitySource, TlsIdentity } from '#wire/tls-identity.js'
+import type { IdentitySource, TlsIdentity } from '#wire/grpc/tls-identity.js'
 import type { IdentityFiles, NodeFiles } from './identity-files.js'
 import { requestCertificate, type IssuedCertificate } from './join.js'
 

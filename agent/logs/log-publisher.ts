@@ -10,7 +10,7 @@ import {
   type PublishLogsMessage,
   type SubscriptionMessage,
   logBrokerService,
-} from '#wire/logbroker-service.js'
+} from '#wire/services/logbroker-service.js'
 import type { Client } from '#wire/service-table.js'
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'

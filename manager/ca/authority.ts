@@ -7,7 +7,11 @@ import { Availability, CertificateState, NodeRole, NodeState, type Node, type No
 import { firstRelease } from '#model/release.js'
 import { readCsr } from '#pki/csr.js'
 import { parseJoinToken, sameToken } from '#pki/join-token.js'
-import type { CaMethods, IssueNodeCertificateRequest, NodeCertificateStatusResponse } from '#wire/ca-service.js'
+import type {
+  CaMethods,
+  IssueNodeCertificateRequest,
+  NodeCertificateStatusResponse,
+} from '#wire/services/ca-service.js'
 import type { CallContext, Caller, Handlers } from '#wire/service-table.js'
 import { checkMayManage } from '../store/releases.js'
 import type { Store } from '../store/store.js'

@@ -6,7 +6,7 @@ import type { NodeRole } from '#model/node.js'
 import { readCsr } from '#pki/csr.js'
 import { checkChain, readNodeCertificate, roleUnits } from '#pki/node-certificate.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
-import type { TlsIdentity } from '#wire/tls-identity.js'
+import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { signerOf, trustedRoots } from './trust.js'
 
 /** A certificate request, and the node it is for. */

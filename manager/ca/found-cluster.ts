@@ -6,7 +6,7 @@ import { createCsr } from '#pki/csr.js'
 import { createJoinToken } from '#pki/join-token.js'
 import { issueNodeCertificate, roleUnits } from '#pki/node-certificate.js'
 import { createRootCa, rootDigest, type SigningCa } from '#pki/root-ca.js'
-import type { TlsIdentity } from '#wire/tls-identity.js'
+import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 
 export interface FoundOptions {
   spec: ClusterSpec

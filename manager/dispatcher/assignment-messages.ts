@@ -1,4 +1,4 @@
-import type { AssignmentChange, NetworkChange } from '#wire/dispatcher-service.js'
+import type { AssignmentChange, NetworkChange } from '#wire/services/dispatcher-service.js'
 
 /** The approximate size of a message. Secrets and configs are large. */
 const partBytesMax = 1024 * 1024

@@ -7,7 +7,7 @@ import type { NodeId, TaskId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
-import type { AttachNetworkRequest, AttachNetworkResponse } from '#wire/dispatcher-service.js'
+import type { AttachNetworkRequest, AttachNetworkResponse } from '#wire/services/dispatcher-service.js'
 import { resolve, resolveNetwork } from '../store/resolve.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 

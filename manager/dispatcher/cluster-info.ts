@@ -1,6 +1,6 @@
 import type { Node } from '#model/node.js'
 import { reconnectingAtOnce } from '#model/reconnect-spread.js'
-import type { WeightedPeer } from '#wire/dispatcher-service.js'
+import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Managers that an agent may connect to. */

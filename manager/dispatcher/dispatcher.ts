@@ -8,7 +8,7 @@ import type { Subscription } from '#base/watch-queue.js'
 import { defaults } from '#model/defaults.js'
 import type { Node } from '#model/node.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
-import { NotAppliedError } from '#wire/error-status.js'
+import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type {
   AcknowledgeNetworksRequest,
   Assignment,
@@ -24,7 +24,7 @@ import type {
   SessionMessage,
   SessionRequest,
   UpdateTaskStatusRequest,
-} from '#wire/dispatcher-service.js'
+} from '#wire/services/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
 import { finishSteps, stepForAWhile } from '../store/steps.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'

@@ -1,6 +1,6 @@
 import { delay, type Clock, type Timer } from '#base/clock.js'
 import { defaults } from '#model/defaults.js'
-import type { NetworksMessage, NetworksRequest } from '#wire/dispatcher-service.js'
+import type { NetworksMessage, NetworksRequest } from '#wire/services/dispatcher-service.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { DrainWatch } from './drain-watch.js'

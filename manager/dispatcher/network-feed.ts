@@ -1,7 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import { isEncrypted } from '#model/encrypted-option.js'
 import { isPlaced, type Task } from '#model/task.js'
-import type { NetworkChange } from '#wire/dispatcher-service.js'
+import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'
 import { AssignmentSequence, type SetMessage } from './assignment-messages.js'
 import { overlaysOf, type NetworkTables, type TableChange } from './network-tables.js'

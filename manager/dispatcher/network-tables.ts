@@ -13,7 +13,7 @@ import { NodeState, type Node } from '#model/node.js'
 import { EndpointMode, type Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
-import type { NetworkChange } from '#wire/dispatcher-service.js'
+import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, StoreEvent } from '../store/store.js'
 

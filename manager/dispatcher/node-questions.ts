@@ -2,7 +2,7 @@ import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { ErrorKind, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
-import type { AnswerQuestionRequest, NodeQuestion } from '#wire/dispatcher-service.js'
+import type { AnswerQuestionRequest, NodeQuestion } from '#wire/services/dispatcher-service.js'
 
 /** How long a node may take to answer. */
 const answerWaitMs = 60_000

@@ -5,8 +5,13 @@ import type { IdSource } from '#base/id.js'
 import { Queue } from '#base/queue.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
-import { NotAppliedError } from '#wire/error-status.js'
-import type { LogBrokerMethods, LogsMethods, PublishLogsMessage, SubscriptionMessage } from '#wire/logbroker-service.js'
+import { NotAppliedError } from '#wire/grpc/error-status.js'
+import type {
+  LogBrokerMethods,
+  LogsMethods,
+  PublishLogsMessage,
+  SubscriptionMessage,
+} from '#wire/services/logbroker-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
 import type { Store, StoreEvent } from '../store/store.js'
 import { LogSubscription } from './subscription.js'

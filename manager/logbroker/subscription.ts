@@ -3,7 +3,7 @@ import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import { LogPositions } from '#model/log-positions.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
-import type { SubscriptionMessage } from '#wire/logbroker-service.js'
+import type { SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import type { ReadTx } from '../store/store.js'
 import { Channel } from './channel.js'
 

@@ -1,5 +1,5 @@
 import { conflict, notFound, unavailable } from '#base/errors.js'
-import { NotAppliedError } from '#wire/error-status.js'
+import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { ConfChangeKind, type ConfChange } from './core/confchange.js'
 import type { PeerId } from './core/message.js'
 import type { Raft } from './core/raft.js'

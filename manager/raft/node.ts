@@ -1,7 +1,7 @@
 import type { Timer } from '#base/clock.js'
 import { StatusError, unavailable } from '#base/errors.js'
 import type { NamedKey } from '#sys/aes-gcm.js'
-import { NotAppliedError } from '#wire/error-status.js'
+import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { Applier } from './applier.js'
 import { ConfChangeKind, type ConfChange } from './core/confchange.js'
 import { noPeer, EntryKind, type InstallSnapshot, type Message, type PeerId } from './core/message.js'

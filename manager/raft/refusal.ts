@@ -1,5 +1,5 @@
 import { StatusError } from '#base/errors.js'
-import { NotAppliedError } from '#wire/error-status.js'
+import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type { Refusal } from './core/raft.js'
 import { raftDefaults } from './core/state.js'
 

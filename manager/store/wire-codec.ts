@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import * as wire from '#wire/object-codecs.js'
+import * as wire from '#wire/encoding/object-codecs.js'
 import { idOf, type ChangeCodec, type StoreAction } from './change.js'
 import { storedTask } from './stored-task.js'
 

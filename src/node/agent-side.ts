@@ -1,5 +1,5 @@
 import type { Node, NodeDescription } from '#model/node.js'
-import type { ReportDataPathRequest } from '#wire/dispatcher-service.js'
+import type { ReportDataPathRequest } from '#wire/services/dispatcher-service.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import type { AssignmentConsumer } from '#agent/assignments.js'
 import type { NetworkConsumer } from '#agent/network-stream.js'

@@ -4,7 +4,7 @@ import { TimeLimit, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
-import type { TlsIdentity } from '#wire/tls-identity.js'
+import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { splitAddress } from './addresses.js'
 
 const answerMs = 3_000

@@ -1,7 +1,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { errnoOf, internal, messageOf } from '#base/errors.js'
-import type { WeightedPeer } from '#wire/dispatcher-service.js'
+import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 
 /** A node's memory of its swarm. The file is written last: without it, the node is in no swarm. */

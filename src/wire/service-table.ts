@@ -1,5 +1,5 @@
 import type { NodeRole } from '#model/node.js'
-import { codec, type Codec } from './codec.js'
+import { codec, type Codec } from './encoding/codec.js'
 import { skep } from './gen/skep.js'
 
 /** The callers of a method: roles in the caller's certificate, or anyone, even without a certificate. */

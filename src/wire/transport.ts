@@ -1,5 +1,5 @@
 import { StatusError } from '#base/errors.js'
-import type { EncodedMessage } from './encoded-message.js'
+import type { EncodedMessage } from './encoding/encoded-message.js'
 import {
   CallKind,
   methodPath,

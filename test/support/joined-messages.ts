@@ -1,4 +1,4 @@
-import type { EncodedMessage } from '#wire/encoded-message.js'
+import type { EncodedMessage } from '#wire/encoding/encoded-message.js'
 
 /** The messages of a client as a server receives them, where no connection joins their parts. */
 export async function* joinedMessages(messages: AsyncIterable<EncodedMessage>): AsyncGenerator<Uint8Array> {

@@ -1,5 +1,5 @@
 import { clientOf, type Transport } from '#wire/transport.js'
-import { raftService, type RaftBatch, type RaftSnapshotPart } from '#wire/raft-service.js'
+import { raftService, type RaftBatch, type RaftSnapshotPart } from '#wire/services/raft-service.js'
 import type { InstallSnapshot, Message } from '../core/message.js'
 import type { Member, Roster } from '../membership.js'
 import { toWire } from './message-codec.js'

@@ -1,4 +1,4 @@
-import type { WireRaftEntry, WireRaftMessage, WireSnapshotMeta } from '#wire/raft-service.js'
+import type { WireRaftEntry, WireRaftMessage, WireSnapshotMeta } from '#wire/services/raft-service.js'
 import { EntryKind, type Entry, type Message, type SnapshotMeta } from '../core/message.js'
 
 // Each write passes here several times, so objects are written out: spreading them took a tenth of a member's time.

@@ -1,6 +1,6 @@
 import { invalid, StatusError } from '#base/errors.js'
 import type { CallContext, Handlers } from '#wire/service-table.js'
-import type { RaftMethods, RaftSnapshotPart } from '#wire/raft-service.js'
+import type { RaftMethods, RaftSnapshotPart } from '#wire/services/raft-service.js'
 import type { InstallSnapshot, Message, PeerId } from '../core/message.js'
 import type { Member, Roster } from '../membership.js'
 import { fromWire } from './message-codec.js'

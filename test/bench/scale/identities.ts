@@ -1,7 +1,7 @@
 import { createPrivateKey, sign, X509Certificate } from 'node:crypto'
 import type { NodeRole } from '#model/node.js'
 import type { SigningCa } from '#pki/root-ca.js'
-import type { TlsIdentity } from '#wire/tls-identity.js'
+import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { TestCluster } from '../../unit/wire/test-cluster.js'
 
 /** The swarm's certificate authority, for processes that make identities of its nodes. */

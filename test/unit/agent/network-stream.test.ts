@@ -3,7 +3,7 @@ import { followNetworks } from '#agent/network-stream.js'
 import { unavailable } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Queue } from '#base/queue.js'
-import type { NetworksMessage } from '#wire/dispatcher-service.js'
+import type { NetworksMessage } from '#wire/services/dispatcher-service.js'
 import { ManualClock, settle } from '../../support/manual-clock.js'
 
 describe('the network tables of a node', () => {

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { Reporter } from '#agent/reporter.js'
 import type { TaskId } from '#model/ids.js'
 import type { TaskStatus } from '#model/task.js'
-import type { TaskStatusUpdate } from '#wire/dispatcher-service.js'
+import type { TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import { ManualClock, settle } from '../../support/manual-clock.js'
 
 const status = (state: number): TaskStatus => ({

@@ -19,7 +19,7 @@ import {
   type SessionRequest,
   type TaskStatusUpdate,
   type WeightedPeer,
-} from '#wire/dispatcher-service.js'
+} from '#wire/services/dispatcher-service.js'
 import type { Handlers } from '#wire/service-table.js'
 import { servedMethods, type Transport } from '#wire/transport.js'
 import { eventually } from '../../support/eventually.js'

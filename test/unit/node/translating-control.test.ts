@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { notFound, unavailable } from '#base/errors.js'
 import { translatingControl } from '#node/translating-control.js'
-import { NotAManagerError } from '#wire/error-status.js'
+import { NotAManagerError } from '#wire/grpc/error-status.js'
 import { FakeControl } from '../../support/fake-control.js'
 
 describe('the control API of a manager that may be demoted', () => {

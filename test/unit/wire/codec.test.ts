@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
-import type { Codec } from '#wire/codec.js'
-import { codec } from '#wire/codec.js'
+import type { Codec } from '#wire/encoding/codec.js'
+import { codec } from '#wire/encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
 import {
   nodeCodec,
@@ -11,7 +11,7 @@ import {
   storeChangeCodec,
   taskCodec,
   taskStatusCodec,
-} from '#wire/object-codecs.js'
+} from '#wire/encoding/object-codecs.js'
 import {
   anyCluster,
   anyConfig,

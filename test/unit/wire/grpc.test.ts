@@ -6,8 +6,8 @@ import { ErrorKind, StatusError } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
 import { systemClock } from '#sys/system-clock.js'
-import { codec } from '#wire/codec.js'
-import { NotAManagerError, NotAppliedError } from '#wire/error-status.js'
+import { codec } from '#wire/encoding/codec.js'
+import { NotAManagerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import { skep } from '#wire/gen/skep.js'
 import {
   ConnectionPool,
@@ -15,8 +15,8 @@ import {
   joiningConnection,
   unverifiedConnection,
   type ConnectLimits,
-} from '#wire/grpc-client.js'
-import { GrpcServer, hostOf } from '#wire/grpc-server.js'
+} from '#wire/grpc/grpc-client.js'
+import { GrpcServer, hostOf } from '#wire/grpc/grpc-server.js'
 import {
   bidi,
   clientStream,

@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { skep } from '#wire/gen/skep.js'
-import { codec } from '#wire/codec.js'
-import { frameContent } from '#wire/encoded-message.js'
-import type { RaftBatch, WireRaftEntry } from '#wire/raft-service.js'
+import { codec } from '#wire/encoding/codec.js'
+import { frameContent } from '#wire/encoding/encoded-message.js'
+import type { RaftBatch, WireRaftEntry } from '#wire/services/raft-service.js'
 import { toWire } from '#manager/raft/transport/message-codec.js'
 
 describe('encoding a message with long byte fields', () => {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
 import type { Task } from '#model/task.js'
-import { storeChangeCodec, taskCodec, type StoreAction } from '#wire/object-codecs.js'
+import { storeChangeCodec, taskCodec, type StoreAction } from '#wire/encoding/object-codecs.js'
 import { clusterNetwork } from '#test/support/network-rows.js'
 import { containerSpec, task, taskSpec } from '#test/support/objects.js'
 import { anyTask } from './arbitraries.js'

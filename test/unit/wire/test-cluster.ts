@@ -3,7 +3,7 @@ import { createCsr } from '#pki/csr.js'
 import { issueNodeCertificate } from '#pki/node-certificate.js'
 import { createRootCa, type SigningCa } from '#pki/root-ca.js'
 import type { NodeRole } from '#model/node.js'
-import type { IdentitySource, TlsIdentity } from '#wire/tls-identity.js'
+import type { IdentitySource, TlsIdentity } from '#wire/grpc/tls-identity.js'
 
 /** A root and the certificates it signs, for tests. */
 export async function testCluster(clusterId = 'cluster1'): Promise<TestCluster> {

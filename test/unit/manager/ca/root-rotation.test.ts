@@ -22,8 +22,8 @@ import { createRootCa, pemOf, rootDigest, splitPem, type SigningCa } from '#pki/
 import { generateKeyPair, privateKeyPem, signingAlgorithm, x509 } from '#pki/x509.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
-import { caService } from '#wire/ca-service.js'
-import { ConnectionPool } from '#wire/grpc-client.js'
+import { caService } from '#wire/services/ca-service.js'
+import { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { clientOf } from '#wire/transport.js'
 import { eventually } from '#test/support/eventually.js'
 

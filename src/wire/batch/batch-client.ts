@@ -10,9 +10,9 @@ import {
   noBytes,
   type BatchedCall,
 } from './batch-messages.js'
-import type { EncodedMessage } from './encoded-message.js'
-import { abortError, fromFailure, fromStatus, NotAppliedError } from './error-status.js'
-import type { TransportOptions } from './transport.js'
+import type { EncodedMessage } from '../encoding/encoded-message.js'
+import { abortError, fromFailure, fromStatus, NotAppliedError } from '../grpc/error-status.js'
+import type { TransportOptions } from '../transport.js'
 
 type Stream = ClientDuplexStream<EncodedMessage, Uint8Array>
 

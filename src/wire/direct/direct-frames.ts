@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { invalid } from '#base/errors.js'
-import { messageBytesMax } from './codec.js'
-import type { EncodedMessage } from './encoded-message.js'
+import { messageBytesMax } from '../encoding/codec.js'
+import type { EncodedMessage } from '../encoding/encoded-message.js'
 
 // The frames of a direct call. See proto/raft.proto.
 

@@ -1,7 +1,7 @@
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
-import { codec } from './codec.js'
-import { skep } from './gen/skep.js'
-import { clientStream, emptyCodec, serverStream, service } from './service-table.js'
+import { codec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
+import { clientStream, emptyCodec, serverStream, service } from '../service-table.js'
 
 export interface SubscribeLogsRequest {
   selector: LogSelector

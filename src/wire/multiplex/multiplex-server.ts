@@ -4,8 +4,8 @@ import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import type { TimeSlices } from '#base/time-slices.js'
 import { WakeQueue } from '#base/wake-queue.js'
-import type { BatchedCall } from './batch-messages.js'
-import { toFailure } from './error-status.js'
+import type { BatchedCall } from '../batch/batch-messages.js'
+import { toFailure } from '../grpc/error-status.js'
 import {
   carriedBytesAim,
   streamRequestsCodec,

@@ -14,8 +14,8 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
-import { codec, type Codec } from './codec.js'
-import { skep } from './gen/skep.js'
+import { codec, type Codec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
 import type { LogBatch, SubscribeLogsRequest } from './logbroker-service.js'
 import {
   clusterCodec,
@@ -26,8 +26,8 @@ import {
   serviceCodec,
   taskCodec,
   volumeCodec,
-} from './object-codecs.js'
-import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from './service-table.js'
+} from '../encoding/object-codecs.js'
+import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
 
 export interface RefRequest {
   ref: string

@@ -1,7 +1,7 @@
 import type { Availability, NodeRole } from '#model/node.js'
-import { codec } from './codec.js'
-import { skep } from './gen/skep.js'
-import { emptyCodec, service, unary } from './service-table.js'
+import { codec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
+import { emptyCodec, service, unary } from '../service-table.js'
 
 /** Requests without a certificate are small. Longer ones are refused unread. */
 const requestBytesMax = 16 * 1024

@@ -5,11 +5,11 @@ import type { Config, Secret } from '#model/secret.js'
 import type { ServiceNeeds } from '#model/service-needs.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { VolumeAssignment } from '#model/volume.js'
-import { codec } from './codec.js'
-import { skep } from './gen/skep.js'
-import { networkCodec } from './object-codecs.js'
-import { shareEncoding } from './shared-messages.js'
-import { emptyCodec, serverStream, service, unary, type CallerRole } from './service-table.js'
+import { codec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
+import { networkCodec } from '../encoding/object-codecs.js'
+import { shareEncoding } from '../encoding/shared-messages.js'
+import { emptyCodec, serverStream, service, unary, type CallerRole } from '../service-table.js'
 
 /** See proto/dispatcher.proto for the fields and the course of a session. */
 export interface SessionRequest {

@@ -1,6 +1,6 @@
 import type { Control } from '#model/control.js'
 import type { ControlMethods, ListPart } from './control-service.js'
-import type { Client } from './service-table.js'
+import type { Client } from '../service-table.js'
 
 /** Slightly longer than a node may take. */
 const askTimeoutMs = 70_000

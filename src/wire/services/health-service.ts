@@ -1,6 +1,6 @@
-import { codec } from './codec.js'
-import { skep } from './gen/skep.js'
-import { service, unary } from './service-table.js'
+import { codec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
+import { service, unary } from '../service-table.js'
 
 export interface HealthCheckRequest {
   service: string

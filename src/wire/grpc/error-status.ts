@@ -1,7 +1,7 @@
 import { Metadata, status as Status, type ServiceError } from '@grpc/grpc-js'
 import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
 import { errorKinds, grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
-import type { CallFailure } from './batch-messages.js'
+import type { CallFailure } from '../batch/batch-messages.js'
 
 /**
  * `unavailable`, and the call certainly had no effect: there was no connection, or the manager does not lead. Any such

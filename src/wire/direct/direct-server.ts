@@ -6,12 +6,12 @@ import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
-import { answerBatchCodec, callBatchCodec, noBytes, type BatchedAnswer } from './batch-messages.js'
+import { answerBatchCodec, callBatchCodec, noBytes, type BatchedAnswer } from '../batch/batch-messages.js'
 import { FrameReader, signOfLifeMs, writeFrame } from './direct-frames.js'
-import { toFailure } from './error-status.js'
-import { CallKind, type CallContext, type Caller } from './service-table.js'
-import type { IdentitySource } from './tls-identity.js'
-import { only, type ServedMethod } from './transport.js'
+import { toFailure } from '../grpc/error-status.js'
+import { CallKind, type CallContext, type Caller } from '../service-table.js'
+import type { IdentitySource } from '../grpc/tls-identity.js'
+import { only, type ServedMethod } from '../transport.js'
 
 export interface DirectServerDeps {
   identity: IdentitySource

@@ -1,6 +1,6 @@
-import { codec } from './codec.js'
-import { skep } from './gen/skep.js'
-import { clientStream, emptyCodec, service, unary } from './service-table.js'
+import { codec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
+import { clientStream, emptyCodec, service, unary } from '../service-table.js'
 
 /** See proto/raft.proto. The core's own type is a union of the kinds. */
 export interface WireRaftMessage {

@@ -1,7 +1,7 @@
-import type { BatchedCall, CallFailure } from './batch-messages.js'
-import { envelopeCodec } from './codec.js'
-import { skep } from './gen/skep.js'
-import { methodPath } from './service-table.js'
+import type { BatchedCall, CallFailure } from '../batch/batch-messages.js'
+import { envelopeCodec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
+import { methodPath } from '../service-table.js'
 
 /** See proto/multiplex.proto. */
 export interface StreamRequests {

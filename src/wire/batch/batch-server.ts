@@ -8,7 +8,7 @@ import {
   type BatchedAnswer,
   type BatchedCall,
 } from './batch-messages.js'
-import { toFailure } from './error-status.js'
+import { toFailure } from '../grpc/error-status.js'
 
 /** With this many calls of one stream unanswered, no more are read. A manager forwards those of all of its nodes. */
 const unansweredMax = 16_384

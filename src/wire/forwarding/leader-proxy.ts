@@ -4,7 +4,7 @@ import { delay, type Clock } from '#base/clock.js'
 import { kindOf, StatusError } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import { WakeQueue } from '#base/wake-queue.js'
-import { NotAppliedError } from './error-status.js'
+import { NotAppliedError } from '../grpc/error-status.js'
 import {
   type CallContext,
   type Caller,
@@ -12,7 +12,7 @@ import {
   type Client,
   type Handlers,
   type ServiceTable,
-} from './service-table.js'
+} from '../service-table.js'
 import {
   clientMethod,
   clientOf,
@@ -28,7 +28,7 @@ import {
   type AnyMethod,
   type ServedMethod,
   type Transport,
-} from './transport.js'
+} from '../transport.js'
 
 /** The leader, as this manager knows it. */
 export type Leader = { self: true } | { self: false; nodeId: string; address: string }

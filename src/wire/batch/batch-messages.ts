@@ -1,7 +1,7 @@
-import { envelopeCodec } from './codec.js'
-import { skep } from './gen/skep.js'
-import { methodPath } from './service-table.js'
-import type { OnBehalfOf } from './transport.js'
+import { envelopeCodec } from '../encoding/codec.js'
+import { skep } from '#wire/gen/skep.js'
+import { methodPath } from '../service-table.js'
+import type { OnBehalfOf } from '../transport.js'
 
 /** See proto/batches.proto. */
 export interface BatchedCall {

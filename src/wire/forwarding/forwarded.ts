@@ -1,6 +1,6 @@
 import type { Metadata } from '@grpc/grpc-js'
 import { StatusError } from '#base/errors.js'
-import type { OnBehalfOf } from './transport.js'
+import type { OnBehalfOf } from '../transport.js'
 
 const addressKey = 'skep-forwarded-address'
 const nodeKey = 'skep-forwarded-node'

@@ -3,9 +3,9 @@ import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import { WakeQueue } from '#base/wake-queue.js'
-import { aloneMs, noBytes, type BatchedCall } from './batch-messages.js'
-import type { EncodedMessage } from './encoded-message.js'
-import { abortError, fromFailure, fromStatus, NotAppliedError } from './error-status.js'
+import { aloneMs, noBytes, type BatchedCall } from '../batch/batch-messages.js'
+import type { EncodedMessage } from '../encoding/encoded-message.js'
+import { abortError, fromFailure, fromStatus, NotAppliedError } from '../grpc/error-status.js'
 import {
   carriedBytesAim,
   streamRequestsCodec,
@@ -15,7 +15,7 @@ import {
   windowBytesOf,
   type StreamRequests,
 } from './multiplex-messages.js'
-import type { TransportOptions } from './transport.js'
+import type { TransportOptions } from '../transport.js'
 
 type Carrier = ClientDuplexStream<EncodedMessage, Uint8Array>
 

@@ -2,12 +2,12 @@ import { connect, createSecureContext, type PeerCertificate, type SecureContext,
 import { drained, onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { messageOf, unavailable, type StatusError } from '#base/errors.js'
-import { answerBatchCodec, callBatchCodec, noBytes } from './batch-messages.js'
+import { answerBatchCodec, callBatchCodec, noBytes } from '../batch/batch-messages.js'
 import { FrameReader, signOfLifeMs, writeEndMark, writeFrame } from './direct-frames.js'
-import type { EncodedMessage } from './encoded-message.js'
-import { abortError, fromFailure, NotAppliedError } from './error-status.js'
-import type { IdentitySource, TlsIdentity } from './tls-identity.js'
-import type { Transport, TransportOptions } from './transport.js'
+import type { EncodedMessage } from '../encoding/encoded-message.js'
+import { abortError, fromFailure, NotAppliedError } from '../grpc/error-status.js'
+import type { IdentitySource, TlsIdentity } from '../grpc/tls-identity.js'
+import type { Transport, TransportOptions } from '../transport.js'
 
 export interface DirectClientDeps {
   identity: IdentitySource

@@ -7,7 +7,7 @@ import type { Service } from '#model/service.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
 import { codec, type Codec } from './codec.js'
-import { skep } from './gen/skep.js'
+import { skep } from '#wire/gen/skep.js'
 import { shareMessages } from './shared-messages.js'
 
 // The tasks of a service have these in common. The last three are most of the copy that each has of its networks.
