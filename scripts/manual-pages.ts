@@ -1,4 +1,4 @@
-import { globalFlags } from '#cli/contexts/endpoint.js'
+import { globalFlags } from '#client/config/contexts/endpoint.js'
 import { daemonPage, markdownPages } from '#cli/manual/markdown.js'
 import { optionsOf } from '#cli/manual/pages.js'
 import { sections } from '#cli/tree.js'

@@ -3,7 +3,7 @@
 //   npm run docs -- --man DIR    man pages into DIR
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { globalFlags } from '#cli/contexts/endpoint.js'
+import { globalFlags } from '#client/config/contexts/endpoint.js'
 import { daemonManPage, manPages } from '#cli/manual/man.js'
 import { optionsOf } from '#cli/manual/pages.js'
 import { sections } from '#cli/tree.js'

@@ -1,7 +1,7 @@
 import type { Readable, Writable } from 'node:stream'
 import type { Clock } from '#base/clock.js'
 import type { EngineApi } from '#client/engine.js'
-import type { GlobalFlagValues } from './contexts/endpoint.js'
+import type { GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 
 /** Standard output or error. A terminal knows its size. */
 export type OutputStream = Writable & { readonly isTTY?: boolean; readonly columns?: number; readonly rows?: number }

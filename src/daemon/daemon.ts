@@ -50,7 +50,7 @@ import { answerVolumeDriver } from '#node/volume-drivers.js'
 import { answerVolumeKinds } from '#node/volume-kinds.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { SwarmNode } from '#node/swarm-node.js'
-import { version } from './version.js'
+import { version } from '#sys/version.js'
 
 /** A running daemon. Disposing it stops it, but not its containers, unless the host shuts down. */
 export interface RunningDaemon extends AsyncDisposable {

@@ -11,7 +11,7 @@ import { prepareCgroups, type CgroupMode } from '#engine/runtime/cgroup/mode.js'
 import type { RuntimeChoice } from '#engine/runtime/oci-runtime.js'
 import { findProgram, knownRuntimes, versionOf } from '#engine/runtime/programs.js'
 import type { DaemonConfig } from './config.js'
-import { encryptionCheck } from './encryption-check.js'
+import { encryptionCheck } from '#node/encryption-check.js'
 import { oldParts } from './old-parts.js'
 import { findMeans } from './rootless/requirements.js'
 

@@ -51,48 +51,32 @@ import { Proxies } from '#engine/image/registry/proxies.js'
 import type { Bucket } from '#base/key-value.js'
 import { parseUlimit } from '#model/ulimit.js'
 import type { NetworkStore } from '#engine/network/store.js'
+import type { AgentHost } from '#node/agent-host.js'
 import { proxySettings, logOptionsOf, type DaemonConfig } from './config.js'
 import { cacheGcSettings } from './builder-config.js'
 import { cdiFolders } from './cdi-folders.js'
 import type { HostTools } from './host-check.js'
 import { serveMetrics as startMetrics, type MetricsText } from './metrics/server.js'
 import { networkOptions } from './network-options.js'
-import { HiddenCommand, ownCommand } from './own-command.js'
+import { HiddenCommand, ownCommand } from '#sys/own-command.js'
 import { NameServers } from './rootless/name-servers.js'
 import { openRouter } from './rootless/router.js'
 import type { RootlessSession } from './rootless/session.js'
 import { seccompProfile } from './seccomp-profile.js'
 import { readTrustPolicies } from './trust-policies.js'
 import { openRemap, ownIds } from './userns-remap.js'
-import { version } from './version.js'
+import { version } from '#sys/version.js'
 
 /** Everything of this host that runs containers. */
-export interface HostParts {
-  db: StateDb
-  events: EventLog
+export interface HostParts extends AgentHost {
   content: ContentStore
   snapshots: OverlaySnapshotter
-  images: Images
-  gate: ImageGate
   scans: ImageScans
-  registries: Registries
   signatures: ImageSignatures
-  volumes: VolumeStore
-  /** All plugins of this host. */
-  plugins: Plugins
-  /** Those that this daemon installs and runs. */
+  /** The plugins that this daemon installs and runs. */
   managedPlugins: PluginManager
-  /** Storage drivers, and the cluster volumes that they mount here. */
-  csiDrivers: CsiDrivers
-  clusterVolumes: NodeVolumes
-  networks: NetworkController
-  /** The managers' data about the swarm's networks. Empty outside a swarm. */
-  networkTables: ClusterTables
   /** The host's network, for a daemon without root. */
   outside?: OutsideNetwork
-  /** The same for containers, with the networks of the swarm. */
-  attached: AttachedNetworks
-  engine: Engine
   builder: Builder
 }
 

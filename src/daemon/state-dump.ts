@@ -6,7 +6,7 @@ import { rfc3339, type Clock } from '#base/clock.js'
 import { writeFileAtomic } from '#sys/atomic-file.js'
 import type { HostParts } from './host-parts.js'
 import type { SwarmNode } from '#node/swarm-node.js'
-import { commit, version } from './version.js'
+import { commit, version } from '#sys/version.js'
 
 /** How often the event loop is measured. Each measurement wakes an idle daemon. */
 const loopPeriodMs = 100

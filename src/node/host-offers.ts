@@ -2,8 +2,7 @@ import { invalid } from '#base/errors.js'
 import { builtInIpam, ipamDriverType } from '#model/network.js'
 import type { NodeDescription } from '#model/node.js'
 import { gpuResource, type GenericResource } from '#model/resources.js'
-import type { DaemonConfig } from '#daemon/config.js'
-import type { HostParts } from '#daemon/host-parts.js'
+import type { AgentHost, AgentSettings } from './agent-host.js'
 import { gpuDevices, otherDevices } from '#engine/containers/cdi/requests.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'
 
@@ -15,8 +14,8 @@ export interface HostOffers {
 
 /** The drivers and devices of this host now. Plugins that do not answer are left out. */
 export async function offersOf(
-  parts: Pick<HostParts, 'volumes' | 'networks' | 'plugins' | 'engine'>,
-  config: Pick<DaemonConfig, 'node-generic-resource'>,
+  parts: Pick<AgentHost, 'volumes' | 'networks' | 'plugins' | 'engine'>,
+  config: Pick<AgentSettings, 'node-generic-resource'>,
 ): Promise<HostOffers> {
   const [volumeDrivers, networkDrivers, logPlugins, ipamPlugins, generic] = await Promise.all([
     parts.volumes.driverNames({ own: true }),
@@ -39,8 +38,8 @@ export async function offersOf(
 
 /** Those that the host's administrator names, and devices of other kinds that the host's files describe. */
 async function genericResources(
-  { engine }: Pick<HostParts, 'engine'>,
-  config: Pick<DaemonConfig, 'node-generic-resource'>,
+  { engine }: Pick<AgentHost, 'engine'>,
+  config: Pick<AgentSettings, 'node-generic-resource'>,
 ): Promise<GenericResource[]> {
   const named = config['node-generic-resource'].map(genericResource)
   const { devices } = await engine.context.cdi.read()

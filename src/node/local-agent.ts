@@ -27,11 +27,10 @@ import { TaskDb } from '#agent/task-db.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
 import { drainTask } from '#agent/task-drain.js'
 import { Worker } from '#agent/worker.js'
-import { machineName } from '#daemon/backends/system.js'
-import type { DaemonConfig } from '#daemon/config.js'
-import { encryptionCheck } from '#daemon/encryption-check.js'
-import type { HostParts } from '#daemon/host-parts.js'
-import { version } from '#daemon/version.js'
+import { machineName } from '#sys/machine-name.js'
+import { encryptionCheck } from './encryption-check.js'
+import type { AgentHost, AgentSettings } from './agent-host.js'
+import { version } from '#sys/version.js'
 import type { Engine } from '#engine/containers/engine.js'
 import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
@@ -43,8 +42,8 @@ import { SpaceWatch } from './space-watch.js'
 import { TaskPuller } from './task-puller.js'
 
 interface LocalAgentDeps {
-  parts: HostParts
-  config: DaemonConfig
+  parts: AgentHost
+  config: AgentSettings
   clock: Clock
   rng: Rng
   log: Logger

@@ -9,7 +9,7 @@ import { readBootRecord, writeBootRecord } from '#engine/kernel/boot-record.js'
 import { identify, isAlive, sendSignal, type ProcessIdentity } from '#engine/kernel/process.js'
 import { hasOutput, spawnWithFds } from '#engine/kernel/spawn.js'
 import { DataPathProbe } from '#agent/network/probe/data-path-probe.js'
-import { HiddenCommand, ownCommand } from '#daemon/own-command.js'
+import { HiddenCommand, ownCommand } from '#sys/own-command.js'
 
 /**
  * The stand-in is a process that answers probes of the data path after the daemon has said goodbye. It ends with the

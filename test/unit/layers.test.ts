@@ -23,10 +23,12 @@ const layers: Record<string, readonly string[]> = {
   'src/buildkit': ['src/model', 'src/base'],
   'src/api': ['src/buildkit', 'src/model', 'src/base'],
   'src/client': ['src/model', 'src/base'],
+  // The user's contexts and credentials, in the files of Docker's client.
+  'src/client/config': ['src/client', 'src/sys', 'src/model', 'src/base'],
   'src/compose': ['src/model', 'src/base'],
-  'src/cli': ['src/compose', 'src/client', 'src/model', 'src/base', 'src/sys'],
+  'src/cli': ['src/compose', 'src/client', 'src/client/config', 'src/model', 'src/base', 'src/sys'],
   // The modules that other programs import from the package.
-  'src/library': ['src/cli', 'src/client', 'src/model', 'src/base'],
+  'src/library': ['src/client', 'src/client/config', 'src/model', 'src/base'],
   'src/daemon': [
     'src/api',
     'src/buildkit',
@@ -57,7 +59,6 @@ const layers: Record<string, readonly string[]> = {
     'agent',
     'agent/*',
     'agent/engine/*',
-    'src/daemon',
   ],
 
   // The manager: subsystems import the store, never one another; the manager's own files wire them.
@@ -122,6 +123,15 @@ const layers: Record<string, readonly string[]> = {
   'agent/engine/plugin': [...foundations, ...containerParts, 'agent/engine/plugin-protocol'],
   'agent/engine/plugin-protocol': [...foundations, 'agent/engine/kernel'],
   'agent/engine/build': [...foundations, ...containerParts],
+  'agent/engine/scan': [...foundations, ...containerParts, 'agent/engine/build', 'agent/engine/file-threads'],
+  // Threads and processes that do the slow file work of other parts, which get them handed in.
+  'agent/engine/file-threads': [...foundations, 'agent/engine/build', 'agent/engine/image', 'agent/engine/snapshot'],
+  'agent/engine/file-processes': [
+    ...foundations,
+    ...containerParts,
+    'agent/engine/volume',
+    'agent/engine/file-threads',
+  ],
   'agent/engine/runtime': [...foundations, 'agent/engine/kernel'],
   'agent/engine/image': [...foundations, 'agent/engine/kernel', 'agent/engine/snapshot'],
   'agent/engine/snapshot': [...foundations, 'agent/engine/kernel'],
@@ -181,6 +191,14 @@ describe('the layers', () => {
   it('contain every source file', () => {
     assert.deepEqual(
       files.filter((file) => layerOf(file) === undefined),
+      [],
+    )
+  })
+
+  it('have a line for each folder of the source, the manager, the agent and the engine', () => {
+    const folders = files.map((file) => /^(?:agent\/engine|agent|manager|src)\/[^/]+(?=\/)/.exec(file)?.[0])
+    assert.deepEqual(
+      [...new Set(folders)].filter((folder) => folder !== undefined && !(folder in layers)),
       [],
     )
   })

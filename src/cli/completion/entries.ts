@@ -1,7 +1,7 @@
 import type { FlagTable } from '#base/flags.js'
 import { invalid } from '#base/errors.js'
 import { type Noun, type Verb, verb } from '../command.js'
-import { globalFlags } from '../contexts/endpoint.js'
+import { globalFlags } from '#client/config/contexts/endpoint.js'
 import { bashScript, fishScript, zshScript } from './scripts.js'
 
 /** A word that can follow others on the command line. */

@@ -7,7 +7,7 @@ import type { CreateRequest } from '#model/engine-api/create.js'
 import type { EndpointSettings } from '#model/engine-api/network.js'
 import { portRange } from '#model/publication.js'
 import { securityOption } from '../options/security.js'
-import { defined, nonEmpty } from '../stack/defined.js'
+import { defined, nonEmpty } from './defined.js'
 import { blockLimitsOf, devicesOf, healthcheckOf, ulimitsOf } from './common-fields.js'
 import { containerName, imageName } from './names.js'
 

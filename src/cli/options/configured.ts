@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { Context } from '../context.js'
-import { DockerConfigFile, type FormatKey } from '../credentials/config-file.js'
+import { DockerConfigFile, type FormatKey } from '#client/config/credentials/config-file.js'
 
 /** Docker's `config.json`. As with Docker, a file that cannot be read is a warning, and the command goes on. */
 export function configuredDefaults({ environment, stderr }: Context): DockerConfigFile | undefined {

@@ -1,6 +1,6 @@
 import { messageOf } from '#base/errors.js'
 import type { Context } from '../context.js'
-import { DockerConfigFile } from '../credentials/config-file.js'
+import { DockerConfigFile } from '#client/config/credentials/config-file.js'
 
 /**
  * The proxies from docker's `config.json` for builds and containers, as `NAME=value` in capitals and small letters,

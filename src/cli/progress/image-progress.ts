@@ -1,8 +1,8 @@
 import { ErrorKind, StatusError } from '#base/errors.js'
 import type { ImageProgress } from '#client/images.js'
 import type { Context, OutputStream } from '../context.js'
-import { registryAuthOf } from '../credentials/store.js'
-import { familiarName, splitReference } from '../image-name.js'
+import { registryAuthOf } from '#client/config/credentials/store.js'
+import { familiarName, splitReference } from '#client/image-name.js'
 import { ProgressLines } from './lines.js'
 import { humanSize } from '../units.js'
 

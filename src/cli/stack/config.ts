@@ -2,7 +2,7 @@ import { doubleDollars, yamlText } from '#compose/write.js'
 import { own } from '#base/own.js'
 import type { FileReference } from '#compose/mounts.js'
 import { composeFile, type Service } from '#compose/specification.js'
-import { defined } from './defined.js'
+import { defined } from '../compose/defined.js'
 import type { StackFile } from './load.js'
 import { externalName } from './names.js'
 

@@ -4,7 +4,7 @@ import type { ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
 import { platformConstraints } from '#model/platform.js'
 import { devicesOf } from '../compose/common-fields.js'
 import { reservedDevices } from '../options/device.js'
-import { defined, nonEmpty } from './defined.js'
+import { defined, nonEmpty } from '../compose/defined.js'
 
 /** The settings in the `deploy` section of a service, and in the keys that older files have for them. */
 export interface DeploySettings {

@@ -2,7 +2,7 @@ import type { Service } from '#compose/specification.js'
 import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
 import { blockLimitsOf, devicesOf } from '../compose/common-fields.js'
 import { securityOption } from '../options/security.js'
-import { defined, nonEmpty } from './defined.js'
+import { defined, nonEmpty } from '../compose/defined.js'
 import { scoped } from './names.js'
 
 type Extension = NonNullable<ContainerSpec['Skep']>

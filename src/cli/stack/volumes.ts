@@ -5,7 +5,7 @@ import type { VolumeMount } from '#compose/mounts.js'
 import type { Service, Volume } from '#compose/specification.js'
 import type { Mount } from '#model/engine-api/container.js'
 import { volumeGroup } from '#model/volume.js'
-import { defined } from './defined.js'
+import { defined } from '../compose/defined.js'
 import { externalName, scoped, stackLabels } from './names.js'
 
 /** The inputs for the mounts of a service. */

@@ -4,7 +4,7 @@ import type { Scope } from '#base/scope.js'
 import { describe, parseListenAddress, type ListenAddress, type ServedAddress } from '#api/listen.js'
 import { defaultHost } from '#client/host.js'
 import type { DaemonConfig } from '../config.js'
-import { HiddenCommand, ownCommand } from '../own-command.js'
+import { HiddenCommand, ownCommand } from '#sys/own-command.js'
 import { activatedSockets, plainPath } from './activated-sockets.js'
 import { openApiSockets } from './api-sockets.js'
 

@@ -1,12 +1,11 @@
 import { invalid } from '#base/errors.js'
 import type { ImagesBackend } from '#api/images/backend.js'
-import type { RegistryAccess } from '#api/registry-auth.js'
 import type { ImageSearchResponseItem } from '#model/engine-api/image.js'
 import { attestationsOf } from '#engine/image/attestations.js'
 import { isDigest } from '#engine/image/descriptor.js'
 import type { Images } from '#engine/image/images.js'
 import { parseReference, referenceOf, type Reference } from '#engine/image/reference.js'
-import type { Credentials } from '#engine/image/registry/credentials.js'
+import { credentialsOf } from '#engine/image/registry/credentials.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 import type { ImageSignatures } from '#engine/image/trust/image-signatures.js'
 import { cycloneDxDocument } from '#engine/build/cyclonedx.js'
@@ -72,18 +71,6 @@ export function imagesBackend(
       const wanted = searchFilter(filters)
       return (await registries.search(term, limit, credentialsOf(auth), signal)).filter(wanted)
     },
-  }
-}
-
-/** Parses what Docker's clients send. */
-export function credentialsOf(access: RegistryAccess): Credentials {
-  const { username, password, identitytoken, registrytoken, client } = access
-  return {
-    ...(username && { username }),
-    ...(password && { password }),
-    ...(identitytoken && { identityToken: identitytoken }),
-    ...(registrytoken && { registryToken: registrytoken }),
-    ...(client && { client }),
   }
 }
 

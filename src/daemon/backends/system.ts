@@ -18,8 +18,9 @@ import type { MetricsText } from '../metrics/server.js'
 import type { CgroupMode } from '#engine/runtime/cgroup/mode.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'
-import { commit, version } from '../version.js'
-import { credentialsOf } from './images.js'
+import { commit, version } from '#sys/version.js'
+import { machineName } from '#sys/machine-name.js'
+import { credentialsOf } from '#engine/image/registry/credentials.js'
 
 export interface SystemDeps {
   parts: HostParts
@@ -35,9 +36,7 @@ export interface SystemDeps {
   metrics: () => Promise<MetricsText>
 }
 
-/** Processor names of `uname -m`. */
-export const machineName = process.arch === 'x64' ? 'x86_64' : process.arch === 'arm64' ? 'aarch64' : process.arch
-/** The same processors in Go's names. */
+/** The CPU's architecture in Go's words. */
 const goArch = process.arch === 'x64' ? 'amd64' : process.arch
 
 /** The data of this host and daemon. */

@@ -8,7 +8,7 @@ import { LayerSizes } from './layer-sizes.js'
 import type { HostParts } from '../host-parts.js'
 import type { MetricsText } from './server.js'
 import type { SwarmNode } from '#node/swarm-node.js'
-import { commit, version } from '../version.js'
+import { commit, version } from '#sys/version.js'
 
 export interface MetricsDeps {
   parts: Pick<HostParts, 'engine' | 'events'>

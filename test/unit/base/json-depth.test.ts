@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Readable } from 'node:stream'
 import { readJson } from '#api/body.js'
-import { environmentAuths } from '#cli/credentials/config-file.js'
+import { environmentAuths } from '#client/config/credentials/config-file.js'
 import { parseObject } from '#engine/image/manifest.js'
 
 const nested = (depth: number): string => `${'{"a":'.repeat(depth)}1${'}'.repeat(depth)}`

@@ -4,7 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pack } from 'tar-stream'
 import { parseFlags } from '#base/flags.js'
-import { contextNameOf, endpointOf, globalFlags, localHost, type GlobalFlagValues } from '#cli/contexts/endpoint.js'
+import {
+  contextNameOf,
+  endpointOf,
+  globalFlags,
+  localHost,
+  type GlobalFlagValues,
+} from '#client/config/contexts/endpoint.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 

@@ -13,7 +13,13 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { AuthConfig } from '#model/engine-api/image.js'
-import { CredentialStore, hubKey, registryAuthOf, registryConfig, registryOf } from '#cli/credentials/store.js'
+import {
+  CredentialStore,
+  hubKey,
+  registryAuthOf,
+  registryConfig,
+  registryOf,
+} from '#client/config/credentials/store.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 

@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto'
+import type { AuthConfig } from '#model/engine-api/image.js'
 
 /** A user's credentials for a registry, as Docker's clients send them. All fields are empty for anonymous access. */
 export interface Credentials {
@@ -10,6 +11,18 @@ export interface Credentials {
   registryToken?: string
   /** The `User-Agent` of the user's program. */
   client?: string
+}
+
+/** Converts the credentials that Docker's clients send. */
+export function credentialsOf(access: AuthConfig & { client?: string }): Credentials {
+  const { username, password, identitytoken, registrytoken, client } = access
+  return {
+    ...(username && { username }),
+    ...(password && { password }),
+    ...(identitytoken && { identityToken: identitytoken }),
+    ...(registrytoken && { registryToken: registrytoken }),
+    ...(client && { client }),
+  }
 }
 
 export const anonymous: Credentials = {}

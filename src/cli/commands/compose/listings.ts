@@ -6,7 +6,7 @@ import { projectName, projectOrName, targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
 import { filterValues, listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { familiarName, splitReference } from '../../image-name.js'
+import { familiarName, splitReference } from '#client/image-name.js'
 import { renderTable } from '../../table.js'
 import { ago, humanSize, shortId } from '../../units.js'
 

@@ -2,8 +2,8 @@ import { resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { parseHost } from '#client/host.js'
 import type { Context } from '../../context.js'
-import { configFolder, endpointOf } from '../../contexts/endpoint.js'
-import { ContextStore, defaultContextName, type StoredContext } from '../../contexts/store.js'
+import { configFolder, endpointOf } from '#client/config/contexts/endpoint.js'
+import { ContextStore, defaultContextName, type StoredContext } from '#client/config/contexts/store.js'
 import { csvFields } from '../../options/csv.js'
 
 /** The contexts of the user who runs the command. */

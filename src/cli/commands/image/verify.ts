@@ -4,7 +4,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { CheckedSignature } from '#model/engine-api/image-signature.js'
 import { verb } from '../../command.js'
-import { registryAuthOf } from '../../credentials/store.js'
+import { registryAuthOf } from '#client/config/credentials/store.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { shortId } from '../../units.js'
 

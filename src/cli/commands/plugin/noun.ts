@@ -5,7 +5,7 @@ import { invalid, errnoOf, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { Plugin } from '#model/engine-api/plugin.js'
 import { noun, verb } from '../../command.js'
-import { registryAuthOf } from '../../credentials/store.js'
+import { registryAuthOf } from '#client/config/credentials/store.js'
 import { forEachArgument, inspectEach } from '../../each.js'
 import {
   filterValues,
@@ -15,7 +15,7 @@ import {
   printListing,
   type Listing,
 } from '../../formatter.js'
-import { familiarName } from '../../image-name.js'
+import { familiarName } from '#client/image-name.js'
 import { naturalOrder } from '../../table.js'
 import { showProgress } from '../../progress/image-progress.js'
 import { ellipsis, shortId } from '../../units.js'

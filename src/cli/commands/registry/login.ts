@@ -3,7 +3,7 @@ import { flag } from '#base/flags.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { CredentialStore, hubKey, registryKey } from '../../credentials/store.js'
+import { CredentialStore, hubKey, registryKey } from '#client/config/credentials/store.js'
 import { errorText } from '../../errors.js'
 import { prompt, secretFrom } from '../../prompt.js'
 

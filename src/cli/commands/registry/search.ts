@@ -1,7 +1,7 @@
 import type { ImageSearchResponseItem } from '#model/engine-api/image.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
-import { registryAuthOf } from '../../credentials/store.js'
+import { registryAuthOf } from '#client/config/credentials/store.js'
 import { filterValues, listFormatHelp, printListing, type Listing } from '../../formatter.js'
 import { ellipsis } from '../../units.js'
 

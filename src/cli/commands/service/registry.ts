@@ -1,8 +1,8 @@
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { isPinnedForm, keptDigestWarning } from '#model/pinned-image.js'
 import type { Context } from '../../context.js'
-import { registryAuthOf } from '../../credentials/store.js'
-import { familiarName, splitReference } from '../../image-name.js'
+import { registryAuthOf } from '#client/config/credentials/store.js'
+import { familiarName, splitReference } from '#client/image-name.js'
 
 const digestPattern = /^sha256:[0-9a-f]{64}$/
 

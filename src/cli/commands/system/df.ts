@@ -7,7 +7,7 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { splitReference } from '../../image-name.js'
+import { splitReference } from '#client/image-name.js'
 import { ago, ellipsis, humanSize, shortId } from '../../units.js'
 
 interface Row {

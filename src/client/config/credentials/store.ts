@@ -1,6 +1,5 @@
 import { messageOf } from '#base/errors.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
-import type { Context } from '../context.js'
 import { DockerConfigFile, environmentAuths, hostOf, type StoredAuth } from './config-file.js'
 import { CredentialHelper, tokenUser } from './helper.js'
 
@@ -102,7 +101,7 @@ export class CredentialStore {
 
 /** The value of `X-Registry-Auth` for an image. Undefined without credentials for its registry. */
 export async function registryAuthOf(
-  { environment }: Pick<Context, 'environment'>,
+  { environment }: { environment: NodeJS.ProcessEnv },
   image: string,
 ): Promise<string | undefined> {
   const auth = await new CredentialStore(environment).get(registryOf(image))

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { EncryptionCheck } from '#daemon/encryption-check.js'
+import { EncryptionCheck } from '#node/encryption-check.js'
 
 function checked() {
   const host = {

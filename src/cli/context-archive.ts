@@ -3,7 +3,7 @@ import { extract, pack } from 'tar-stream'
 import { invalid } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { parseHost } from '#client/host.js'
-import { tlsParts, type TlsMaterial } from './tls-material.js'
+import { tlsParts, type TlsMaterial } from '#client/config/contexts/tls-material.js'
 
 /** An exported context, without paths on this host, and with its certificates as PEM. */
 export interface PortableContext {
