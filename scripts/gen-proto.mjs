@@ -1,9 +1,11 @@
 // Writes proto/specs.proto from the declarations in src/model. Then uses protobufjs to generate
 // src/wire/gen/skep.{js,d.ts} from proto/*.proto, src/wire/gen/csi.{js,d.ts} from proto/csi/*.proto, and
 // src/buildkit/gen/buildkit.{js,d.ts} from proto/buildkit/*.proto.
-// Run it after editing a declaration or a .proto file: npm run gen
+//   npm run gen              after editing a declaration or a .proto file
+//   npm run gen -- --check   changes nothing, and fails if one of these files is stale
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { dirname, join } from 'node:path'
 import { specsProto } from './proto-text.ts'
@@ -62,8 +64,31 @@ function generate(folder, out, name) {
   writeFileSync(js, lean.replace(importLine, `${importLine}$protobuf.util.Long = undefined;\n$protobuf.configure();\n`))
 }
 
-writeFileSync(join(root, 'proto/specs.proto'), specsProto())
-const [wireOut = join(root, 'src/wire/gen'), buildkitOut = join(root, 'src/buildkit/gen')] = process.argv.slice(2)
-generate(join(root, 'proto'), wireOut, 'skep')
-generate(join(root, 'proto/csi'), wireOut, 'csi')
-generate(join(root, 'proto/buildkit'), buildkitOut, 'buildkit')
+/** Writes all files below the directory `out`, at the paths that they have in the repository. */
+function generateAll(out) {
+  mkdirSync(join(out, 'proto'), { recursive: true })
+  writeFileSync(join(out, 'proto/specs.proto'), specsProto())
+  generate(join(root, 'proto'), join(out, 'src/wire/gen'), 'skep')
+  generate(join(root, 'proto/csi'), join(out, 'src/wire/gen'), 'csi')
+  generate(join(root, 'proto/buildkit'), join(out, 'src/buildkit/gen'), 'buildkit')
+}
+
+/** The generated files that are missing from the repository, or differ from what would be written now. */
+function findStaleFiles() {
+  const fresh = mkdtempSync(join(tmpdir(), 'skep-gen-'))
+  try {
+    generateAll(fresh)
+    const isCurrent = (path) =>
+      existsSync(join(root, path)) && readFileSync(join(root, path)).equals(readFileSync(join(fresh, path)))
+    return readdirSync(fresh, { recursive: true }).filter((path) => /\.(proto|js|ts)$/.test(path) && !isCurrent(path))
+  } finally {
+    rmSync(fresh, { recursive: true, force: true })
+  }
+}
+
+if (process.argv.includes('--check')) {
+  for (const path of findStaleFiles()) {
+    console.error(`${path} is stale: run "npm run gen"`)
+    process.exitCode = 1
+  }
+} else generateAll(root)

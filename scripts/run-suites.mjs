@@ -1,7 +1,7 @@
 // Runs the test suites and adds up their counts. Each mocha suite writes its result as JSON beside its readable output.
-// Types, format and lint count as one test each. A suite that hangs is killed and counts as failed, and the others
-// still run. Suites that leave a processor idle run in parallel with others, and each line of their output starts with
-// their name.
+// The checks of types, format, lint and generated code count as one test each. A suite that hangs is killed and counts
+// as failed, and the others still run. Suites that leave a processor idle run in parallel with others, and each line of
+// their output starts with their name.
 //   run-suites.mjs                   everything
 //   run-suites.mjs unit kernel       only these
 //   run-suites.mjs mine=/some/folder the tests of a folder
@@ -220,6 +220,8 @@ const all = {
     ]),
   format: (shared) => check('format', shared, join(root, 'node_modules/.bin/biome'), ['format', '.']),
   lint: (shared) => check('lint', shared, join(root, 'node_modules/.bin/oxlint'), []),
+  generated: (shared) =>
+    check('generated', shared, process.execPath, ['--import', 'tsx', 'scripts/gen-proto.mjs', '--check']),
   unit: (shared) => suite('unit', shared, 'test/unit', 20_000),
   'newest-node': (shared) => withNewestNode('newest-node', shared),
   sim: (shared) => suite('sim', shared, 'test/sim', 60_000),
@@ -243,6 +245,7 @@ const besideOthers = [
   'newest-node',
   'types',
   'lint',
+  'generated',
   'format',
 ]
 const alone = ['e2e-3', 'host']

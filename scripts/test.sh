@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # `npm test`: installs missing programs, then checks types and lint and runs every suite. Prints the counts in the last line.
 #   npm test                    everything
-#   npm test -- unit kernel     only these suites: types format lint unit newest-node sim kernel conformance e2e
+#   npm test -- unit kernel     only these suites: types format lint generated unit newest-node sim kernel conformance e2e
 #   npm test -- host            on Debian hosts in QEMU: see docs/contributing.md
 set -uo pipefail
 cd "$(dirname "$0")/.."
