@@ -1,20 +1,10 @@
 // Writes dist/client.d.mts: the types of what programs import from this package, in one file that needs no sources.
 import { writeFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import ts from 'typescript'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
-const ts = compiler()
-function compiler() {
-  try {
-    return createRequire(import.meta.url)('typescript')
-  } catch {
-    const needed = ['pack', 'publish'].includes(process.env.npm_command)
-    console.error('dist/client.d.mts was not made: it needs the development packages (npm install --include=dev)')
-    process.exit(needed ? 1 : 0)
-  }
-}
 /** Types from other files are written out where they are used. */
 const named = /^src\/(library|client|model\/engine-api|base\/errors)/
 

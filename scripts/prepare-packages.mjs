@@ -3,7 +3,7 @@
 // clone, and then runs `prepare` there. This puts the folder back and installs the packages.
 //
 // The folder has to be empty still: package.json has `bundleDependencies`, because npm unpacks a package that has them
-// before any other.
+// before any other. The list names a development package, which npm never packs, so nothing is bundled in fact.
 import { spawnSync } from 'node:child_process'
 import { existsSync, lstatSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -34,11 +34,16 @@ function putBack(modules) {
 
 function installPackages() {
   if (existsSync(join(root, 'node_modules'))) return
-  const options = ['--global=false', '--location=project', '--omit=dev', '--ignore-scripts', '--no-save', '--no-audit']
+  const options = [
+    '--global=false',
+    '--location=project',
+    '--include=dev',
+    '--ignore-scripts',
+    '--no-save',
+    '--no-audit',
+  ]
   const { status } = spawnSync(process.execPath, [npm, 'install', ...options], {
     cwd: root,
-    // The clone's install includes development packages, and that wins over --omit.
-    env: { ...process.env, npm_config_include: '' },
     stdio: 'inherit',
   })
   if (status === 0) return

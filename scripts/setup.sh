@@ -153,17 +153,13 @@ if [ $with_test = 1 ] && [ ! -x .cache/compose-5/bin/docker-compose ] && command
     say "it could not be installed"
 fi
 
-# Two thirds of the packages are compilers, linters and clients, which only the tests need.
-tools=$with_test
-if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache/package-lock.installed 2>/dev/null || { [ $tools = 1 ] && [ -e .cache/npm-without-tools ]; }; then
+if [ ! -e node_modules/.package-lock.json ] || ! cmp -s package-lock.json .cache/package-lock.installed 2>/dev/null; then
   say "installing npm packages: up to a minute"
   mkdir -p .cache
   rm -f .cache/package-lock.installed
-  omit=()
-  [ $tools = 1 ] || omit=(--omit=dev)
+  # The build needs the development packages, also with NODE_ENV=production: they include the libraries that it bundles.
   # The project's own scripts would build it before it is known whether that is needed.
-  npm ci --ignore-scripts --no-fund --no-audit --loglevel=error ${omit[@]+"${omit[@]}"}
-  if [ $tools = 1 ]; then rm -f .cache/npm-without-tools; else touch .cache/npm-without-tools; fi
+  npm ci --include=dev --ignore-scripts --no-fund --no-audit --loglevel=error
   cp package-lock.json .cache/package-lock.installed
 fi
 
