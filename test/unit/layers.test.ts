@@ -25,7 +25,7 @@ const layers: Record<string, readonly string[]> = {
   'src/client': ['src/model', 'src/base'],
   // The user's contexts and credentials, in the files of Docker's client.
   'src/client/config': ['src/client', 'src/sys', 'src/model', 'src/base'],
-  'src/compose': ['src/model', 'src/base'],
+  'src/compose': ['src/sys', 'src/model', 'src/base'],
   'src/cli': ['src/compose', 'src/client', 'src/client/config', 'src/model', 'src/base', 'src/sys'],
   // The modules that other programs import from the package.
   'src/library': ['src/client', 'src/client/config', 'src/model', 'src/base'],
@@ -146,7 +146,7 @@ const layers: Record<string, readonly string[]> = {
 
 /** Folders without I/O. They import no modules of Node.js, and only the packages in `externalInPure`. */
 const pure = ['src/base', 'src/model', 'manager/raft/core', 'agent/engine/runtime/bundle']
-const externalInPure: Record<string, readonly string[]> = { 'src/base': ['nanoid'], 'src/model': ['ipaddr.js'] }
+const externalInPure: Record<string, readonly string[]> = { 'src/base': ['nanoid', 'yaml'], 'src/model': ['ipaddr.js'] }
 
 /** Packages that only one folder may use. */
 const owners: Record<string, string> = { koffi: 'agent/engine/kernel', 'node-unix-socket': 'agent/engine/kernel' }
