@@ -55,6 +55,9 @@ export function readNpm(text: string, publishedOnly = false): FoundPackage[] {
 
 export function readPython(text: string): FoundPackage[] {
   const fields = fieldsOf(text.split(/\r?\n\r?\n/, 1)[0] ?? '')
-  const name = (fields.get('name') ?? '').toLowerCase().replace(/[-_.]+/g, '-')
+  const name = normalizePythonName(fields.get('name') ?? '')
   return [{ type: 'pypi', name, version: fields.get('version') ?? '' }]
 }
+
+/** The one spelling of a name on PyPI (PEP 503). */
+export const normalizePythonName = (name: string): string => name.toLowerCase().replace(/[-_.]+/g, '-')

@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto'
 import type { Severity } from '#model/engine-api/image-scan.js'
-import { isInRanges, type RangeEvent } from './affected.js'
+import { normalizePythonName } from '../build/package-records.js'
+import { outsideOfRanges, type RangeEvent } from './affected.js'
 import { ecosystemKey, orderOf } from './ecosystems.js'
 import { ratingOfVector, ratingOfWord, unrated, type Rating } from './severity.js'
 
@@ -78,7 +80,8 @@ export function parseRecord(record: unknown): ParsedRecord | undefined {
       ranges: known,
       versions: versionsOutside(known, texts(versions), key),
     }
-    return [{ ecosystem: key, name, advisory }]
+    // OSV asks for normalized names, but GitHub's advisories have names such as "Pillow".
+    return [{ ecosystem: key, name: key === 'PyPI' ? normalizePythonName(name) : name, advisory }]
   })
   // The rating of an advisory that sums up several CVEs is only that of the worst one.
   const cves = sources.filter(isCve)
@@ -126,17 +129,23 @@ function eventsOf(range: unknown): RangeEvent[][] {
   return found.length > 0 ? [found] : []
 }
 
-/** Longer lists of versions are written by programs, in order. */
-const handWrittenVersionsMax = 20
+/** The results of `versionsOutside` by the hash of its arguments. */
+const comparedLists = new Map<string, string[]>()
+const comparedListsMax = 100_000
 
 /**
- * Databases also write out the versions of each range, which would be most of the index. Comparing all of them takes
- * 7 s for a million, so a long list counts as such a copy if both its ends are in the ranges.
+ * Databases also write out the versions of each range, which would be most of the index. Comparing a million takes
+ * seconds, but the advisories that one release of a package fixes have the same list, which is compared only once.
  */
 function versionsOutside(ranges: RangeEvent[][], versions: string[], ecosystem: string): string[] {
-  const isInside = (version = ''): boolean => isInRanges(ranges, version, orderOf(ecosystem))
-  const isCopy = versions.length > handWrittenVersionsMax && isInside(versions[0]) && isInside(versions.at(-1))
-  return isCopy ? [] : versions.filter((version) => !isInside(version))
+  if (ranges.length === 0 || versions.length === 0) return versions
+  const key = createHash('sha256')
+    .update(JSON.stringify([ecosystem, ranges, versions]))
+    .digest('base64')
+  const outside = comparedLists.get(key) ?? outsideOfRanges(ranges, versions, orderOf(ecosystem))
+  if (comparedLists.size >= comparedListsMax) comparedLists.clear()
+  comparedLists.set(key, outside)
+  return outside
 }
 
 function firstLine(text: string): string {

@@ -21,8 +21,15 @@ export function affects(
   return versions.includes(version) ? {} : undefined
 }
 
-export const isInRanges = (ranges: readonly RangeEvent[][], version: string, compare: Compare): boolean =>
-  ranges.some((range) => isWithin(sortEvents(range, compare), version, compare))
+/** The versions that none of the ranges has. */
+export function outsideOfRanges(
+  ranges: readonly RangeEvent[][],
+  versions: readonly string[],
+  compare: Compare,
+): string[] {
+  const sorted = ranges.map((range) => sortEvents(range, compare))
+  return versions.filter((version) => !sorted.some((events) => isWithin(events, version, compare)))
+}
 
 const sortEvents = (range: readonly RangeEvent[], compare: Compare): RangeEvent[] =>
   range.toSorted(([, a], [, b]) => compareBounds(a, b, compare))

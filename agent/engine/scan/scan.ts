@@ -16,10 +16,10 @@ export function findVulnerabilities({ packages, distribution }: PackageList, ind
         const compare = orderOf(ecosystem)
         return index.advisories(ecosystem, name).flatMap((advisory): Match[] => {
           const match = affects(advisory, version, compare)
-          return match ? [{ advisory, ...match }] : []
+          return match ? [{ advisory, rating: ratingOf(advisory, index), ...match }] : []
         })
       })
-      return distinct(matches).map((match) => vulnerabilityOf(one, match, index))
+      return distinct(matches).map((match) => vulnerabilityOf(one, match))
     })
     .sort(bySeverity)
 }
@@ -32,6 +32,7 @@ export const bySeverity = (a: Vulnerability, b: Vulnerability): number =>
 
 interface Match {
   advisory: Advisory
+  rating: Rating
   fixedVersion?: string
 }
 
@@ -40,37 +41,33 @@ const order = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 const cvesOf = ({ id, aliases }: Advisory): string[] => [id, ...aliases].filter(isCve)
 
 /**
- * Several databases describe the same vulnerability, and a distribution's advisory may sum up several. Keeps one for
- * each CVE number, and one that sums up others only for numbers that have none of their own.
+ * Several databases describe the same vulnerability, and a distribution's advisory may sum up several. Keeps the most
+ * severe one for each CVE number, and one that sums up others only for numbers that have none of their own.
  */
 function distinct(matches: readonly Match[]): Match[] {
-  const kept: Match[] = []
-  const known = new Set<string>()
+  const kept = new Map<string, Match>()
   const byCves = matches.toSorted(
     (a, b) =>
-      cvesOf(a.advisory).length - cvesOf(b.advisory).length ||
-      Number(a.fixedVersion === undefined) - Number(b.fixedVersion === undefined),
+      cvesOf(a.advisory).length - cvesOf(b.advisory).length || rank(b.rating.severity) - rank(a.rating.severity),
   )
   for (const match of byCves) {
     const { id } = match.advisory
     const cves = cvesOf(match.advisory)
     const names = cves.length > 0 ? cves : [id]
-    if (names.every((name) => known.has(name))) continue
-    for (const name of names) known.add(name)
-    kept.push(match)
+    for (const name of names) {
+      const first = kept.get(name)
+      if (!first) kept.set(name, match)
+      else if (names.length === 1 && match.fixedVersion !== undefined) first.fixedVersion ??= match.fixedVersion
+    }
   }
-  return kept
+  return [...new Set(kept.values())]
 }
 
 function vulnerabilityOf(
   { type, name, version }: FoundPackage,
-  { advisory, fixedVersion }: Match,
-  index: Advisories,
+  { advisory, rating: { severity, score }, fixedVersion }: Match,
 ): Vulnerability {
   const cves = cvesOf(advisory)
-  const own: Rating = advisory
-  const names = [advisory.id, ...advisory.aliases].filter(isSharedName)
-  const { severity, score } = own.severity === 'unknown' ? worst(names.flatMap((name) => index.ratings(name))) : own
   const id = cves.length === 1 ? (cves[0] ?? advisory.id) : advisory.id
   return {
     ID: id,
@@ -85,6 +82,9 @@ function vulnerabilityOf(
   }
 }
 
-function worst(ratings: readonly Rating[]): Rating {
+/** The advisory's own rating, or else the worst one that other records give its names. */
+function ratingOf(advisory: Advisory, index: Advisories): Rating {
+  if (advisory.severity !== 'unknown') return advisory
+  const ratings = [advisory.id, ...advisory.aliases].filter(isSharedName).flatMap((name) => index.ratings(name))
   return ratings.toSorted((a, b) => rank(b.severity) - rank(a.severity))[0] ?? { severity: 'unknown' }
 }

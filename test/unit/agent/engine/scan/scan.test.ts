@@ -226,9 +226,30 @@ describe('vulnerabilities of packages', () => {
     const found = await scanWith([listed], [{ type: 'pypi', name: 'flask', version: '9.9' }])
     assert.deepEqual(found, { rated: ['PYSEC-2 unknown'] })
     const [entry] = affected('PyPI', 'flask', always, { fixed: '2.1' })
-    const versions = [...Array.from({ length: 50 }, (_, minor) => `1.${minor}`), '9.9']
+    const versions = Array.from({ length: 50 }, (_, minor) => (minor === 25 ? '9.9' : `1.${minor}`))
     const long = record('PYSEC-2', { affected: [{ ...entry, versions }] })
     assert.deepEqual(await scanWith([long], [{ type: 'pypi', name: 'flask', version: '9.9' }]), found)
+  })
+
+  it('of Python are found however an advisory spells the name', async () => {
+    const spelled = record('GHSA-d', { affected: affected('PyPI', 'PDFMiner.six', always) })
+    const found = await scanWith([spelled], [{ type: 'pypi', name: 'pdfminer-six', version: '1.0' }])
+    assert.deepEqual(found, { rated: ['GHSA-d unknown'] })
+  })
+
+  it('have the higher severity of two advisories, and the fixed version that one of them knows', async () => {
+    const rated = (id: string, severity: string, ...fixed: { fixed: string }[]) =>
+      record(id, {
+        aliases: ['CVE-2026-5'],
+        database_specific: { severity },
+        affected: affected('npm', 'left', always, ...fixed),
+      })
+    const path = write('all.zip', [rated('GHSA-e', 'LOW', { fixed: '2.0.0' }), rated('GHSA-f', 'CRITICAL')])
+    const found = await find(path, [{ type: 'npm', name: 'left', version: '1.0.0' }])
+    assert.deepEqual(
+      found.map(({ Severity, FixedVersion }) => [Severity, FixedVersion]),
+      [['critical', '2.0.0']],
+    )
   })
 
   it('are looked up in an index, which follows the files of the database', async () => {
