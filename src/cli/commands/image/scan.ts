@@ -1,4 +1,4 @@
-import { ErrorKind, internal, invalid, StatusError } from '#base/errors.js'
+import { ErrorKind, internal, invalid, StatusError, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import {
   packageFormats,
@@ -46,6 +46,7 @@ export const scan = verb({
   usage: 'IMAGE',
   minArgs: 1,
   flags: {
+    'allow-unchecked': flag.bool('With --fail-on, do not exit with 1 if a part of the image could not be checked'),
     'fail-on': flag.string('Exit with 2 if there is one of this severity or above (low, medium, high, critical)', {
       valueName: 'severity',
     }),
@@ -69,10 +70,12 @@ export const scan = verb({
     // Other programs read the list.
     const counts: Partial<Record<Severity, number>> = {}
     for (const { Severity: severity } of shown) counts[severity] = (counts[severity] ?? 0) + 1
-    context.stderr.write(`${summaryOf(found, countsText(counts, found.Unchecked))}\n`)
+    context.stderr.write(`${summaryOf(found, countsText(counts, gapsOf(found)))}\n`)
     if (limit === undefined) return 0
     const least = severities.indexOf(limit as Severity)
-    return shown.some(({ Severity: severity }) => severities.indexOf(severity) >= least) ? foundCode : 0
+    if (shown.some(({ Severity: severity }) => severities.indexOf(severity) >= least)) return foundCode
+    if (gapsOf(found).length === 0 || flags['allow-unchecked']) return 0
+    throw unavailable(`image ${ref} was not fully checked: use a database that covers it, or --allow-unchecked`)
   },
 })
 
@@ -119,14 +122,17 @@ async function scanned(context: Context, ref: string, wanted: string | undefined
   throw internal('the daemon ended the scan without a result')
 }
 
+/** What a scan could not check. A daemon of 0.1.0 only counts the packages. */
+function gapsOf({ Unchecked: unchecked, Uncovered: uncovered = 0 }: ImageScan): string[] {
+  return unchecked ?? (uncovered > 0 ? [`${uncovered} packages were not checked`] : [])
+}
+
 function summaryOf(scan: ImageScan, found: string): string {
-  const { Uncovered: uncovered = 0, Distribution: system, Scanner: scanner, Warnings: warnings = [] } = scan
+  const { Distribution: system, Scanner: scanner, Warnings: warnings = [] } = scan
   const where = system === '' ? '' : ` (${system})`
   const database = `${scanner === undefined ? '' : `${scanner} with its `}database of ${scan.Database.ModifiedAt.slice(0, 10)}`
-  // A daemon of 0.1.0 only counts them.
-  const unchecked = scan.Unchecked ?? (uncovered > 0 ? [`${uncovered} packages were not checked`] : [])
   return [
     `${scan.Packages} packages${where}, vulnerabilities: ${found}; ${database}`,
-    ...[...new Set([...warnings, ...unchecked])].map((text) => `WARNING: ${text}`),
+    ...[...new Set([...warnings, ...gapsOf(scan)])].map((text) => `WARNING: ${text}`),
   ].join('\n')
 }
