@@ -19,6 +19,7 @@ import { describe, listenOn, type ServedAddress } from './listen.js'
 import { grpcRequest, Review, type Reviewer } from './review.js'
 import type { Route } from './route.js'
 import { Router, type Match } from './router.js'
+import { cleanUri } from './unambiguous-request.js'
 import { bodyBeforeUpgrade } from './upgrade-body.js'
 import { requestClass, upgradeAfterHeaders } from './upgrade-request.js'
 import { apiVersionMax, splitVersion, writtenFor, type ApiVersion } from './versions.js'
@@ -242,15 +243,16 @@ export class ApiServer {
     ;(given.connection?.socket ?? response).once('close', gone)
     response.on('error', () => undefined)
 
-    const [path, search] = splitQuery(request.url ?? '/')
+    const { reviewer } = this.options
     const method = request.method ?? 'GET'
+    if (reviewer?.isActive) request.url = cleanUri(method, request.url ?? '/')
+    const [path, search] = splitQuery(request.url ?? '/')
     let exchange: Exchange | undefined
     let review: Review | undefined
     try {
       const asked = splitVersion(path, this.options.apiVersionMin)
       const match = this.router.find(method, asked.path)
       let transport = given
-      const { reviewer } = this.options
       if (reviewer?.isActive && match) ({ review, transport } = await Review.begin(reviewer, request, given))
       const make = (params: Record<string, string | undefined>) =>
         new Exchange(

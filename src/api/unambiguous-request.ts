@@ -11,7 +11,8 @@ export const notWithPlugins = 'which is not allowed while an authorization plugi
 
 const pathFaults: readonly [RegExp, string][] = [
   [/^(?!\/)/, 'does not start with a slash'],
-  [/.\/$/s, 'ends with a slash'],
+  // Docker has one such route, the list of networks.
+  [/.\/$(?<!^(\/v[\d.]+)?\/networks\/)/s, 'ends with a slash'],
   [/\/\//, 'has two slashes in a row'],
   [/\/\.\.?(\/|$)/, 'has a segment "." or ".."'],
   [/^\/v(0\d|\d+\.0\d)/, 'has a version with a leading zero'],
@@ -34,6 +35,14 @@ export function checkUri(uri: string): void {
     (uri.includes('#') ? 'has a fragment' : undefined) ??
     (hasNeedlessEscape(uri) ? 'has a percent-encoded letter, digit, dot, dash or underscore' : undefined)
   if (fault !== undefined) throw invalid(`the URI of the request ${fault}, ${notWithPlugins}`)
+}
+
+/**
+ * The URI for both plugin and daemon. SDKs read `/containers//web/json`, because the API lists names with a slash at the
+ * start. Docker redirects them to the path with single slashes, but dockerode cannot follow that on a socket.
+ */
+export function cleanUri(method: string, uri: string): string {
+  return method === 'GET' || method === 'HEAD' ? uri.replace(/^[^?]*/, (path) => path.replace(/\/+/g, '/')) : uri
 }
 
 const faultOf = (faults: readonly [RegExp, string][], text: string): string | undefined =>

@@ -197,6 +197,19 @@ describe('authorization plugins', () => {
         assert.match(await post(uri, [json], body), /^HTTP\/1.1 201 /, `${uri} ${body}`)
     })
 
+    it('the paths that Docker serves to SDKs are served', async () => {
+      const get = (uri: string): Promise<string> => {
+        const socket = connect(daemon.socketPath)
+        socket.write(`GET ${uri} HTTP/1.1\r\nHost: skep\r\nConnection: close\r\n\r\n`)
+        return text(socket)
+      }
+      const id = await startCat()
+      assert.match(await get(`/v1.41/containers//${id}/json?a=//`), /^HTTP\/1.1 200 /)
+      assert.equal(asked().at(-1), `AuthZPlugin.AuthZRes /v1.41/containers/${id}/json?a=//`)
+      assert.match(await get('/v1.41/networks/'), /^HTTP\/1.1 200 /)
+      assert.match(await get('/v1.41/volumes/'), refusedAsAmbiguous)
+    })
+
     it('what has one meaning is served', async () => {
       const labels = { a: '":{"a', A: '\\', b: '}' }
       const body = JSON.stringify({ image: 'busybox', Labels: labels, Volumes: { '/a': {}, '/A': {} } })
