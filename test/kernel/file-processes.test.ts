@@ -42,7 +42,7 @@ describe('the processes that work on files', function () {
     const path = join(folder, 'a/b')
     assert.equal(await files.find(path), undefined)
     await files.makeFolder(path)
-    assert.deepEqual(await files.find(path), { isFolder: true })
+    assert.deepEqual(await files.find(path), { isFolder: true, uid: 0 })
     writeFileSync(join(path, 'file'), 'text')
     symlinkSync('a/b', join(folder, 'link'))
     const below = await files.findBelow(folder, 'link/file')
@@ -120,7 +120,7 @@ describe('the processes that work on files', function () {
       disk[Symbol.dispose]()
     }
     await eventually('the process that waited is gone', () => stateOf(started[0]) === '')
-    assert.deepEqual(await files.find(dead), { isFolder: true })
+    assert.deepEqual(await files.find(dead), { isFolder: true, uid: 0 })
   })
 })
 

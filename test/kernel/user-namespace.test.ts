@@ -140,6 +140,22 @@ describe('containers with users of their own', function () {
         assert.deepEqual(ownersOf(join(place, 'made')), [700_000, 800_000])
       })
 
+    it('are started with a warning if it belongs to another user, as after 0.1.0', async () => {
+      const { context } = host.engine
+      const { log } = context
+      const warned: unknown[] = []
+      context.log = { ...log, warn: (_, fields) => warned.push([fields?.['volume'], fields?.['firstUid']]) }
+      try {
+        const Mounts = [volumeOf({ type: 'none', o: 'bind', device: source })]
+        await run('true', { HostConfig: { Mounts } })
+        chownSync(source, 700_999, 800_999)
+        await run('true', { HostConfig: { Mounts } })
+      } finally {
+        context.log = log
+      }
+      assert.deepEqual(warned, [[basename(source), 700_000]])
+    })
+
     it('own what the image puts into it', async () => {
       const Mounts = [volumeOf({ type: 'none', o: 'bind', device: source }, {}, '/etc')]
       assert.match(await run('echo >> /etc/passwd; ls -ln /etc/passwd', { HostConfig: { Mounts } }), / 0 +0 /)

@@ -17,7 +17,7 @@ const never = new AbortController().signal
  */
 export interface UserFiles extends TreeFiles {
   /** The file at a path of the host. Undefined if there is none. */
-  find(path: string): Promise<{ isFolder: boolean } | undefined>
+  find(path: string): Promise<{ isFolder: boolean; uid: number } | undefined>
   /**
    * Resolves a path below a folder of the host, with the folder as `/` for links. Returns the path without links, and
    * an identity that no other file ever has (`inode`). `part` is looked up below that. Throws `notFound`, and `invalid`
@@ -74,7 +74,7 @@ export const userFilesHere: UserFiles = {
   find: (path) => {
     const stat = statSync(path, { throwIfNoEntry: false })
     if (stat?.isDirectory()) touch(path)
-    return Promise.resolve(stat && { isFolder: stat.isDirectory() })
+    return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid })
   },
   findBelow: async (folder, path, part) => {
     using place = await Promise.resolve(placeBelow(folder, path, part))

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import { conflict, internal, invalid, kindOf } from '#base/errors.js'
+import { rootOwner } from '#model/id-mapping.js'
 import { readIfPresent } from '#sys/files.js'
 import { creatingFor } from '../../kernel/file-owner.js'
 import { listMounts, mount, MountFlag, unmountAll } from '../../kernel/mount.js'
@@ -24,7 +25,7 @@ import type { EngineContext } from '../context.js'
 import { giveEtcFiles, updateLinkedHosts, writeEtcFiles } from '../files/etc-files.js'
 import { reachNamedPaths } from '../files/named-paths.js'
 import { planNetwork } from '../net/network-plan.js'
-import { hasHostOwners, openUserNamespace } from '../user-namespaces.js'
+import { hasHostOwners, openUserNamespace, plannedUsers } from '../user-namespaces.js'
 import { signalNumber } from '../signals.js'
 import { containerSpec } from './container-spec.js'
 import { whileSourcesAnswer } from './silent-sources.js'
@@ -131,6 +132,7 @@ const mounts: SetUpStep = {
       const present = await context.files.find(source)
       if (!present)
         throw invalid(`invalid mount config for type "${mount.type}": bind source path does not exist: ${source}`)
+      warnOfForeignOwner(context, container, mount, present.uid)
       const { readWrite, propagation, recursive } = mount
       // crun refuses this for a file, which has nothing below it.
       const recursiveReadOnly =
@@ -152,6 +154,18 @@ const mounts: SetUpStep = {
       if (mount.image) context.rootfs.unmount(mount.image.layer)
     }
   },
+}
+
+/** 0.1.0 stored the ids that containers see in all volumes, so a container may no longer reach what it wrote then. */
+function warnOfForeignOwner(context: EngineContext, { record }: Container, mount: MountRecord, uid: number): void {
+  if (mount.type !== 'volume' || !mount.readWrite || !hasHostOwners(context, mount)) return
+  const users = plannedUsers(context, record)
+  if (!users || users.uids.some(({ outside, count }) => uid >= outside && uid < outside + count)) return
+  const { uid: firstUid, gid: firstGid } = rootOwner(users)
+  context.log.warn(
+    "a volume belongs to a user that its container does not have: add the container's first ids to the owners of the files, or use --userns host",
+    { container: record.name, volume: mount.name, uid, firstUid, firstGid },
+  )
 }
 
 /** The path with the owners of the container's users, for private volumes and for files that the daemon wrote. */
