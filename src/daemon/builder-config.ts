@@ -1,8 +1,8 @@
 import { invalid } from '#base/errors.js'
 import { parseBytes, parseDuration } from '#base/values.js'
 import type { BuildCache } from '#model/engine-api/image.js'
-import type { CacheGcSettings, CacheRule } from '#engine/build/cache-gc.js'
-import type { CacheLimits } from '#engine/build/cache-prune.js'
+import type { CacheGcSettings, CacheRule } from '#engine/build/cache/cache-gc.js'
+import type { CacheLimits } from '#engine/build/cache/cache-prune.js'
 
 type Settings = ReadonlyMap<string, unknown>
 

@@ -12,7 +12,7 @@ import {
 import { basename, join } from 'node:path'
 import { Readable } from 'node:stream'
 import { encodeHeader, endOfArchive, paddingFor, tarEntry } from '#base/tar/writer.js'
-import { mountDiscarding } from '#engine/build/discarded-changes.js'
+import { mountDiscarding } from '#engine/build/run/discarded-changes.js'
 import { createUserNamespace } from '#engine/containers/user-namespaces.js'
 import { mount, mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { getXattr } from '#engine/kernel/xattr.js'

@@ -122,8 +122,15 @@ const layers: Record<string, readonly string[]> = {
   ],
   'agent/engine/plugin': [...foundations, ...containerParts, 'agent/engine/plugin-protocol'],
   'agent/engine/plugin-protocol': [...foundations, 'agent/engine/kernel'],
-  'agent/engine/build': [...foundations, ...containerParts],
-  'agent/engine/scan': [...foundations, ...containerParts, 'agent/engine/build', 'agent/engine/file-threads'],
+  'agent/engine/build': [...foundations, ...containerParts, 'agent/engine/packages'],
+  'agent/engine/packages': [...foundations, 'agent/engine/kernel', 'agent/engine/snapshot'],
+  'agent/engine/scan': [
+    ...foundations,
+    ...containerParts,
+    'agent/engine/packages',
+    'agent/engine/build',
+    'agent/engine/file-threads',
+  ],
   // Threads and processes that do the slow file work of other parts, which get them handed in.
   'agent/engine/file-threads': [...foundations, 'agent/engine/build', 'agent/engine/image', 'agent/engine/snapshot'],
   'agent/engine/file-processes': [

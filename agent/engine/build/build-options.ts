@@ -4,11 +4,11 @@ import type { BuildMessage, BuildOptions } from '#model/engine-api/build.js'
 import type { Engine } from '../containers/engine.js'
 import type { ImageGate } from '../image/image-gate.js'
 import type { ImageStore } from '../image/image-store.js'
-import type { BuildCache } from './build-cache.js'
-import type { ImageDigests } from './copy-source.js'
-import type { BuildFiles } from './file-work.js'
+import type { BuildCache } from './cache/build-cache.js'
+import type { ImageDigests } from './copy/copy-source.js'
+import type { BuildFiles } from './copy/file-work.js'
 import type { Proxies } from '../image/registry/proxies.js'
-import type { BuildSessions } from './session.js'
+import type { BuildSessions } from './context/session.js'
 
 /** The options of one run. */
 export interface RunOptions extends BuildOptions {

@@ -2,7 +2,7 @@ import { invalid } from '#base/errors.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
 import { formatPlatform, parsePlatform } from '../image/descriptor.js'
 import type { Emit } from './build-options.js'
-import { OrderedOutput } from './ordered-output.js'
+import { OrderedOutput } from './output/ordered-output.js'
 
 const platformsMax = 32
 

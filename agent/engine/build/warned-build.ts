@@ -3,9 +3,9 @@ import { hostPlatform, parsePlatform } from '../image/descriptor.js'
 import type { ImageConfigFile } from '../image/manifest.js'
 import type { ImageStore } from '../image/image-store.js'
 import { NotCachedError, type Emit, type Pull, type RunOptions } from './build-options.js'
-import type { Dockerfile } from './dockerfile.js'
-import { DockerfileCheck, type CheckedBuild } from './lint/check-dockerfile.js'
-import { NamedContexts } from './named-contexts.js'
+import type { Dockerfile } from './dockerfile/dockerfile.js'
+import { DockerfileCheck, type CheckedBuild } from './dockerfile/lint/check-dockerfile.js'
+import { NamedContexts } from './context/named-contexts.js'
 
 /** A Dockerfile with the build that it is for. */
 export interface DockerfileUse {

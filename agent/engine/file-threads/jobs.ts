@@ -1,5 +1,5 @@
 import { removeTreeHere } from '#sys/remove-tree.js'
-import { filesHere, type BuildFiles, type Described } from '../build/file-work.js'
+import { filesHere, type BuildFiles, type Described } from '../build/copy/file-work.js'
 import type { AppliedLayer } from '../image/layer-apply.js'
 import type { LayerChanges, PackedLayer } from '../snapshot/layer-archive.js'
 import type { WrittenLayer } from '../snapshot/layer-tree.js'

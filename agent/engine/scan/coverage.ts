@@ -1,5 +1,5 @@
 import type { ImageScan, Vulnerability } from '#model/engine-api/image-scan.js'
-import type { PackageList } from '../build/package-list.js'
+import type { PackageList } from '../packages/package-list.js'
 import { ecosystemPackages } from './ecosystems.js'
 
 const systemTypes: readonly string[] = ['deb', 'apk', 'rpm']

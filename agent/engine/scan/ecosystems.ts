@@ -1,4 +1,4 @@
-import type { Distribution, FoundPackage } from '../build/package-list.js'
+import type { Distribution, FoundPackage } from '../packages/package-list.js'
 import { compareApk } from './versions/apk.js'
 import { compareDeb } from './versions/deb.js'
 import { compareMaven } from './versions/maven.js'

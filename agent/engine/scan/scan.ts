@@ -1,5 +1,5 @@
 import { severities, type Severity, type Vulnerability } from '#model/engine-api/image-scan.js'
-import type { FoundPackage, PackageList } from '../build/package-list.js'
+import type { FoundPackage, PackageList } from '../packages/package-list.js'
 import { affects } from './affected.js'
 import { isCve, isSharedName, type Advisory } from './advisory.js'
 import type { AdvisoryIndex } from './advisory-index.js'

@@ -15,7 +15,7 @@ import type { BuildMessage, ResultAdditions, StepEvent } from '#model/engine-api
 import type { AuthConfig } from '#model/engine-api/image.js'
 import type { Builder } from '#engine/build/builder.js'
 import type { BaseImages } from '#engine/build/dockerfile-build.js'
-import { requireAttestations, scannerOf } from '#engine/build/predicates.js'
+import { requireAttestations, scannerOf } from '#engine/build/attestations/predicates.js'
 import type { Emit, Pull } from '#engine/build/build-options.js'
 import { hostPlatform, runnablePlatforms } from '#engine/image/descriptor.js'
 import { loadImages } from '#engine/image/image-load.js'

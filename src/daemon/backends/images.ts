@@ -8,8 +8,8 @@ import { parseReference, referenceOf, type Reference } from '#engine/image/refer
 import { credentialsOf } from '#engine/image/registry/credentials.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 import type { ImageSignatures } from '#engine/image/trust/image-signatures.js'
-import { cycloneDxDocument } from '#engine/build/cyclonedx.js'
-import { spdxDocument } from '#engine/build/spdx.js'
+import { cycloneDxDocument } from '#engine/build/attestations/cyclonedx.js'
+import { spdxDocument } from '#engine/build/attestations/spdx.js'
 import type { ImageScans } from '#engine/scan/image-scans.js'
 import type { Filters } from '#api/filters.js'
 

@@ -1,11 +1,11 @@
 import type { DockerfileSource } from '#model/dockerfile-error.js'
-import type { Dockerfile, Stage } from '../dockerfile.js'
-import type { CheckedStage } from '../lint/check-dockerfile.js'
-import { described } from '../lint/instruction-rules.js'
-import type { StageNeed } from '../lint/stage-scope.js'
-import { rangeOf } from '../lint/text-rules.js'
-import { argWords, type BuildArgs } from '../build-args.js'
-import { findStage, sourcesOf } from '../stage-plan.js'
+import type { Dockerfile, Stage } from '../dockerfile/dockerfile.js'
+import type { CheckedStage } from '../dockerfile/lint/check-dockerfile.js'
+import { described } from '../dockerfile/lint/instruction-rules.js'
+import type { StageNeed } from '../dockerfile/lint/stage-scope.js'
+import { rangeOf } from '../dockerfile/lint/text-rules.js'
+import { argWords, type BuildArgs } from '../dockerfile/build-args.js'
+import { findStage, sourcesOf } from '../dockerfile/stage-plan.js'
 import { alignedRows, locationOf, type CallAnswer } from './answer.js'
 
 interface GlobalArg extends StageNeed {

@@ -1,7 +1,7 @@
 import type { DockerfileSource } from '#model/dockerfile-error.js'
-import type { Dockerfile } from '../dockerfile.js'
-import { described } from '../lint/instruction-rules.js'
-import { rangeOf } from '../lint/text-rules.js'
+import type { Dockerfile } from '../dockerfile/dockerfile.js'
+import { described } from '../dockerfile/lint/instruction-rules.js'
+import { rangeOf } from '../dockerfile/lint/text-rules.js'
 import { alignedRows, locationOf, type CallAnswer } from './answer.js'
 
 /** The stages of a Dockerfile (`frontend.targets`). */

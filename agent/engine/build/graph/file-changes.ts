@@ -15,10 +15,10 @@ import type { FileChange, FileCopy } from '#model/build-graph.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { HeldFolder } from '../../snapshot/held-folder.js'
 import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
-import type { BuildFiles } from '../file-work.js'
-import { literalPattern } from '../glob.js'
-import type { Owner } from '../owner.js'
-import { findSources } from '../sources.js'
+import type { BuildFiles } from '../copy/file-work.js'
+import { literalPattern } from '../copy/glob.js'
+import type { Owner } from '../copy/owner.js'
+import { findSources } from '../copy/sources.js'
 
 /** The surroundings of an action. */
 export interface ChangeSurroundings {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
-import { CacheGc, defaultRules } from '#engine/build/cache-gc.js'
-import { keptBytes, pruneParts, type CachePart, type CachePruneOptions } from '#engine/build/cache-prune.js'
+import { CacheGc, defaultRules } from '#engine/build/cache/cache-gc.js'
+import { keptBytes, pruneParts, type CachePart, type CachePruneOptions } from '#engine/build/cache/cache-prune.js'
 import { cacheGcSettings } from '#daemon/builder-config.js'
 import { ManualClock } from '#test/support/manual-clock.js'
 

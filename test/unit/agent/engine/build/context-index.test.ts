@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { ContextIndex } from '#engine/build/context-index.js'
+import { ContextIndex } from '#engine/build/context/context-index.js'
 
 describe('the files in a build context', () => {
   it('are filtered and digested without blocking the event loop', async () => {

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
 import { pack, type Header } from 'tar-stream'
-import { BuildContext } from '#engine/build/build-context.js'
-import { filesHere, removeBelow } from '#engine/build/file-work.js'
-import { ContextSource } from '#engine/build/copy-source.js'
+import { BuildContext } from '#engine/build/context/build-context.js'
+import { filesHere, removeBelow } from '#engine/build/copy/file-work.js'
+import { ContextSource } from '#engine/build/copy/copy-source.js'
 
 type Entry = Partial<Header> & { name: string; content?: string }
 

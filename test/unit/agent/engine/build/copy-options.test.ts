@@ -11,10 +11,10 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseChmod } from '#engine/build/chmod.js'
-import { filesHere, type CopyJob } from '#engine/build/file-work.js'
-import { ownerIn } from '#engine/build/owner.js'
-import { devicesFor, parseRunDevice } from '#engine/build/run-devices.js'
+import { parseChmod } from '#engine/build/copy/chmod.js'
+import { filesHere, type CopyJob } from '#engine/build/copy/file-work.js'
+import { ownerIn } from '#engine/build/copy/owner.js'
+import { devicesFor, parseRunDevice } from '#engine/build/run/run-devices.js'
 
 describe('COPY --chmod', () => {
   const mode = (text: string, from: number, isFolder = false): string => parseChmod(text)(from, isFolder).toString(8)

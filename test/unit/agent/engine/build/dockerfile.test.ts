@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
-import { parseDockerfile, parseTrigger } from '#engine/build/dockerfile.js'
-import { findStage, neededStages } from '#engine/build/stage-plan.js'
+import { parseDockerfile, parseTrigger } from '#engine/build/dockerfile/dockerfile.js'
+import { findStage, neededStages } from '#engine/build/dockerfile/stage-plan.js'
 
 describe('a Dockerfile', () => {
   it('is read into stages, with lines joined and comments left out', () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
-import { membersOf } from '#engine/build/json-members.js'
+import { membersOf } from '#engine/build/attestations/json-members.js'
 
 describe('the members of a JSON object', () => {
   it('are found as JSON.parse finds them', async () => {

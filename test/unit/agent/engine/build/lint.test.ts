@@ -2,9 +2,9 @@ import { strict as assert } from 'node:assert'
 import { shortWarning } from '#model/build-warning.js'
 import { answerCall } from '#engine/build/calls/answer-call.js'
 import { answerParts } from '#engine/build/calls/answer.js'
-import { parseDockerfile } from '#engine/build/dockerfile.js'
-import { DockerfileCheck, type CheckedBuild } from '#engine/build/lint/check-dockerfile.js'
-import { NamedContexts } from '#engine/build/named-contexts.js'
+import { parseDockerfile } from '#engine/build/dockerfile/dockerfile.js'
+import { DockerfileCheck, type CheckedBuild } from '#engine/build/dockerfile/lint/check-dockerfile.js'
+import { NamedContexts } from '#engine/build/context/named-contexts.js'
 import type { ImageConfigFile } from '#engine/image/manifest.js'
 
 const platform = { os: 'linux', architecture: 'amd64' }

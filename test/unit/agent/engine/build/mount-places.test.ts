@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync, lstatSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { makeFoldersAbove, missingPlaces, removeEmptyPlaces } from '#engine/build/mount-places.js'
+import { makeFoldersAbove, missingPlaces, removeEmptyPlaces } from '#engine/build/run/mount-places.js'
 
 describe('the mount points of a RUN', () => {
   let folder: string

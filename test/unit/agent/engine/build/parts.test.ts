@@ -1,10 +1,10 @@
 import type { BuildMessage } from '#model/engine-api/build.js'
 import { strict as assert } from 'node:assert'
-import { matchingPaths } from '#engine/build/glob.js'
+import { matchingPaths } from '#engine/build/copy/glob.js'
 import { gitAddress } from '#sys/git-source.js'
-import { isHeredocMark, logicalLines } from '#engine/build/logical-lines.js'
-import { mountSource, parseRunMount } from '#engine/build/mount-options.js'
-import { OrderedOutput } from '#engine/build/ordered-output.js'
+import { isHeredocMark, logicalLines } from '#engine/build/dockerfile/logical-lines.js'
+import { mountSource, parseRunMount } from '#engine/build/dockerfile/mount-options.js'
+import { OrderedOutput } from '#engine/build/output/ordered-output.js'
 
 describe('lines of a Dockerfile', () => {
   const lines = (text: string, escape = '\\') =>

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { BuildMessage } from '#model/engine-api/build.js'
 import { buildPlatforms, runForPlatforms } from '#engine/build/platform-builds.js'
-import { SharedSteps, type StepClaim } from '#engine/build/shared-steps.js'
+import { SharedSteps, type StepClaim } from '#engine/build/stages/shared-steps.js'
 import type { ImageRecord } from '#engine/image/image-record.js'
 
 describe('a build for several platforms', () => {

@@ -4,9 +4,9 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { ImageFiles } from '#engine/build/image-files.js'
-import { platformFolder, PlatformFiles } from '#engine/build/platform-files.js'
-import { StatementFiles } from '#engine/build/statement-files.js'
+import { ImageFiles } from '#engine/build/output/image-files.js'
+import { platformFolder, PlatformFiles } from '#engine/build/output/platform-files.js'
+import { StatementFiles } from '#engine/build/attestations/statement-files.js'
 
 describe('the files of several platforms', () => {
   let folder: string

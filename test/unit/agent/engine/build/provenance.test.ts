@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
-import { requireAttestations } from '#engine/build/predicates.js'
-import { provenance, type BuildOrigin } from '#engine/build/provenance.js'
+import { requireAttestations } from '#engine/build/attestations/predicates.js'
+import { provenance, type BuildOrigin } from '#engine/build/attestations/provenance.js'
 
 describe('the provenance of a build', () => {
   const origin: BuildOrigin = {

@@ -4,10 +4,10 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { fetchToFile } from '#engine/build/fetch-url.js'
-import { gitEnvironment } from '#engine/build/git-access.js'
+import { fetchToFile } from '#engine/build/context/fetch-url.js'
+import { gitEnvironment } from '#engine/build/context/git-access.js'
 import { checkOut, gitAddress, resolveCommit, type GitAddress } from '#sys/git-source.js'
-import { remoteContext } from '#engine/build/remote-context.js'
+import { remoteContext } from '#engine/build/context/remote-context.js'
 import { Proxies } from '#engine/image/registry/proxies.js'
 
 describe('downloads of builds', () => {

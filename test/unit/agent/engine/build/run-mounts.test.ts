@@ -2,10 +2,10 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { BuildCache } from '#engine/build/build-cache.js'
-import type { CopySource } from '#engine/build/copy-source.js'
-import { parseRunMount } from '#engine/build/mount-options.js'
-import { RunMounts } from '#engine/build/run-mounts.js'
+import type { BuildCache } from '#engine/build/cache/build-cache.js'
+import type { CopySource } from '#engine/build/copy/copy-source.js'
+import { parseRunMount } from '#engine/build/dockerfile/mount-options.js'
+import { RunMounts } from '#engine/build/run/run-mounts.js'
 
 describe('the cache mounts of a RUN', () => {
   let folder: string

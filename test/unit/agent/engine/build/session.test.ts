@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { EventEmitter } from 'node:events'
 import type { ClientHttp2Session } from 'node:http2'
-import { BuildSession } from '#engine/build/session.js'
+import { BuildSession } from '#engine/build/context/session.js'
 
 describe('the session of a build', () => {
   /** A client that answers every call with this status. */

@@ -2,9 +2,9 @@ import { strict as assert } from 'node:assert'
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { FolderSource } from '#engine/build/copy-source.js'
-import { filesHere } from '#engine/build/file-work.js'
-import { copySources, findSources } from '#engine/build/sources.js'
+import { FolderSource } from '#engine/build/copy/copy-source.js'
+import { filesHere } from '#engine/build/copy/file-work.js'
+import { copySources, findSources } from '#engine/build/copy/sources.js'
 import { HeldFolder } from '#engine/snapshot/held-folder.js'
 
 describe('the files of a commit', () => {

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { BuildArgs } from '#engine/build/build-args.js'
+import { BuildArgs } from '#engine/build/dockerfile/build-args.js'
 import { applyChanges } from '#engine/image/config-changes.js'
 import { expand, parsePairs, splitWords } from '#engine/image/words.js'
 import { jsonList } from '#engine/image/json-list.js'

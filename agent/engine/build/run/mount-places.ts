@@ -1,0 +1,58 @@
+import { chmodSync, existsSync, lstatSync, mkdirSync, rmdirSync, unlinkSync } from 'node:fs'
+import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
+import { folderBelow, HeldFolder } from '../../snapshot/held-folder.js'
+import { byteString, osPath } from '../../snapshot/paths.js'
+
+/**
+ * The mount points that the runtime will create, innermost first. They are not changes of the command. `root` is the
+ * file system before the command runs. The paths are absolute within it and without links.
+ */
+export function missingPlaces(root: string, targets: readonly string[]): string[] {
+  const missing = new Set<string>()
+  for (const target of targets) {
+    const parts = target.split('/').filter((part) => part !== '')
+    for (let depth = 1; depth <= parts.length; depth++) {
+      const path = resolveInRoot(root, parts.slice(0, depth).join('/'))
+      if (!existsSync(path)) missing.add(path.slice(root.length))
+    }
+  }
+  return [...missing].sort((a, b) => b.length - a.length)
+}
+
+/** Creates the missing folders that contain mount points: the runtime would set their sticky bit. */
+export function makeFoldersAbove(root: string, places: readonly string[]): void {
+  const above = places.filter((place) => places.some((other) => other.startsWith(`${place}/`)))
+  for (const place of above.sort((a, b) => a.length - b.length)) {
+    mkdirSync(`${root}${place}`)
+    chmodSync(`${root}${place}`, 0o755)
+  }
+}
+
+/**
+ * Removes the empty mount points from a writable layer. Links are not followed, because the command may have created
+ * one that leads to a folder of the host.
+ */
+export function removeEmptyPlaces(upper: string, places: readonly string[]): void {
+  using root = HeldFolder.open(upper)
+  for (const place of places) {
+    const path = byteString(place)
+    const slash = path.lastIndexOf('/')
+    using above = folderBelow(root, path.slice(1, Math.max(1, slash)))
+    if (above) removeIfEmpty(osPath(above.child(path.slice(slash + 1))))
+  }
+}
+
+/**
+ * Whether it is an empty folder or an empty file, as the runtime creates for mounts. Anything that the command wrote
+ * stays.
+ */
+function removeIfEmpty(path: string | Buffer): void {
+  const stat = lstatSync(path, { throwIfNoEntry: false })
+  if (stat?.isFile() && stat.size === 0) unlinkSync(path)
+  if (!stat?.isDirectory()) return
+  try {
+    rmdirSync(path)
+  } catch {
+    // The command wrote something into it.
+  }
+}
