@@ -58,6 +58,24 @@ describe('an ordinary host', function () {
     assert.equal(await guest.skep('run', '--rm', ...unconfined, ...profile), 'unconfined')
   })
 
+  it('lets the processes of a container with no-new-privileges signal and inspect each other', async () => {
+    // skepd runs crun from another path, where AppArmor gives it no profile. A wrapper runs it from the package's.
+    await guest.output(`printf '#!/bin/sh\\nexec /usr/bin/crun "$@"\\n' > /opt/wrapper && chmod +x /opt/wrapper
+      mkdir -p /etc/skep && echo '{"runtimes": {"wrapped": {"path": "/opt/wrapper"}}}' > /etc/skep/daemon.json
+      systemctl restart skepd`)
+    const script = `sleep 1000 & readlink /proc/$!/cwd; kill $! && { wait $! 2>/dev/null; echo $?; }
+      mount -t tmpfs none /tmp 2>/dev/null || echo confined`
+    const options = ['--runtime=wrapped', '--security-opt=no-new-privileges', '--cap-add=SYS_ADMIN', 'busybox']
+    const label = await guest.skep('run', '--rm', ...options, 'cat', '/proc/self/attr/current')
+    assert.equal(label, 'crun//&skep-default (mixed)')
+    assert.equal(await guest.skep('run', '--rm', ...options, 'sh', '-c', script), '/\n143\nconfined')
+    await guest.skep('run', '-d', '--name=signalled', ...options, 'sh', '-c', serve)
+    assert.equal(await guest.skep('exec', 'signalled', 'sh', '-c', script), '/\n143\nconfined')
+    await guest.skep('exec', 'signalled', 'kill', '1')
+    assert.equal(await guest.skep('wait', 'signalled'), '3')
+    await guest.restore('installed')
+  })
+
   it('keeps containers and their ports while skepd restarts and is upgraded, without a warning', async () => {
     await guest.skep('run', '-d', '--name=web', '--restart=unless-stopped', '-p=8080:80', 'busybox', 'sh', '-c', serve)
     const deaf = ['busybox', 'sh', '-c', 'trap "" TERM; while :; do sleep 5; done']

@@ -1,6 +1,13 @@
 /** The AppArmor profile of containers that ask for no other. */
 export const defaultProfile = 'skep-default'
 
+/**
+ * The label of a container's process: the default profile, alone or stacked with another one. With no-new-privileges,
+ * crun 1.14 and later stacks it on its own profile (`set_apparmor_profile` in crun's utils.c), and AppArmor 4 has one
+ * for /usr/bin/crun. The label is then `crun//&skep-default`.
+ */
+const containerLabel = `{,*//&}${defaultProfile}{,//&*}`
+
 export interface ProfileOptions {
   /** The profile that skepd itself runs under, or `unconfined`. */
   daemonProfile: string
@@ -31,8 +38,8 @@ ${lines('abstractions/base', '  include <abstractions/base>')}
   signal (receive) peer=crun,
   signal (receive) peer=runc,
   signal (receive) peer="${daemonProfile}",
-  signal (send, receive) peer="${defaultProfile}",
-  ptrace (trace, tracedby, read, readby) peer="${defaultProfile}",
+  signal (send, receive) peer="${containerLabel}",
+  ptrace (trace, tracedby, read, readby) peer="${containerLabel}",
 
   # In /proc, only processes, sysvipc, and shared memory and semaphores of sys/kernel can be written.
   deny /proc/* w,
@@ -43,7 +50,7 @@ ${lines('abstractions/base', '  include <abstractions/base>')}
   deny /proc/sys/kernel/s[^he]** w,
   deny /proc/{kcore,sysrq-trigger} rwklx,
 
-  # In /sys, only control groups.
+  # In /sys, only cgroups.
   deny /sys/[^f]*/** wklx,
   deny /sys/f[^s]*/** wklx,
   deny /sys/fs/[^c]*/** wklx,
