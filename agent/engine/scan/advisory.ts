@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { Severity } from '#model/engine-api/image-scan.js'
-import { normalizePythonName } from '../build/package-records.js'
+import { normalizePythonName } from '../packages/package-records.js'
 import { outsideOfRanges, type RangeEvent } from './affected.js'
 import { ecosystemKey, orderOf } from './ecosystems.js'
 import { ratingOfVector, ratingOfWord, unrated, type Rating } from './severity.js'
