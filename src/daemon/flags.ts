@@ -128,7 +128,7 @@ export const daemonFlags = {
     valueName: 'path',
   }),
   'vulnerability-limit': flag.string(
-    'Refuse containers of images with vulnerabilities this severe: low, medium, high or critical',
+    'Refuse containers, builds and plugins with vulnerabilities this severe: low, medium, high or critical',
     { valueName: 'severity' },
   ),
   'wireguard-path': flag.string(

@@ -5,6 +5,7 @@ import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { messageOf } from '#base/errors.js'
 import { buildkit } from '#buildkit/gen/buildkit.js'
+import type { DoctorReport } from '#model/doctor-report.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -343,5 +344,25 @@ describe('the policies for images, on every way to use one', function () {
     await assert.rejects(start('earlier-signed'), /cannot start container earlier-signed: .* pull it again/)
     await runTask('after-change', { Image: pinned(signed) })
     await start('earlier-signed')
+  })
+
+  it('say why a plugin or a container is down, and start the plugin once it is signed', async () => {
+    const plugin = `${registryHost}/signed/plugin:late`
+    await host.docker('plugin', 'create', plugin, join(host.folder, 'sound'))
+    await call('POST', `/plugins/${plugin}/push`)
+    await sign('next', plugin)
+    await call('POST', `/plugins/${plugin}/enable?timeout=0`)
+    await restartWithPolicies('team')
+    const createVolume = () => call('POST', '/volumes/create', { Name: 'late', Driver: plugin })
+    await assert.rejects(createVolume(), /is not by a key of the signature policy\): sign it in its registry/)
+    const problems = async (): Promise<string> => {
+      const { Hosts } = JSON.parse((await host.api('GET', '/skep/v1/doctor')).body) as DoctorReport
+      return Hosts.flatMap(({ Findings }) => Findings.map(({ Message }) => Message)).join('\n')
+    }
+    assert.match(await problems(), /plugin:late is down: its signature cannot be verified/)
+    assert.match(await problems(), /booting-vulnerable is down: image \S+ was refused: it has vulnerabilities/)
+    await sign('team', plugin)
+    await eventually('the plugin runs', createVolume, { timeoutMs: 90_000 })
+    assert.doesNotMatch(await problems(), /plugin:late/)
   })
 })

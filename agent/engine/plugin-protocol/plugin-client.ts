@@ -32,6 +32,8 @@ export class PluginClient {
     private readonly clock: Clock,
     /** Called when nothing listens at its address any more. */
     private readonly onLost: () => void = () => undefined,
+    /** Why the plugin does not run, if that is known. */
+    private readonly startFailure: () => string | undefined = () => undefined,
   ) {}
 
   /** Throws `unavailable` if it does not answer in time, and `internal` with its message if it refuses. */
@@ -44,7 +46,8 @@ export class PluginClient {
         if (!isUnreachable(thrown)) throw this.explained(method, thrown)
         if (tries >= connectTries) {
           this.onLost()
-          throw unavailable(`plugin ${this.name} does not answer: ${messageOf(thrown)}; is it running?`, thrown)
+          const reason = this.startFailure() ?? `${messageOf(thrown)}; is it running?`
+          throw unavailable(`plugin ${this.name} does not answer: ${reason}`, thrown)
         }
         await delay(this.clock, connectRetryMs * 2 ** (tries - 1))
       }

@@ -40,6 +40,8 @@ export interface ManagedPlugin {
   readonly timeoutSeconds: number
   /** Finds a path of the plugin on the host. */
   onHost(path: string): { root: string; path: string }
+  /** Why its latest start failed. Undefined while it runs. */
+  readonly startFailure?: () => string | undefined
 }
 
 /** The plugins that this daemon runs itself, without disabled ones. */
@@ -172,7 +174,8 @@ export class Plugins {
     const known = this.own.get(managed)
     if (known) return known
     const address = { kind: 'unix', path: managed.socketPath, foreign: true } as const
-    const made = { client: new PluginClient(managed.name, address, this.clock), managed }
+    const client = new PluginClient(managed.name, address, this.clock, undefined, managed.startFailure)
+    const made = { client, managed }
     this.own.set(managed, made)
     return made
   }

@@ -55,7 +55,7 @@ export async function admitPlugin(deps: PluginAdmissionDeps, record: PluginRecor
       verifyPlugin(trust, { client, attemptsMax, signal: until }, name, [content.manifest.digest]),
     )
   } catch (cause) {
-    const remedy = `disable it and install a signed version with "skep plugin upgrade ${record.name}"`
+    const remedy = `sign it in its registry, give it a scope in the policy, or run "skep plugin disable --force" and "skep plugin upgrade" for a signed version`
     throw refusal(`its signature cannot be verified (${messageOf(cause)}): ${remedy}`, cause)
   }
   await admit().catch(withName)

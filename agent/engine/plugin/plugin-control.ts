@@ -1,5 +1,5 @@
 import type { Timer } from '#base/clock.js'
-import { ErrorKind, StatusError, unavailable } from '#base/errors.js'
+import { ErrorKind, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { Sequencer } from '#base/sequencer.js'
 import { usedCapabilities, type ManagedPlugin, type PluginInterface } from '../plugin-protocol/plugins.js'
 import { restartDelay } from '../runtime/restart-delay.js'
@@ -25,6 +25,8 @@ export interface PluginRuns {
 
 /** One installed plugin: its record, and its processes while it is enabled. Runs one operation at a time. */
 export class PluginControl {
+  /** Why an enabled plugin could not be started, while that is retried. */
+  startFailure: string | undefined
   private readonly serial = new Sequencer()
   private running: Run | undefined
   private driver: ManagedPlugin | undefined
@@ -148,6 +150,7 @@ export class PluginControl {
     const { running } = this
     this.running = undefined
     this.driver = undefined
+    this.startFailure = undefined
     this.restartTimer?.cancel()
     if (running) await running.stop()
     else await endLeftover(this.deps, this.record.id)
@@ -161,11 +164,13 @@ export class PluginControl {
       socketPath: socketPath(deps.paths, record),
       timeoutSeconds,
       onHost: (path) => onHost(deps, record, path),
+      startFailure: () => this.startFailure,
     }
   }
 
   private watch(run: Run): void {
     this.running = run
+    this.startFailure = undefined
     const onEnd = (): void => {
       if (this.running === run) this.restartLater(this.deps.clock.monotonicMs() - run.startedMs)
     }
@@ -195,6 +200,7 @@ export class PluginControl {
       this.watch(await this.runs.start(this.deps, this.record))
     } catch (err) {
       this.running = undefined
+      this.startFailure = messageOf(err)
       this.deps.log.error('cannot start a plugin', { plugin: this.record.name, err })
       this.restartLater(0)
     }

@@ -149,6 +149,13 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     return this.deps.store.all().map(shownPlugin)
   }
 
+  /** The enabled plugins that cannot be started. */
+  startFailures(): { name: string; reason: string }[] {
+    return [...this.controls.values()].flatMap(({ record, startFailure: reason }) =>
+      reason === undefined ? [] : [{ name: record.name, reason }],
+    )
+  }
+
   inspect(ref: string): Plugin {
     return shownPlugin(this.deps.store.find(ref))
   }

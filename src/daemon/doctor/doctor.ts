@@ -11,13 +11,13 @@ import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
-import { certificateFinding, firewallFindings } from './host-findings.js'
+import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
 import { serviceFindings } from './service-findings.js'
 
 interface DoctorGiven {
   config: DaemonConfig
-  parts: Pick<HostParts, 'networks'>
+  parts: Pick<HostParts, 'networks' | 'engine' | 'managedPlugins'>
   tools: HostTools
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
   clock: Clock
@@ -99,7 +99,17 @@ export class Doctor {
     const report = await hostReport(config, clock, tools)
     const { firewall, kernel } = parts.networks
     const { names, droppingChains } = firewall.others
-    const findings = [...report.Findings, ...firewallFindings(names, droppingChains, containerMark)]
+    const unstarted = parts.engine
+      .all()
+      .flatMap(({ name, status, record: { state } }) =>
+        status === 'restarting' && state.error !== '' ? [{ name, reason: state.error }] : [],
+      )
+    const findings = [
+      ...report.Findings,
+      ...firewallFindings(names, droppingChains, containerMark),
+      ...startFindings('plugin', parts.managedPlugins.startFailures()),
+      ...startFindings('container', unstarted),
+    ]
     const { membership } = swarm
     if (swarm.locked) findings.push(problem('this manager is locked after its restart', 'skep swarm unlock'))
     else if (swarm.error !== '') findings.push(problem(`this node cannot take part in its swarm: ${swarm.error}`))

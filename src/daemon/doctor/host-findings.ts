@@ -7,6 +7,8 @@ import { shortageOf } from '#node/space-watch.js'
 
 const ok = (Check: string, Message: string): Finding => ({ Check, Level: 'ok', Message })
 const dayMs = 24 * 3600_000
+/** Keeps a host's report within the size that managers accept. */
+const startFailuresMax = 10
 /** Shares of a disk that are free. */
 const lowShare = 0.1
 const emptyShare = 0.02
@@ -107,6 +109,19 @@ export function certificateFinding(
   if (!renewed && until - nowMs < expiresSoonMs)
     return { Check, Level: 'warning', Message: `${name} expires on ${day(until)}`, Remedy: remedy }
   return ok(Check, `${name} is valid until ${day(until)}`)
+}
+
+/** Containers or plugins that should run, and whose start is retried. */
+export function startFindings(
+  kind: 'container' | 'plugin',
+  failures: readonly { name: string; reason: string }[],
+): Finding[] {
+  const messages = failures
+    .slice(0, startFailuresMax)
+    .map(({ name, reason }) => `${name} is down: ${reason.replace(`cannot start ${kind} ${name}: `, '')}`)
+  if (failures.length > messages.length) messages.push(`${failures.length - messages.length} more are down`)
+  const Remedy = 'remove the cause: it then starts by itself'
+  return messages.map((Message) => ({ Check: `${kind}s`, Level: 'problem', Message, Remedy }))
 }
 
 /** `dropping` are chains that drop packets of containers, `passed` the firewalls that have a rule for them. */

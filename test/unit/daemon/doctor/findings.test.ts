@@ -10,9 +10,19 @@ import {
   firewallFindings,
   missingPart,
   mtuFinding,
+  startFindings,
 } from '#daemon/doctor/host-findings.js'
 
 describe('the findings of skep doctor', () => {
+  it('name the first containers that cannot start, and count the others', () => {
+    const failures = Array.from({ length: 12 }, (_, n) => ({
+      name: `db${n}`,
+      reason: `cannot start container db${n}: refused`,
+    }))
+    const messages = startFindings('container', failures).map(({ Message }) => Message)
+    assert.deepEqual([messages[0], ...messages.slice(10)], ['db0 is down: refused', '2 more are down'])
+  })
+
   it('name a missing part with its remedy', () => {
     assert.deepEqual(missingPart('conmon: it is not installed; install the package conmon'), {
       Check: 'conmon',

@@ -105,6 +105,17 @@ describe('the control of a plugin', () => {
     assert.deepEqual(waits(), [100, 200, 400, 800, 1_600, 3_200, 6_400, 12_800, 25_600, 51_200, 60_000, 60_000, 60_000])
   })
 
+  it('keeps the reason of a failed start until the plugin runs or is disabled', async () => {
+    await make().recover()
+    assert.equal(control.withInterface('VolumeDriver')?.startFailure?.(), 'no such program')
+    await control.disable()
+    assert.equal(control.startFailure, undefined)
+    await make().recover()
+    start = () => Promise.resolve(new FakeRun(0))
+    await clock.advance(100)
+    assert.equal(control.startFailure, undefined)
+  })
+
   it('restarts a plugin after the shortest delay if it ran for a while, and later if it did not', async () => {
     const runs: FakeRun[] = []
     start = async () => {
