@@ -37,8 +37,20 @@ export const knownDifferences: readonly KnownDifference[] = [
       /Network \S+ Created/.test(docker.output) && lines.every((line) => /^only skep: .* has the alias /.test(line)),
   },
   {
-    // docker compose fails to replace a network if a container of one of its services is not in it yet.
-    name: 'a network is replaced although a container is not in it',
-    explains: ({ docker }) => docker.code === 1 && docker.output.includes('is not connected to network'),
+    // docker compose takes the volumes of whichever replica it has created first. skep takes those of the first by name.
+    name: 'volumes_from names a service with several containers',
+    explains: ({ step, skep }, lines) =>
+      Object.values(step.file.services).some(({ volumes_from: [other] = [] }) =>
+        skep.state.some((line) => new RegExp(`^container p-${other}-[2-9] `).test(line)),
+      ) && lines.every((line) => /: (container .* mounts|volume) anonymous/.test(line)),
+  },
+  {
+    // docker compose fails to replace a network if a container of one of its services is not in it yet, and to rename
+    // one that other containers use. skep connects those that were in it, and leaves the old network to the others.
+    name: 'a changed network does not stop the command',
+    explains: ({ docker, skep }) =>
+      docker.code === 1 &&
+      (docker.output.includes('is not connected to network') ||
+        (docker.output.includes('has active endpoints') && skep.output.includes('Resource is still in use'))),
   },
 ]

@@ -4,7 +4,7 @@ import { checkSeed, dockerCompose, startCheckLab } from '../compose-check/check.
 import type { Lab } from '../lab/lab.js'
 
 /** `npm run compose-check` plays many seeds. */
-const seeds = [2, 3, 4]
+const seeds = [5, 11, 13]
 
 describe('skep compose beside docker compose', function () {
   this.timeout(180_000)
