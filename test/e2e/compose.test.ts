@@ -206,7 +206,7 @@ configs: {app: {content: "a config, "}}
     })
 
     it('leaves nothing behind but the anonymous volume that a container inherited', async () => {
-      await done('down', '-v', '--rmi', 'local', '--remove-orphans')
+      await done('--profile', 'jobs', 'down', '-v', '--rmi', 'local', '--remove-orphans')
       assert.equal(await host.docker('ps', '-aq'), '')
       assert.match(await host.docker('volume', 'ls', '-q'), /^[0-9a-f]{64}$/)
       assert.equal(await host.docker('network', 'ls', '-q', '--filter', 'type=custom'), '')
