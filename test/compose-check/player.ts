@@ -145,7 +145,7 @@ export class Player {
         ...Object.entries(container.NetworkSettings?.Networks ?? {}).flatMap(([network, { Aliases: aliases }]) => [
           `${who} is in ${network}`,
           ...[...new Set(aliases ?? [])]
-            .filter((alias) => !id?.startsWith(alias))
+            .filter((alias) => alias !== id?.slice(0, 12))
             .map((alias) => `${who} has the alias ${withoutIds(alias)} in ${network}`),
         ]),
       ]
