@@ -9,8 +9,11 @@ export interface KnownDifference {
 
 /** Whether skep removed or emptied a volume that docker compose kept. No known difference excuses that. */
 export function losesData({ before, docker, skep }: Outcomes): boolean {
-  const volumes = before.filter((line) => line.startsWith('volume ') && docker.state.includes(line))
-  return subtract(volumes, skep.state).length > 0
+  // A volume's name and its mark. The other files may grow.
+  const marks = (state: readonly string[]): string[] =>
+    state.flatMap((line) => /^volume .*"mark":"[^"]*"/.exec(line)?.[0] ?? [])
+  const kept = marks(before).filter((mark) => marks(docker.state).includes(mark))
+  return subtract(kept, marks(skep.state)).length > 0
 }
 
 export const knownDifferences: readonly KnownDifference[] = [
@@ -43,6 +46,15 @@ export const knownDifferences: readonly KnownDifference[] = [
       Object.values(step.file.services).some(({ volumes_from: [other] = [] }) =>
         skep.state.some((line) => new RegExp(`^container p-${other}-[2-9] `).test(line)),
       ) && lines.every((line) => /: (container .* mounts|volume) anonymous/.test(line)),
+  },
+  {
+    // skep also copies secrets into a container when it creates it, so that a start without the file finds them.
+    name: 'a container has the secret that it was created with',
+    explains: (_, lines) => {
+      const of = (who: string): string[] => lines.flatMap((line) => line.split(`only ${who}: `)[1] ?? [])
+      const withoutSecrets = of('skep').map((line) => line.replace(/,"secret":"\w+"/, ''))
+      return withoutSecrets.join() === of('docker').join()
+    },
   },
   {
     // docker compose fails to replace a network if a container of one of its services is not in it yet, and to rename
