@@ -9,6 +9,7 @@ import type { Node } from '#model/node.js'
 import type { Endpoint, Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { NetworkAttachment, Task } from '#model/task.js'
+import { familyOf } from '#base/ip-family.js'
 import type { ReadTx } from '../store/store.js'
 import { hostSubnetsOf, addressRestMs, Ipam } from './ipam.js'
 import { PortSpace } from './ports.js'
@@ -252,8 +253,6 @@ function vniIn({ driverState }: Pick<Network, 'driverState'>): number | undefine
   const vni = Number(driverState?.options[vniOption]?.split(',', 1)[0])
   return Number.isInteger(vni) ? vni : undefined
 }
-
-const familyOf = (address: string): 4 | 6 => (address.includes(':') ? 6 : 4)
 
 /** Leaves the built-in allocator only the gateway, which it never gives away: see `Network.ipam`. */
 function withoutFreeAddresses(config: IpamConfig): IpamConfig {

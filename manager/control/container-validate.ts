@@ -7,7 +7,7 @@ import {
   type HealthCheck,
   type MountSpec,
 } from '#model/container-spec.js'
-import { isImageReference } from './image-reference.js'
+import { isImageReference } from '#model/image-reference.js'
 import { validateTemplates } from './template-validate.js'
 
 const healthDurationNsMin = 1_000_000

@@ -9,7 +9,7 @@ import type {
   GraphOperation,
   GraphStep,
 } from '#model/build-graph.js'
-import { digestOf } from './digest.js'
+import { digestOf } from '#sys/digest.js'
 import type { buildkit } from './gen/buildkit.js'
 import { formatted } from './oci-layout.js'
 import { decodeGraph } from './source-graph.js'

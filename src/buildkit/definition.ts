@@ -1,4 +1,4 @@
-import { digestOf } from './digest.js'
+import { digestOf } from '#sys/digest.js'
 import { buildkit } from './gen/buildkit.js'
 import { decodeGraph, remoteFiles } from './source-graph.js'
 

@@ -3,7 +3,7 @@ import type { Clock } from '#base/clock.js'
 import { shortWarning, type BuildWarnings } from '#model/build-warning.js'
 import type { BuildMessage } from '#model/engine-api/build.js'
 import type { Span } from './build-spans.js'
-import { digestOf } from './digest.js'
+import { digestOf } from '#sys/digest.js'
 import { buildkit } from './gen/buildkit.js'
 
 /** A step of the build; times in milliseconds since the epoch. */

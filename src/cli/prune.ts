@@ -3,7 +3,7 @@ import { flag } from '#base/flags.js'
 import type { Context } from './context.js'
 import { filterPair, filterValues } from './formatter.js'
 import { configuredDefaults } from './options/configured.js'
-import { humanSize } from './units.js'
+import { humanSize } from '#base/byte-size.js'
 
 /** The flags of every `prune`. `example` is a filter for that kind. */
 export function pruneFlags(example: string) {

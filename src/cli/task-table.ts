@@ -6,7 +6,8 @@ import type { Context } from './context.js'
 import { filterValues, listFormatHelp, printListing, type Listing } from './formatter.js'
 import { isWaiting } from './progress/failed-attempts.js'
 import { isWanted } from './progress/task-states.js'
-import { ago, ellipsis, shortId } from './units.js'
+import { ago, ellipsis } from './units.js'
+import { shortId } from '#base/short-id.js'
 import { withConfiguredFormat } from './options/configured.js'
 
 interface Row {

@@ -1,37 +1,12 @@
 import { humanDuration } from '#base/human-duration.js'
 
-/** Formats sizes and times as in Docker's tables. */
-
-/** Decimal units, four significant digits: `5.4MB`, `0B`. */
-export function humanSize(bytes: number, digits = 4): string {
-  return scaled(bytes, 1000, ['B', 'kB', 'MB', 'GB', 'TB', 'PB'], digits)
-}
-
-/** Binary units: `1.5GiB`. */
-export function binarySize(bytes: number, digits = 4): string {
-  return scaled(bytes, 1024, ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'], digits)
-}
-
-function scaled(value: number, base: number, units: readonly string[], digits: number): string {
-  let size = value
-  let unit = 0
-  while (Math.abs(size) >= base && unit < units.length - 1) {
-    size /= base
-    unit++
-  }
-  return `${String(Number(size.toPrecision(digits)))}${units[unit] ?? ''}`
-}
+/** Formats times and texts as in Docker's tables. */
 
 /** `3 minutes ago`, for a time in RFC 3339 or milliseconds. */
 export function ago(time: string | number | undefined, nowMs: number): string {
   const ms = typeof time === 'string' ? Date.parse(time) : (time ?? Number.NaN)
   if (Number.isNaN(ms) || ms <= 0) return 'N/A'
   return `${humanDuration(nowMs - ms)} ago`
-}
-
-/** The first 12 characters of an id, without its `sha256:`. */
-export function shortId(id: string): string {
-  return id.replace(/^sha256:/, '').slice(0, 12)
 }
 
 /** Cuts a text to `length` characters, with an ellipsis. */

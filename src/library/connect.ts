@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream'
 import { ErrorKind, internal, invalid, StatusError } from '#base/errors.js'
 import { encodeAuth, registryAuthOf } from '#client/config/credentials/store.js'
 import { dialSsh, endpointOf, type Endpoint } from '#client/config/contexts/endpoint.js'
-import { familiarName, namedReference } from '#client/image-name.js'
+import { withLatestTag, namedReference } from '#model/image-reference.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import type { ImageProgress } from '#client/images.js'
@@ -122,11 +122,11 @@ function images(api: EngineApi): Images {
     tag: (ref, repository, tag) => own.tag(ref, repository, tag),
     remove: (ref, options) => own.remove(ref, options),
     pull: async (image, options) => {
-      const { name, tag, digest } = namedReference(familiarName(image))
+      const { name, tag, digest } = namedReference(withLatestTag(image))
       await finished(await own.pull(name, { tag: digest || tag, ...(await transfer(name, options)) }), options)
     },
     push: async (image, options) => {
-      const { name, tag } = namedReference(familiarName(image))
+      const { name, tag } = namedReference(withLatestTag(image))
       await finished(await own.push(name, { tag, ...(await transfer(name, options)) }), options)
     },
     load: async (archive: Readable, options) => finished(await own.load(archive), options),

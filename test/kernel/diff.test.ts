@@ -12,7 +12,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { chainIds, digestOf } from '#engine/image/descriptor.js'
+import { chainIds } from '#engine/image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { applyLayer } from '#engine/image/layer-apply.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { setXattr } from '#engine/kernel/xattr.js'

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import type { Digest } from '#engine/image/descriptor.js'
-import { parseReference } from '#engine/image/reference.js'
+import { parseReference } from '#model/image-reference.js'
 import type { ImageTrust, Proof } from '#engine/image/trust/image-trust.js'
 import type { FakeRegistry } from './fake-registry.js'
 import { TestRegistryClient } from './registry-client.js'

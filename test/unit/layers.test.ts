@@ -20,7 +20,7 @@ const layers: Record<string, readonly string[]> = {
   'src/sys': ['src/model', 'src/base'],
   'src/pki': ['src/model', 'src/base'],
   'src/wire': ['src/pki', 'src/sys', 'src/model', 'src/base'],
-  'src/buildkit': ['src/model', 'src/base'],
+  'src/buildkit': foundations,
   'src/api': ['src/buildkit', 'src/model', 'src/base'],
   'src/client': ['src/model', 'src/base'],
   // The user's contexts and credentials, in the files of Docker's client.

@@ -16,7 +16,6 @@ import {
 import { Compression, detectCompression } from './compression.js'
 import type { Ingested } from './content-store.js'
 import {
-  digestOf,
   formatPlatform,
   hostPlatform,
   MediaType,
@@ -25,10 +24,11 @@ import {
   type Descriptor,
   type Platform,
 } from './descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { belongsTo } from './image-index.js'
 import type { ImageLayer } from './image-record.js'
 import { isObject, type ImageConfigFile, type Manifest } from './manifest.js'
-import { canonicalName, parseReference, withDefaultTag, type Reference } from './reference.js'
+import { canonicalName, parseReference, withDefaultTag, type Reference } from '#model/image-reference.js'
 
 /** One image of an archive. Its parts were found and verified, but are not in the store yet. */
 export interface PlannedImage {

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto'
 import { invalid } from '#base/errors.js'
 import { namedArchitecture, readPlatform } from '#model/platform.js'
+import { digestOf } from '#sys/digest.js'
 
 /** Describes a blob: a content descriptor of the OCI image specification. */
 export interface Descriptor {
@@ -49,16 +49,6 @@ export function hexOf(digest: string): string {
   if (!isDigest(digest))
     throw invalid(`invalid digest ${JSON.stringify(digest)}: sha256 and 64 hexadecimal characters are expected`)
   return digest.slice('sha256:'.length)
-}
-
-/** The digest of these bytes. */
-export function digestOf(data: string | Uint8Array): Digest {
-  return `sha256:${createHash('sha256').update(data).digest('hex')}`
-}
-
-/** An id in Docker's short form: 12 characters without the algorithm. */
-export function shortId(id: string): string {
-  return id.replace(/^sha256:/, '').slice(0, 12)
 }
 
 /**

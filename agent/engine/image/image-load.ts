@@ -4,10 +4,11 @@ import type { ImageRecord } from './image-record.js'
 import { ArchiveFiles } from './archive-files.js'
 import { planArchive, type PlannedImage } from './archive-plan.js'
 import type { Ingested } from './content-store.js'
-import { chainIds, hostPlatform, parsePlatform, shortId } from './descriptor.js'
+import { chainIds, hostPlatform, parsePlatform } from './descriptor.js'
+import { shortId } from '#base/short-id.js'
 import type { ImageStore } from './image-store.js'
 import type { Progress } from './progress.js'
-import { familiarName } from './reference.js'
+import { familiarName } from '#model/image-reference.js'
 import { unpackLayers } from './unpack-layers.js'
 
 /**

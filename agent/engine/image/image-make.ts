@@ -10,13 +10,14 @@ import { TarError } from '#base/tar/header.js'
 import { composeManifest } from './archive-plan.js'
 import { asLayer, Compression, decompressed } from './compression.js'
 import { readBlob, type Ingested } from './content-store.js'
-import { chainIds, digestOf, MediaType, type Descriptor, type Digest, type Platform } from './descriptor.js'
+import { chainIds, MediaType, type Descriptor, type Digest, type Platform } from './descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import type { AppliedLayer } from './layer-apply.js'
 import type { ImageLayer, ImageRecord } from './image-record.js'
 import { topChain, type ImageStore } from './image-store.js'
 import { packChanges } from './layer-packer.js'
 import type { HistoryEntry, ImageConfigFile } from './manifest.js'
-import type { Reference } from './reference.js'
+import type { Reference } from '#model/image-reference.js'
 
 /** A new image, based on a parent or on nothing. */
 export interface ImageToMake {

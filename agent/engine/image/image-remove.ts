@@ -1,6 +1,7 @@
 import { conflict, invalid } from '#base/errors.js'
 import type { ImageDeleteResponseItem } from '#model/engine-api/image.js'
-import { shortId, type Digest } from './descriptor.js'
+import type { Digest } from './descriptor.js'
+import { shortId } from '#base/short-id.js'
 import type { ImageRecord, ImageUser, ImageUsers } from './image-record.js'
 import type { ImageStore } from './image-store.js'
 import {
@@ -10,7 +11,7 @@ import {
   repositoryOf,
   withDefaultTag,
   type Reference,
-} from './reference.js'
+} from '#model/image-reference.js'
 
 /**
  * `docker rmi` by Docker's rules: a name is untagged, and the image is removed with its last name. An id removes the

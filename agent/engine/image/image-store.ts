@@ -25,7 +25,7 @@ import {
   repositoryOf,
   withDefaultTag,
   type Reference,
-} from './reference.js'
+} from '#model/image-reference.js'
 
 const buildsMax = 16
 

@@ -1,4 +1,5 @@
-import { digestOf, platformPreference, hostPlatform, type Descriptor, type Digest } from './descriptor.js'
+import { platformPreference, hostPlatform, type Descriptor, type Digest } from './descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import {
   attestedAnnotation,
   belongsTo,

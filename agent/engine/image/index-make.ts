@@ -1,9 +1,10 @@
-import { digestOf, MediaType, usualPlatform, type Descriptor, type Digest, type Platform } from './descriptor.js'
+import { MediaType, usualPlatform, type Descriptor, type Digest, type Platform } from './descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { attestedAnnotation, type IndexEntry, type IndexRecord } from './image-index.js'
 import type { ImageRecord } from './image-record.js'
 import type { ImageStore } from './image-store.js'
 import { attestationMark } from './manifest.js'
-import type { Reference } from './reference.js'
+import type { Reference } from '#model/image-reference.js'
 
 /** An image of a new index. */
 export interface IndexPart {

@@ -2,11 +2,6 @@ import { isIP } from 'node:net'
 
 /** Addresses in the kernel's format: bytes in network order. */
 
-/** The family of an address or subnet, which must be valid. */
-export function familyOf(address: string): 4 | 6 {
-  return address.includes(':') ? 6 : 4
-}
-
 /** The wildcard address of a family, for binding. */
 export const anyAddress = { 4: '0.0.0.0', 6: '::' } as const
 

@@ -1,7 +1,8 @@
 import { closeSync } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import { nativeU16, nativeU32 } from './netlink-message.js'
-import { familyOf, parseAddress } from './address-bytes.js'
+import { parseAddress } from './address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import { syscall, withDetail } from './ffi.js'
 
 const setsockopt = syscall<[number, number, number, Uint8Array, number]>(

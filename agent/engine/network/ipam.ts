@@ -1,5 +1,5 @@
 import { invalid, StatusError } from '#base/errors.js'
-import { familyOf } from '../kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import type { IpamConfig, Subnet } from './types.js'
 import type { AddressPool } from './options.js'
 import {

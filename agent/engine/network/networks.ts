@@ -38,7 +38,7 @@ import {
   userManagedBridge,
 } from './predefined.js'
 import type { NetworkStore } from './store.js'
-import { familyOf } from '../kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import type { Link } from '../kernel/netlink-route.js'
 import type { Encryption } from './drivers/wireguard/encryption.js'
 import type { Family, Network, NetworkSpec } from './types.js'

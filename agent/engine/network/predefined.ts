@@ -3,7 +3,7 @@ import { bridgeOption } from './drivers/bridge/bridge-options.js'
 import { defaultGatewayNames } from './address-book.js'
 import type { IpamConfig, NetworkSpec } from './types.js'
 import type { NetworkOptions } from './options.js'
-import { familyOf } from '../kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import { addressText, addressNumber, parseSubnet, prefixText } from '#model/subnet.js'
 
 /** The networks of every host, which users can neither create nor remove. */

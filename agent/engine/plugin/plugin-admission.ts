@@ -1,7 +1,7 @@
 import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Digest } from '../image/descriptor.js'
 import type { ImageGate } from '../image/image-gate.js'
-import { parseReference, type Reference } from '../image/reference.js'
+import { parseReference, type Reference } from '#model/image-reference.js'
 import type { RegistryClient } from '../image/registry/client.js'
 import { anonymous } from '../image/registry/credentials.js'
 import type { Registries } from '../image/registry/registries.js'

@@ -15,7 +15,7 @@ import {
   parseReference,
   withDefaultTag,
   type Reference,
-} from '../image/reference.js'
+} from '#model/image-reference.js'
 import type { Credentials } from '../image/registry/credentials.js'
 import { bringPlugin, fetchPlugin, pushPlugin, type PluginContent } from '../image/registry/plugins.js'
 import { unmountAll } from '../kernel/mount.js'

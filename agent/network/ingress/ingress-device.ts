@@ -1,4 +1,4 @@
-import { familyOf } from '#engine/kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import { LinkBatch } from '#engine/kernel/link.js'
 import type { Address } from '#engine/kernel/netlink-route.js'
 import { readSysctl, writeSysctl, writeSysctlIfPresent } from '#engine/kernel/sysctl.js'

@@ -5,7 +5,7 @@ import { errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { NetworkPeer } from '#model/network-table.js'
-import { familyOf } from '#engine/kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { PeerReach } from './peer-reach.js'
 

@@ -1,5 +1,5 @@
 import type { NetworkEndpoint } from '#model/network-table.js'
-import { familyOf } from '#engine/kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import { preferReachable } from '../tables/cluster-tables.js'
 
 /** Rules for these numbers of backends exist from the start, so that a change only touches set elements. */

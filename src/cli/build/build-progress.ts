@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import type { ImageProgress } from '#client/images.js'
 import type { OutputStream } from '../context.js'
 import { ProgressLines } from '../progress/lines.js'
-import { humanSize } from '../units.js'
+import { humanSize } from '#base/byte-size.js'
 import type { BuildDisplay } from './display/display.js'
 import { decodeStatus, type SolveStatus, type StepWarning, type Vertex } from './display/solve-status.js'
 

@@ -2,9 +2,9 @@ import { ErrorKind, StatusError } from '#base/errors.js'
 import type { ImageProgress } from '#client/images.js'
 import type { Context, OutputStream } from '../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
-import { familiarName, splitReference } from '#client/image-name.js'
+import { withLatestTag, splitReference } from '#model/image-reference.js'
 import { ProgressLines } from './lines.js'
-import { humanSize } from '../units.js'
+import { humanSize } from '#base/byte-size.js'
 
 export interface PullShown {
   platform?: string | undefined
@@ -50,5 +50,5 @@ export async function showProgress(
 
 /** The message of `docker run` for a missing image. */
 export function unableToFind(image: string): string {
-  return `Unable to find image '${familiarName(image)}' locally`
+  return `Unable to find image '${withLatestTag(image)}' locally`
 }

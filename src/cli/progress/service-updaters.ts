@@ -1,5 +1,5 @@
 import type { SwarmTask } from '#model/engine-api/extensions.js'
-import { shortId } from '../units.js'
+import { shortId } from '#base/short-id.js'
 import { failureText, latestFailure } from './failed-attempts.js'
 import type { ProgressLines } from './lines.js'
 import {

@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { digestOf, DocumentRepository } from '#cli/compose/remote/registry.js'
+import { DocumentRepository } from '#cli/compose/remote/registry.js'
+import { digestOf } from '#sys/digest.js'
 
 describe('the repository of a published project', () => {
   const content = Buffer.from('services: {}')

@@ -10,7 +10,7 @@ import { parseUlimit } from '#model/ulimit.js'
 import { environmentOf } from '#cli/options/key-value.js'
 import { flag, parseFlags, UsageError } from '#base/flags.js'
 import { humanDuration } from '#base/human-duration.js'
-import { humanSize } from '#cli/units.js'
+import { humanSize } from '#base/byte-size.js'
 import { renderTable } from '#cli/table.js'
 
 describe('the command line', () => {

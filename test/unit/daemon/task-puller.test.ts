@@ -3,7 +3,7 @@ import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
 import { ErrorKind, notFound, StatusError } from '#base/errors.js'
 import { explainRead, RegistryError } from '#engine/image/registry/errors.js'
-import { familiarName, parseReference, type Reference } from '#engine/image/reference.js'
+import { familiarName, parseReference, type Reference } from '#model/image-reference.js'
 import type { PullOptions } from '#engine/image/registry/registries.js'
 
 describe('image pulls for tasks', () => {

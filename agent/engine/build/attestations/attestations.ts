@@ -1,5 +1,6 @@
 import type { LayerCompression } from '#model/engine-api/build.js'
-import { digestOf, MediaType, type Descriptor, type Digest, type Platform } from '../../image/descriptor.js'
+import { MediaType, type Descriptor, type Digest, type Platform } from '../../image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { decompressed } from '../../image/compression.js'
 import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import type { ImageStore } from '../../image/image-store.js'

@@ -1,5 +1,6 @@
 import { invalid } from '#base/errors.js'
-import { digestOf, isDigest, MediaType, type Descriptor, type Digest } from '../../image/descriptor.js'
+import { isDigest, MediaType, type Descriptor, type Digest } from '../../image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import { topChain } from '../../image/image-store.js'
 import { isIndex, isObject, parseIndex, parseManifest, parseObject } from '../../image/manifest.js'

@@ -1,7 +1,8 @@
 import { goDuration } from '#base/human-duration.js'
 import type { HealthConfig } from '#model/engine-api/container.js'
 import type { ImageConfig } from '#model/engine-api/image.js'
-import { digestOf, type Digest, type Platform } from '../../image/descriptor.js'
+import type { Digest, Platform } from '../../image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import type { ImageRecord } from '../../image/image-record.js'
 import type { HistoryEntry } from '../../image/manifest.js'
 

@@ -4,7 +4,7 @@
  * folders, under a random digest that no blob has. If a later build needs such steps in its result, they are packed then.
  */
 import { notFound } from '#base/errors.js'
-import { digestOf } from '../../image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { addLayer, makeImage, type UnpackedLayer } from '../../image/image-make.js'
 import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import { topChain, type ImageStore } from '../../image/image-store.js'

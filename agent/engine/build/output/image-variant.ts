@@ -1,6 +1,7 @@
 import { must } from '#base/assert.js'
 import { composeManifest } from '../../image/archive-plan.js'
-import { chainIds, digestOf, MediaType } from '../../image/descriptor.js'
+import { chainIds, MediaType } from '../../image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { addLayer } from '../../image/image-make.js'
 import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import type { ImageStore } from '../../image/image-store.js'

@@ -1,4 +1,5 @@
-import { chainIds, shortId } from '../../image/descriptor.js'
+import { chainIds } from '../../image/descriptor.js'
+import { shortId } from '#base/short-id.js'
 import { makeImage } from '../../image/image-make.js'
 import type { ImageRecord } from '../../image/image-record.js'
 import { topChain } from '../../image/image-store.js'

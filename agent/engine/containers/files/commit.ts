@@ -6,7 +6,7 @@ import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { whileFrozen } from '../life/freeze.js'
 import { mountPoints } from './mount-points.js'
-import { shortId } from '../../image/descriptor.js'
+import { shortId } from '#base/short-id.js'
 
 /**
  * Creates an image from a container's changes and returns its id. Until then, the container cannot be started or removed.

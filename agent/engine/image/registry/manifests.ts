@@ -1,5 +1,4 @@
 import {
-  digestOf,
   formatPlatform,
   isDigest,
   MediaType,
@@ -8,6 +7,7 @@ import {
   type Digest,
   type Platform,
 } from '../descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import {
   attestationMark,
   documentBytesMax,

@@ -1,21 +1,10 @@
 import type { Clock } from '#base/clock.js'
+import { humanSize } from '#base/byte-size.js'
 import type { Progress } from '../progress.js'
 
 const barWidth = 50
-const units = ['B', 'kB', 'MB', 'GB', 'TB', 'PB']
 /** The shortest time between two lines for a layer, because nobody reads faster. */
 const linePeriodMs = 100
-
-/** A size with four digits, as Docker prints it: `1.234MB`. */
-export function humanSize(bytes: number): string {
-  let value = bytes
-  let unit = 0
-  while (value >= 1000 && unit < units.length - 1) {
-    value /= 1000
-    unit++
-  }
-  return `${Number(value.toPrecision(4))}${units[unit]}`
-}
 
 /** The progress bar for old clients. New ones draw their own. Empty if nothing is known. */
 export function progressBar(current: number, total: number): string {

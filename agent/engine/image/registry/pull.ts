@@ -3,16 +3,16 @@ import {
   chainIds,
   formatPlatform,
   platformPreference,
-  shortId,
   type Descriptor,
   type Digest,
   type Platform,
 } from '../descriptor.js'
+import { shortId } from '#base/short-id.js'
 import type { ImageLayer, ImageRecord } from '../image-record.js'
 import type { ImageStore } from '../image-store.js'
 import type { ImageConfigFile } from '../manifest.js'
 import type { Progress } from '../progress.js'
-import { familiarName, familiarRepository, repositoryOf, type Reference } from '../reference.js'
+import { familiarName, familiarRepository, repositoryOf, type Reference } from '#model/image-reference.js'
 import type { ImageTrust } from '../trust/image-trust.js'
 import { unpackLayers, type LayerSource } from '../unpack-layers.js'
 import { attestedDigest, type IndexEntry, type IndexRecord } from '../image-index.js'

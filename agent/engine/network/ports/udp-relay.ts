@@ -3,7 +3,7 @@ import type { RemoteInfo, Socket } from 'node:dgram'
 import type { Clock, Timer } from '#base/clock.js'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import type { Logger } from '#base/log.js'
-import { familyOf } from '../../kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import type { ProxyTarget } from './tcp-proxy.js'
 
 export interface UdpRelayDeps {

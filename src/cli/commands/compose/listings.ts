@@ -6,9 +6,11 @@ import { projectName, projectOrName, targets } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
 import { filterValues, listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { familiarName, splitReference } from '#client/image-name.js'
+import { withLatestTag, splitReference } from '#model/image-reference.js'
 import { renderTable } from '../../table.js'
-import { ago, humanSize, shortId } from '../../units.js'
+import { ago } from '../../units.js'
+import { shortId } from '#base/short-id.js'
+import { humanSize } from '#base/byte-size.js'
 
 const stats = composeVerb({
   name: 'stats',
@@ -83,7 +85,7 @@ async function imageOf({ api }: Context, { name, summary }: ProjectContainer): P
   const { Image: reference = '', ImageID: id = '' } = summary
   const { name: repository, tag } = /^sha256:/.test(reference)
     ? { name: '', tag: '' }
-    : splitReference(familiarName(reference))
+    : splitReference(withLatestTag(reference))
   const image = await api.images.inspect(id || reference).catch(() => undefined)
   return {
     container: name,

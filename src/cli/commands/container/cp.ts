@@ -7,7 +7,7 @@ import type { ContainerPathStat } from '#model/engine-api/container.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { writeAll } from '../../streams/write-all.js'
-import { humanSize } from '../../units.js'
+import { humanSize } from '#base/byte-size.js'
 
 /** Bits of a mode as in the API, which are those of Go's `os.FileMode`. */
 const goDirectory = 2 ** 31

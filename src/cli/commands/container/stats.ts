@@ -6,7 +6,8 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { binarySize, humanSize, shortId } from '../../units.js'
+import { shortId } from '#base/short-id.js'
+import { binarySize, humanSize } from '#base/byte-size.js'
 import { withConfiguredFormat } from '../../options/configured.js'
 
 /** One line of the table. Unknown figures are undefined. */

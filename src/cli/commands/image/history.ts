@@ -3,7 +3,9 @@ import { rfc3339 } from '#base/clock.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { ago, ellipsis, humanSize, shortId } from '../../units.js'
+import { ago, ellipsis } from '../../units.js'
+import { shortId } from '#base/short-id.js'
+import { humanSize } from '#base/byte-size.js'
 
 const createdByLengthMax = 45
 

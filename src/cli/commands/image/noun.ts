@@ -3,7 +3,7 @@ import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument, inspectEach } from '../../each.js'
 import { inspectFormatHelp, printInspect } from '../../formatter.js'
-import { familiarName, namedReference, splitReference } from '#client/image-name.js'
+import { withLatestTag, namedReference, splitReference } from '#model/image-reference.js'
 import { pullImage, showProgress } from '../../progress/image-progress.js'
 import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
@@ -130,7 +130,7 @@ const pull = verb({
     if (all && (wanted !== '' || digest !== '')) throw invalid("tag can't be used with --all-tags/-a")
     if (!all && !flags.quiet && wanted === '' && digest === '') context.stdout.write('Using default tag: latest\n')
     await pullImage(context, reference, { platform: flags.platform, quiet: flags.quiet, all, out: context.stdout })
-    context.stdout.write(`${all ? name : familiarName(reference)}\n`)
+    context.stdout.write(`${all ? name : withLatestTag(reference)}\n`)
   },
 })
 

@@ -1,7 +1,8 @@
 import type { ImageManifestSummary, ImageSummary } from '#model/engine-api/image.js'
 import type { Context } from '../../context.js'
 import { renderTable } from '../../table.js'
-import { humanSize, shortId } from '../../units.js'
+import { shortId } from '#base/short-id.js'
+import { humanSize } from '#base/byte-size.js'
 
 const header = ['IMAGE', 'ID', 'DISK USAGE', 'CONTENT SIZE', 'EXTRA']
 

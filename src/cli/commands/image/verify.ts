@@ -6,7 +6,7 @@ import type { CheckedSignature } from '#model/engine-api/image-signature.js'
 import { verb } from '../../command.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { shortId } from '../../units.js'
+import { shortId } from '#base/short-id.js'
 
 export const verify = verb({
   name: 'verify',

@@ -1,5 +1,6 @@
 import type { Node } from '#model/engine-api/swarm.js'
-import { binarySize, goTimeOf } from '../../units.js'
+import { goTimeOf } from '../../units.js'
+import { binarySize } from '#base/byte-size.js'
 
 /** The output of `node inspect --pretty`. */
 export function prettyNode(node: Node): string {

@@ -4,7 +4,7 @@ import type { PluginPull } from '#client/plugins.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
-import { familiarName, splitReference } from '#client/image-name.js'
+import { withLatestTag, splitReference } from '#model/image-reference.js'
 import { showProgress } from '../../progress/image-progress.js'
 import { asked } from '../../prune.js'
 
@@ -27,7 +27,7 @@ export const install = verb({
   async run({ context, args: [remote = '', ...settings], flags }) {
     if (flags.alias !== undefined && splitReference(flags.alias).digest !== '')
       throw invalid(`invalid name: ${flags.alias}`)
-    const alias = flags.alias === undefined || flags.alias === '' ? undefined : familiarName(flags.alias)
+    const alias = flags.alias === undefined || flags.alias === '' ? undefined : withLatestTag(flags.alias)
     const { plugins } = context.api
     const { name, progress } = await plugins.pull(await granted(context, remote, flags['grant-all-permissions']), alias)
     await showProgress(progress, context.stdout)
@@ -85,5 +85,5 @@ async function granted(context: Context, remote: string, all: boolean): Promise<
 
 /** The name with its tag, as users write it. */
 function shown(reference: string): string {
-  return familiarName(reference.replace(/^docker\.io\/(library\/)?/, ''))
+  return withLatestTag(reference.replace(/^docker\.io\/(library\/)?/, ''))
 }

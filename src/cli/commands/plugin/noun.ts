@@ -15,10 +15,11 @@ import {
   printListing,
   type Listing,
 } from '../../formatter.js'
-import { familiarName } from '#client/image-name.js'
+import { withLatestTag } from '#model/image-reference.js'
 import { naturalOrder } from '../../table.js'
 import { showProgress } from '../../progress/image-progress.js'
-import { ellipsis, shortId } from '../../units.js'
+import { ellipsis } from '../../units.js'
+import { shortId } from '#base/short-id.js'
 import { packFiles } from '../../archive/pack.js'
 import { install, upgrade } from './install.js'
 import { withConfiguredFormat } from '../../options/configured.js'
@@ -179,7 +180,7 @@ const push = verb({
   flags: { 'disable-content-trust': flag.bool('Skip image signing', { default: true, hidden: true }) },
   async run({ context, args: [name = ''] }) {
     const auth = await registryAuthOf(context, name)
-    await showProgress(await context.api.plugins.push(familiarName(name), auth), context.stdout)
+    await showProgress(await context.api.plugins.push(withLatestTag(name), auth), context.stdout)
   },
 })
 

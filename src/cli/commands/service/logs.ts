@@ -7,7 +7,7 @@ import type { Context } from '../../context.js'
 import { Names } from '../../task-table.js'
 import { timeQuery } from '../../options/formats.js'
 import { writeOutput } from '../../streams/write-all.js'
-import { shortId } from '../../units.js'
+import { shortId } from '#base/short-id.js'
 
 export const logs = verb({
   name: 'logs',

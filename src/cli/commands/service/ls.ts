@@ -3,7 +3,7 @@ import type { EndpointPortConfig, ServiceSpec } from '#model/engine-api/swarm.js
 import { verb } from '../../command.js'
 import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
 import { naturalOrder } from '../../table.js'
-import { shortId } from '../../units.js'
+import { shortId } from '#base/short-id.js'
 import { withConfiguredFormat } from '../../options/configured.js'
 
 /** The table of `service ls` and `stack services`. */

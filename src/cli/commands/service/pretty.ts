@@ -1,7 +1,8 @@
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
 import { goDuration } from '#base/human-duration.js'
-import { ago, binarySize } from '../../units.js'
+import { ago } from '../../units.js'
+import { binarySize } from '#base/byte-size.js'
 import { escapeInLines } from '../../terminal-text.js'
 
 /** The output of `service inspect --pretty`, without unset values. */

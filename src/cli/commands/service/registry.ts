@@ -2,7 +2,7 @@ import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { isPinnedForm, keptDigestWarning } from '#model/pinned-image.js'
 import type { Context } from '../../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
-import { familiarName, splitReference } from '#client/image-name.js'
+import { withLatestTag, splitReference } from '#model/image-reference.js'
 
 const digestPattern = /^sha256:[0-9a-f]{64}$/
 
@@ -20,11 +20,11 @@ export async function pinImage(context: Context, spec: ServiceSpec, current?: Se
   if (!container || digest !== '' || digestPattern.test(image) || /^[0-9a-f]{64}$/.test(image)) return []
   try {
     const { Descriptor: descriptor, Platforms: platforms } = await context.api.images.distribution(
-      familiarName(image),
+      withLatestTag(image),
       await registryAuthOf(context, name),
     )
     if (!descriptor?.digest || !digestPattern.test(descriptor.digest)) return []
-    container.Image = `${familiarName(image)}@${descriptor.digest}`
+    container.Image = `${withLatestTag(image)}@${descriptor.digest}`
     if (platforms && platforms.length > 0) {
       const offered = platforms.map(({ architecture = '', os = '' }) => ({ Architecture: architecture, OS: os }))
       spec.TaskTemplate = { ...spec.TaskTemplate, Placement: { ...spec.TaskTemplate?.Placement, Platforms: offered } }
@@ -37,7 +37,7 @@ export async function pinImage(context: Context, spec: ServiceSpec, current?: Se
       return []
     }
     // Include the default tag as docker does, so that the service is the same with either client.
-    container.Image = familiarName(image)
+    container.Image = withLatestTag(image)
     return [
       `image ${image} could not be accessed on a registry to record\nits digest. Each node will access ${image} independently,\npossibly leading to different nodes running different\nversions of the image.\n`,
     ]

@@ -7,8 +7,10 @@ import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
-import { splitReference } from '#client/image-name.js'
-import { ago, ellipsis, humanSize, shortId } from '../../units.js'
+import { splitReference } from '#model/image-reference.js'
+import { ago, ellipsis } from '../../units.js'
+import { shortId } from '#base/short-id.js'
+import { humanSize } from '#base/byte-size.js'
 
 interface Row {
   type: string

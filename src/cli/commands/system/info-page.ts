@@ -2,7 +2,7 @@ import { humanDuration } from '#base/human-duration.js'
 import type { SystemInfo } from '#model/engine-api/system.js'
 import type { ClusterInfo, SwarmInfo } from '#model/engine-api/swarm.js'
 import { goDuration } from '#base/human-duration.js'
-import { binarySize } from '../../units.js'
+import { binarySize } from '#base/byte-size.js'
 
 /** The output of `info`: the command line's part and, if it can be reached, the daemon's. */
 export function infoPage(

@@ -14,7 +14,7 @@ import {
 import { labelsOf, optionsOf } from '../../options/key-value.js'
 import { naturalOrder } from '../../table.js'
 import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
-import { humanSize } from '../../units.js'
+import { humanSize } from '#base/byte-size.js'
 import { labelsText } from '../container/ls.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
 import { withConfiguredFormat } from '../../options/configured.js'

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto'
 import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
+import { digestOf } from '#sys/digest.js'
 
 /** More of a registry's answers is not read. */
 const answerBytesMax = 4 * 1024 * 1024
@@ -161,10 +161,6 @@ export class DocumentRepository {
     const found = JSON.parse((await contentOf(answer)).toString('utf8')) as { token?: string; access_token?: string }
     return `Bearer ${found.token ?? found.access_token ?? ''}`
   }
-}
-
-export function digestOf(content: Buffer): string {
-  return `sha256:${createHash('sha256').update(content).digest('hex')}`
 }
 
 async function contentOf(answer: Response): Promise<Buffer> {

@@ -1,5 +1,5 @@
 import { conflict, StatusError } from '#base/errors.js'
-import { familyOf } from '../../../kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import { LinkBatch } from '../../../kernel/link.js'
 import type { Route } from '../../../kernel/netlink-route.js'
 import { readSysctl, writeSysctl, writeSysctlIfPresent } from '../../../kernel/sysctl.js'

@@ -2,7 +2,7 @@ import { ErrorKind, internal, invalid, kindOf, messageOf, StatusError } from '#b
 import type { Logger } from '#base/log.js'
 import type { GivenPool } from '#model/network.js'
 import { containsAddress, overlaps, parseSubnet, type Prefix } from '#model/subnet.js'
-import { familyOf } from '../../../kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import type { Plugins } from '../../../plugin-protocol/plugins.js'
 import type { EndpointAddresses } from '../../address-book.js'
 import { disablesIpv6 } from '../../endpoint-options.js'

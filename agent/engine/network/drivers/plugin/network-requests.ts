@@ -1,4 +1,4 @@
-import { familyOf } from '../../../kernel/address-bytes.js'
+import { familyOf } from '#base/ip-family.js'
 import { prefixLengthOf, type StoredNetwork } from '../../endpoint.js'
 import type { Family, NetworkSpec } from '../../types.js'
 

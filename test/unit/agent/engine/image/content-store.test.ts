@@ -2,14 +2,8 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ContentStore } from '#engine/image/content-store.js'
-import {
-  chainIds,
-  digestOf,
-  formatPlatform,
-  parsePlatform,
-  platformFit,
-  platformPreference,
-} from '#engine/image/descriptor.js'
+import { chainIds, formatPlatform, parsePlatform, platformFit, platformPreference } from '#engine/image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { idSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
-import { digestOf, MediaType } from '#engine/image/descriptor.js'
+import { MediaType } from '#engine/image/descriptor.js'
+import { digestOf } from '#sys/digest.js'
 import { fetchReferrers } from '#engine/image/trust/referrers.js'
 import { FakeRegistry, json } from '#test/support/fake-registry.js'
 import { TestRegistryClient } from '#test/support/registry-client.js'

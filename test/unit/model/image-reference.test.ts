@@ -3,11 +3,12 @@ import fc from 'fast-check'
 import {
   canonicalName,
   familiarName,
+  isImageReference,
   matchesPattern,
   parseReference,
   referenceOf,
   withDefaultTag,
-} from '#engine/image/reference.js'
+} from '#model/image-reference.js'
 
 const digest = `sha256:${'ab'.repeat(32)}`
 
@@ -88,5 +89,17 @@ describe('the parser of image references', () => {
     )
     assert.throws(() => match('[a'), /syntax error in pattern/)
     assert(!match(`${'*'.repeat(400)}x`))
+  })
+})
+
+describe('the image of a service', () => {
+  it('may be any name of the grammar, also one that is too long with the default domain', () => {
+    const names = ['web', 'Host:5000/a/b:1', `web@sha256:${'a'.repeat(64)}`, 'my_host.example/app', 'a'.repeat(255)]
+    for (const name of names) assert(isImageReference(name), name)
+  })
+
+  it('must not be an id, or have an empty or malformed part', () => {
+    const names = ['', 'Web', 'web:', 'web@', 'a:b:c', 'host:port/web', 'a'.repeat(64), 'a'.repeat(256)]
+    for (const name of names) assert(!isImageReference(name), name)
   })
 })

@@ -1,5 +1,4 @@
 import { invalid } from '#base/errors.js'
-import type { Digest } from './descriptor.js'
 
 /**
  * Names of images in the grammar of the "distribution" project (`reference`): `[domain/]path[:tag][@digest]`. A name
@@ -11,7 +10,7 @@ export interface Reference {
   /** `library/busybox` */
   path: string
   tag?: string
-  digest?: Digest
+  digest?: string
 }
 
 const defaultDomain = 'docker.io'
@@ -19,6 +18,8 @@ const libraryPrefix = 'library/'
 const defaultTag = 'latest'
 /** The most characters of domain and path together. */
 const nameLengthMax = 255
+/** The most characters of name, tag and digest together in the spec of a service. */
+const referenceLengthMax = 1024
 
 const domainPart = '(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])'
 const domainPattern = new RegExp(`^(?:${domainPart}(?:\\.${domainPart})*|\\[[a-fA-F0-9:]+\\])(?::[0-9]+)?$`)
@@ -26,28 +27,76 @@ const pathPart = '[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*'
 const pathPattern = new RegExp(`^${pathPart}(?:/${pathPart})*$`)
 const tagPattern = /^\w[\w.-]{0,127}$/
 const digestPattern = /^[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}$/
+const idPattern = /^[0-9a-f]{64}$/
 
-/** Parses a name as users write it. Throws `invalid` with Docker's text. */
-export function parseReference(text: string): Reference {
-  if (/^[0-9a-f]{64}$/.test(text)) {
-    throw invalid(`invalid repository name (${text}), cannot specify 64-byte hexadecimal strings`)
-  }
-  const { domain, rest } = splitDomain(text)
-  const at = rest.indexOf('@')
-  const beforeDigest = at < 0 ? rest : rest.slice(0, at)
-  const digest = at < 0 ? undefined : rest.slice(at + 1)
-  const colon = beforeDigest.indexOf(':')
-  const path = colon < 0 ? beforeDigest : beforeDigest.slice(0, colon)
-  const tag = colon < 0 ? undefined : beforeDigest.slice(colon + 1)
-  if (path.toLowerCase() !== path && pathPattern.test(path.toLowerCase())) {
-    throw invalid(`invalid reference format: repository name (${path}) must be lowercase`)
-  }
-  const fits =
-    domainPattern.test(domain) &&
+/** The parts of `host:5000/name:tag@sha256:...` as they were written. */
+interface ReferenceParts {
+  name: string
+  tag: string | undefined
+  digest: string | undefined
+}
+
+function splitParts(text: string): ReferenceParts {
+  const at = text.indexOf('@')
+  const digest = at < 0 ? undefined : text.slice(at + 1)
+  const rest = at < 0 ? text : text.slice(0, at)
+  const colon = rest.lastIndexOf(':')
+  // A colon before a slash belongs to the registry's port.
+  if (colon < 0 || rest.includes('/', colon)) return { name: rest, tag: undefined, digest }
+  return { name: rest.slice(0, colon), tag: rest.slice(colon + 1), digest }
+}
+
+function fitsGrammar(path: string, tag: string | undefined, digest: string | undefined): boolean {
+  return (
     pathPattern.test(path) &&
     (tag === undefined || tagPattern.test(tag)) &&
     (digest === undefined || digestPattern.test(digest))
-  if (!fits) throw invalid('invalid reference format')
+  )
+}
+
+/** Splits a reference without checking it, for clients, which leave that to the daemon. Missing parts are empty. */
+export function splitReference(text: string): { name: string; tag: string; digest: string } {
+  const { name, tag = '', digest = '' } = splitParts(text)
+  return { name, tag, digest }
+}
+
+/** Splits the reference of an image to pull or push. Throws `invalid` for an empty name. */
+export function namedReference(text: string): ReturnType<typeof splitReference> {
+  const parts = splitReference(text)
+  if (parts.name === '') throw invalid('invalid reference format')
+  return parts
+}
+
+/** Adds `:latest` to an unchecked reference that has neither a tag nor a digest. */
+export function withLatestTag(text: string): string {
+  const { tag, digest } = splitReference(text)
+  return tag === '' && digest === '' ? `${text}:${defaultTag}` : text
+}
+
+/**
+ * Whether the text follows the grammar. This accepts more than `parseReference`, because no default domain is added:
+ * the limit on the length is for the path alone, and `my_host.example/app` is a path.
+ */
+export function isImageReference(text: string): boolean {
+  if (text.length > referenceLengthMax || idPattern.test(text)) return false
+  const { name, tag, digest } = splitParts(text)
+  const slash = name.indexOf('/')
+  const path = slash > 0 && domainPattern.test(name.slice(0, slash)) ? name.slice(slash + 1) : name
+  return path.length <= nameLengthMax && fitsGrammar(path, tag, digest)
+}
+
+/** Parses a name as users write it. Throws `invalid` with Docker's text. */
+export function parseReference(text: string): Reference {
+  if (idPattern.test(text)) {
+    throw invalid(`invalid repository name (${text}), cannot specify 64-byte hexadecimal strings`)
+  }
+  const { domain, rest } = splitDomain(text)
+  const { name: path, tag, digest } = splitParts(rest)
+  const [repository = ''] = path.split(':', 1)
+  if (repository.toLowerCase() !== repository && pathPattern.test(repository.toLowerCase())) {
+    throw invalid(`invalid reference format: repository name (${repository}) must be lowercase`)
+  }
+  if (!domainPattern.test(domain) || !fitsGrammar(path, tag, digest)) throw invalid('invalid reference format')
   if (domain.length + 1 + path.length > nameLengthMax) {
     throw invalid(`invalid reference format: repository name must not be more than ${nameLengthMax} characters`)
   }
