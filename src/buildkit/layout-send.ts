@@ -1,5 +1,5 @@
-import { pipeline, Readable } from 'node:stream'
-import { extract } from 'tar-stream'
+import { TarType } from '#base/tar/header.js'
+import { copyLimits, TarReader } from '#base/tar/reader.js'
 import type { ClientSession } from './backend.js'
 import { writeBlob } from './content-store.js'
 
@@ -13,13 +13,15 @@ export async function sendLayout(
   sent: (bytes: number) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const entries = extract()
-  // The loop below reports a failure.
-  pipeline(Readable.from(archive, { objectMode: false }), entries, () => undefined)
+  const reader = new TarReader(archive, copyLimits)
   let uploads = 0
-  for await (const entry of entries) {
-    if (entry.header.type === 'file' && entry.header.name.startsWith('blobs/'))
-      sent((await writeBlob(session, store, `skep-${uploads++}`, entry as AsyncIterable<Uint8Array>, signal)).size)
-    else entry.resume()
+  try {
+    for (let entry = await reader.next(); entry; entry = await reader.next()) {
+      if (entry.type === TarType.file && entry.name.startsWith('blobs/'))
+        sent((await writeBlob(session, store, `skep-${uploads++}`, reader.content(), signal)).size)
+    }
+    await reader.drain()
+  } finally {
+    await reader.close()
   }
 }

@@ -1,7 +1,9 @@
 import { Readable } from 'node:stream'
-import { extract, pack } from 'tar-stream'
 import { invalid } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
+import { TarType } from '#base/tar/header.js'
+import { entryPath, TarReader } from '#base/tar/reader.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 import { parseHost } from '#client/host.js'
 import { tlsParts, type TlsMaterial } from '#client/config/contexts/tls-material.js'
 
@@ -16,24 +18,22 @@ export interface PortableContext {
 
 /** The most that is read of an archive, as in docker. */
 const archiveBytesMax = 10 * 1024 * 1024
-const tarBlockBytes = 512
 const tlsFolder = 'tls/docker/'
 
 /** A context in docker's format: a tar of `meta.json` and `tls/docker/{ca,cert,key}.pem`. */
 export function packContext({ name, description, host, skipVerify, tls }: PortableContext): Readable {
-  const archive = pack()
   const meta = {
     Name: name,
     Metadata: description === '' ? {} : { Description: description },
     Endpoints: { docker: { Host: host, SkipTLSVerify: skipVerify } },
   }
-  archive.entry({ name: 'meta.json', mode: 0o644 }, JSON.stringify(meta))
+  const mtimeSeconds = Date.now() / 1000
+  const files: TarFile[] = [{ name: 'meta.json', mtimeSeconds, content: JSON.stringify(meta) }]
   for (const part of tlsParts) {
     const pem = tls[part]
-    if (pem !== undefined) archive.entry({ name: `${tlsFolder}${part}.pem`, mode: 0o600 }, pem)
+    if (pem !== undefined) files.push({ name: `${tlsFolder}${part}.pem`, mode: 0o600, mtimeSeconds, content: pem })
   }
-  archive.finalize()
-  return archive as unknown as Readable
+  return Readable.from([tarOf(...files)], { objectMode: false })
 }
 
 /**
@@ -47,21 +47,16 @@ export async function unpackContext(source: Readable): Promise<PortableContext> 
   if (bytes.subarray(0, 4).equals(Buffer.from('PK\x03\x04')))
     throw invalid('zip archives of contexts are not supported: export the context as a tar')
   const files = new Map<string, string>()
-  const archive = extract()
-  // Docker omits the padding after the last file.
-  const padding = Buffer.alloc((tarBlockBytes - (bytes.length % tarBlockBytes)) % tarBlockBytes)
-  Readable.from([bytes, padding]).pipe(archive as unknown as NodeJS.WritableStream)
+  const reader = new TarReader(Readable.from([bytes]))
   try {
-    for await (const entry of archive) {
-      const { name, type } = entry.header
+    for (let entry = await reader.next(); entry; entry = await reader.next()) {
+      if (entry.type !== TarType.file) continue
+      const name = entryPath(entry.name)
       const known = name === 'meta.json' || tlsParts.some((part) => name === `${tlsFolder}${part}.pem`)
-      if (type === 'file' && !known) throw invalid(`unexpected context file "${name}"`)
-      const chunks: Buffer[] = []
-      for await (const chunk of entry as unknown as Readable) chunks.push(chunk as Buffer)
-      if (type === 'file') files.set(name, Buffer.concat(chunks).toString('utf8'))
+      if (!known) throw invalid(`unexpected context file "${name}"`)
+      files.set(name, (await reader.readAll(archiveBytesMax, entry.name)).toString('utf8'))
     }
   } catch (thrown) {
-    archive.destroy()
     throw invalid(`the context cannot be read: ${thrown instanceof Error ? thrown.message : String(thrown)}`, thrown)
   }
   const tls: TlsMaterial = {}

@@ -3,7 +3,7 @@ import { promisify } from 'node:util'
 import { gzip } from 'node:zlib'
 import { seededRng } from '#base/rng.js'
 import { TarType } from '#base/tar/header.js'
-import { tarOf, type TarFile } from '../support/tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 const gzipped = promisify(gzip)
 const poolBytes = 8 * 1024 * 1024

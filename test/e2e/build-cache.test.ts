@@ -19,7 +19,7 @@ import {
 } from '../support/build-trials.js'
 import { BuildKitClient } from '../support/buildkit-client.js'
 import { fileParts, imageParts, type Variant } from '../support/build-variants.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 import { startLab } from './support.js'
 
 const seeds = Number(process.env['BUILD_CACHE_SEEDS'] ?? 2)

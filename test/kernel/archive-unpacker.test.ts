@@ -18,10 +18,9 @@ import { join } from 'node:path'
 import { unpackArchive } from '#engine/image/archive-unpacker.js'
 import { TimeSlice } from '#engine/kernel/time-slice.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
-import { tarEntry } from '#base/tar/writer.js'
+import { tarEntry, tarOf } from '#base/tar/writer.js'
 import { SharedTree } from '#engine/snapshot/tree-paths.js'
 import { TreeWriter, WhiteoutMode } from '#engine/snapshot/tree-writer.js'
-import { tarOf } from '../support/tar.js'
 
 describe('archives for containers', () => {
   let folder: string

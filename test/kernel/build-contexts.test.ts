@@ -16,7 +16,7 @@ import { EngineApi } from '#client/engine.js'
 import { startBuildDaemon } from '../support/build-daemon.js'
 import type { FakeDaemon } from '../support/fake-backends.js'
 import type { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const dockerfile = 'FROM scratch\nARG WORD\nCOPY file /file\nLABEL word=$WORD\n'
 

@@ -16,7 +16,7 @@ import { BuildKitClient } from '../support/buildkit-client.js'
 import type { FakeDaemon } from '../support/fake-backends.js'
 import type { RegistryHost } from '../support/registry-host.js'
 import { RegistryProcess } from '../support/registry-process.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const dockerfile = 'FROM scratch\nARG WORD\nCOPY file /file\nLABEL word=$WORD\n'
 

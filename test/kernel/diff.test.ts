@@ -20,12 +20,12 @@ import { setXattr } from '#engine/kernel/xattr.js'
 import { changesOf } from '#engine/snapshot/diff.js'
 import { layerOf } from '#engine/snapshot/layer-archive.js'
 import { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
-import { TarReader } from '#engine/snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { MemoryKeyValue } from '../support/memory-key-value.js'
-import { tarOf, type TarFile } from '../support/tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 describe('changes of a container', () => {
   let root: string

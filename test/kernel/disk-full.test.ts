@@ -8,7 +8,7 @@ import { StateDb } from '#engine/containers/state-db.js'
 import { legacyArchive, ociLayout } from '../support/image-archive.js'
 import { QuickClock } from '../support/quick-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const megabyte = 1024 * 1024
 const diskBytes = 12 * megabyte

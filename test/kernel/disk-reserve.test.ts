@@ -20,7 +20,7 @@ import { HeldFolder } from '#engine/snapshot/held-folder.js'
 import { legacyArchive } from '../support/image-archive.js'
 import { QuickClock } from '../support/quick-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const megabyte = 1024 * 1024
 const refusal = /no space left on device: .* kept for containers: free space with "skep system prune"/

@@ -12,7 +12,7 @@ import { TarError } from '#base/tar/header.js'
 import { systemClock } from '#sys/system-clock.js'
 import { eventually } from '../support/eventually.js'
 import { SilentDisk } from '../support/silent-disk.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 describe('the processes that work on files', function () {
   this.timeout(60_000)

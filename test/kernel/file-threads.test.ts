@@ -11,7 +11,7 @@ import { fileThreadOptions } from '#engine/file-threads/program.js'
 import { TarError } from '#base/tar/header.js'
 import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '../support/manual-clock.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const program = new URL('../../agent/engine/file-threads/program.ts', import.meta.url).href
 /** A thread needs its own loader for TypeScript. */

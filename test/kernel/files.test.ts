@@ -14,7 +14,7 @@ import { join } from 'node:path'
 import { mountsBelow } from '#engine/kernel/mount.js'
 import { encodeHeader, endOfArchive, paddingFor, tarEntry } from '#base/tar/writer.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
-import { TarReader } from '#engine/snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 import { eventually } from '../support/eventually.js'
 import { engineForSuite, type EngineHost, dataName } from '../support/engine-host.js'
 

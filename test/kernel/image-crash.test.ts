@@ -15,7 +15,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { FakeRegistry } from '../support/fake-registry.js'
 import { MemoryKeyValue } from '../support/memory-key-value.js'
 import { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const never = new AbortController().signal
 const platform = { os: 'linux', architecture: 'amd64' }

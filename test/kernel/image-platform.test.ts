@@ -10,7 +10,7 @@ import { parseReference } from '#model/image-reference.js'
 import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/image-archive.js'
 import { QuickClock } from '../support/quick-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 describe('platforms of an image', () => {
   const signal = new AbortController().signal

@@ -14,7 +14,7 @@ import { toolEnvironment, toolOrSkip } from '../support/field-tools.js'
 import { ociLayout } from '../support/image-archive.js'
 import { ManualClock } from '../support/manual-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 import { zipOf } from '../support/zip.js'
 
 describe('scans by grype and Trivy', function () {

@@ -11,7 +11,7 @@ import { MemoryKeyValue } from '../support/memory-key-value.js'
 import { ociLayout } from '../support/image-archive.js'
 import { QuickClock } from '../support/quick-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 describe('scans of images', () => {
   const signal = new AbortController().signal

@@ -17,7 +17,7 @@ import { MemoryKeyValue } from '../support/memory-key-value.js'
 import { RegistryHost } from '../support/registry-host.js'
 import { RegistryProcess, registryProgram } from '../support/registry-process.js'
 import { signatureFile } from '../support/signed-image.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 import { runLine } from '../unit/cli/support/run-line.js'
 
 /** `skep image sign` and `verify` with Debian's registry. */

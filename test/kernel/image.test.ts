@@ -25,7 +25,7 @@ import { seededRng } from '#base/rng.js'
 import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/image-archive.js'
 import { ManualClock } from '../support/manual-clock.js'
 import { MemoryKeyValue } from '../support/memory-key-value.js'
-import { tarOf, type TarFile } from '../support/tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 const base: TarFile[] = [
   { name: 'bin/', type: TarType.directory },

@@ -18,7 +18,7 @@ import { topChain } from '#engine/image/image-store.js'
 import { layerOf, type PackedLayer } from '#engine/snapshot/layer-archive.js'
 import { systemClock } from '#sys/system-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const platform = { os: 'linux', architecture: 'amd64' }
 const never = new AbortController().signal

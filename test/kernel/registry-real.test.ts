@@ -13,7 +13,7 @@ import { FakeDaemon, fakeDeps } from '../support/fake-backends.js'
 import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/image-archive.js'
 import { RegistryHost } from '../support/registry-host.js'
 import { RegistryProcess, registryProgram } from '../support/registry-process.js'
-import { tarOf } from '../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 const base = [{ name: 'bin/sh', content: 'shell', mode: 0o755 }]
 const app: TestImage = {

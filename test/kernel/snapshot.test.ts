@@ -26,7 +26,7 @@ import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { MemoryKeyValue } from '../support/memory-key-value.js'
-import { tarOf, type TarFile } from '../support/tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 async function* whole(data: Uint8Array): AsyncGenerator<Uint8Array> {
   yield Promise.resolve(data)

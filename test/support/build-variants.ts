@@ -1,5 +1,5 @@
 import { TarType } from '#base/tar/header.js'
-import { tarOf } from './tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 /** A file of a context: its content, or what else it is. A hard link names another file of the same variant. */
 export type ContextEntry =

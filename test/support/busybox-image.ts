@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFile, realpath, stat } from 'node:fs/promises'
-import { pack, type Pack } from 'tar-stream'
 import { execOk } from '#sys/exec.js'
+import { entryName, tarOf, type TarFile } from '#base/tar/writer.js'
 
 /** An image made of local files. */
 export interface ImageRecipe {
@@ -25,18 +25,17 @@ export interface ImageRecipe {
  */
 export async function busyboxArchive(recipes: ImageRecipe[]): Promise<Buffer> {
   const base = await busyboxLayer()
-  const archive = pack()
+  const archive: TarFile[] = []
   const manifest: { Config: string; RepoTags: string[]; Layers: string[] }[] = []
   const written = new Set<string>()
   const put = (name: string, content: Buffer): void => {
     if (written.has(name)) return
     written.add(name)
-    archive.entry({ name, mtime: epoch }, content)
+    archive.push({ name, mtimeSeconds, content })
   }
-  const collected = collect(archive)
   for (const recipe of recipes) {
     const layers = [base]
-    if (recipe.files) layers.push(await filesLayer(recipe.files))
+    if (recipe.files) layers.push(filesLayer(recipe.files))
     const config = Buffer.from(
       JSON.stringify({
         architecture: process.arch === 'x64' ? 'amd64' : process.arch,
@@ -70,8 +69,7 @@ export async function busyboxArchive(recipes: ImageRecipe[]): Promise<Buffer> {
     })
   }
   put('manifest.json', Buffer.from(JSON.stringify(manifest)))
-  archive.finalize()
-  return collected
+  return tarOf(...archive)
 }
 
 /** A tar archive of a small root file system: busybox, its libraries, links for its commands, and the usual folders. */
@@ -80,6 +78,7 @@ export async function busyboxRootfs(): Promise<Buffer> {
 }
 
 const epoch = new Date('2024-01-01T00:00:00Z')
+const mtimeSeconds = epoch.getTime() / 1000
 let cached: Promise<Buffer> | undefined
 
 function busyboxLayer(): Promise<Buffer> {
@@ -93,8 +92,7 @@ async function buildBusyboxLayer(): Promise<Buffer> {
   const libraries = [...linked.matchAll(/(\/\S+)\s+\(0x/g)].map((match) => match[1] as string)
   const applets = (await execOk(program, ['--list'])).trim().split('\n')
 
-  const layer = pack()
-  const collected = collect(layer)
+  const layer: TarFile[] = []
   const folders = [
     'bin',
     'dev',
@@ -123,16 +121,16 @@ async function buildBusyboxLayer(): Promise<Buffer> {
     parts.forEach((_, depth) => extra.add(parts.slice(0, depth + 1).join('/')))
   }
   for (const folder of [...new Set([...folders, ...extra])].sort()) {
-    layer.entry({ name: `${folder}/`, type: 'directory', mode: folder === 'tmp' ? 0o1777 : 0o755, mtime: epoch })
+    layer.push({ name: `${folder}/`, type: 'directory', mode: folder === 'tmp' ? 0o1777 : 0o755, mtimeSeconds })
   }
-  layer.entry({ name: 'bin/busybox', mode: 0o755, mtime: epoch }, await readFile(program))
+  layer.push({ name: 'bin/busybox', mode: 0o755, mtimeSeconds, content: await readFile(program) })
   for (const library of libraries) {
     const real = await realpath(library)
     const { mode } = await stat(real)
-    layer.entry({ name: library.slice(1), mode: mode & 0o777, mtime: epoch }, await readFile(real))
+    layer.push({ name: library.slice(1), mode: mode & 0o777, mtimeSeconds, content: await readFile(real) })
   }
   for (const applet of applets) {
-    if (applet !== 'busybox') layer.entry({ name: `bin/${applet}`, type: 'symlink', linkname: 'busybox', mtime: epoch })
+    if (applet !== 'busybox') layer.push({ name: `bin/${applet}`, type: 'symlink', linkName: 'busybox', mtimeSeconds })
   }
   const files: Record<string, string> = {
     'etc/passwd':
@@ -140,25 +138,16 @@ async function buildBusyboxLayer(): Promise<Buffer> {
     'etc/group': 'root:x:0:\ndaemon:x:1:\nmail:x:8:\nwww-data:x:33:\nnogroup:x:65534:\n',
     'etc/nsswitch.conf': 'passwd: files\ngroup: files\nhosts: files dns\n',
   }
-  for (const [name, content] of Object.entries(files)) layer.entry({ name, mode: 0o644, mtime: epoch }, content)
-  layer.finalize()
-  return collected
+  for (const [name, content] of Object.entries(files)) layer.push({ name, mode: 0o644, mtimeSeconds, content })
+  return tarOf(...layer)
 }
 
-async function filesLayer(files: NonNullable<ImageRecipe['files']>): Promise<Buffer> {
-  const layer = pack()
-  const collected = collect(layer)
+function filesLayer(files: NonNullable<ImageRecipe['files']>): Buffer {
+  const layer: TarFile[] = []
   for (const [path, { content, mode }] of Object.entries(files)) {
-    layer.entry({ name: path.replace(/^\//, ''), mode: mode ?? 0o644, mtime: epoch }, content)
+    layer.push({ name: entryName(path.replace(/^\//, '')), mode: mode ?? 0o644, mtimeSeconds, content })
   }
-  layer.finalize()
-  return collected
-}
-
-async function collect(stream: Pack): Promise<Buffer> {
-  const chunks: Buffer[] = []
-  for await (const chunk of stream) chunks.push(chunk as Buffer)
-  return Buffer.concat(chunks)
+  return tarOf(...layer)
 }
 
 function sha256(data: Buffer): string {

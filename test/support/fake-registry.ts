@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { gzipSync } from 'node:zlib'
-import { tarOf, type TarFile } from './tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 import { zstdStored } from './zstd-stored.js'
 
 export interface RegistryImage {

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
 import { TarType } from '#base/tar/header.js'
-import { tarOf, type TarFile } from './tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 const sha = (data: Uint8Array): string => createHash('sha256').update(data).digest('hex')
 

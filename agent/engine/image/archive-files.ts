@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { TarType, TarError } from '#base/tar/header.js'
-import { shown, TarReader, type TarLimits } from '../snapshot/tar/reader.js'
+import { shown, TarReader, type TarLimits } from '#base/tar/reader.js'
 import { decompressedArchive } from './compression.js'
 import type { ContentStore, Ingested } from './content-store.js'
 import type { Digest } from './descriptor.js'

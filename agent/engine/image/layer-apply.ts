@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { layerLimits, type TarLimits } from '../snapshot/tar/reader.js'
+import { layerLimits, type TarLimits } from '#base/tar/reader.js'
 import type { ByteString } from '../snapshot/paths.js'
 import { TarError } from '#base/tar/header.js'
 import { WhiteoutMode } from '../snapshot/tree-writer.js'

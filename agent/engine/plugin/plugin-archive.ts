@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { documentBytesMax } from '../image/manifest.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
-import { TarReader } from '../snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 import { encodeHeader, endOfArchive, paddingFor } from '#base/tar/writer.js'
 
 const configName = 'config.json'

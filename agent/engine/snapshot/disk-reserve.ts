@@ -1,6 +1,6 @@
 import { statfsSync } from 'node:fs'
 import { internal } from '#base/errors.js'
-import { shown } from './tar/reader.js'
+import { shown } from '#base/tar/reader.js'
 
 /** The share of the free space and of the free inodes that is left to containers and the daemon's own state. */
 const reservedShare = 0.1

@@ -2,7 +2,7 @@ import { errnoOf } from '#base/errors.js'
 import { TarError, type TarEntry } from '#base/tar/header.js'
 import { getXattr, listXattrs, overlayXattrPrefix, setXattr } from '../kernel/xattr.js'
 import { osPath, type ByteString } from './paths.js'
-import { shown } from './tar/reader.js'
+import { shown } from '#base/tar/reader.js'
 
 const isOverlayMark = (name: string): boolean =>
   name.startsWith(overlayXattrPrefix) || name.startsWith('user.fuseoverlayfs.')

@@ -26,7 +26,7 @@ import { getXattr } from '../kernel/xattr.js'
 import { copyXattrs, setXattrs } from './entry-xattrs.js'
 import { HashedFile, type HashedResult } from './hashed-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'
-import { shown } from './tar/reader.js'
+import { shown } from '#base/tar/reader.js'
 
 /**
  * The place of a file's content on this host: a whole file, or a part of the source archives that starts at `at`, as if one

@@ -2,7 +2,7 @@ import { errnoOf } from '#base/errors.js'
 import { HeldFolder } from './held-folder.js'
 import { osPath, type ByteString } from './paths.js'
 import { TarError } from '#base/tar/header.js'
-import { shown } from './tar/reader.js'
+import { shown } from '#base/tar/reader.js'
 
 /**
  * Paths for the kernel to what is below a folder. They are relative to it, and must not contain links. '' is the

@@ -35,8 +35,8 @@ import { osPath, type ByteString } from './paths.js'
 import { PrivateTree, type TreePaths } from './tree-paths.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
-import { shown } from './tar/reader.js'
-import { isHole } from './tar/sparse.js'
+import { shown } from '#base/tar/reader.js'
+import { isHole } from '#base/tar/sparse.js'
 import type { TimeSlice } from '../kernel/time-slice.js'
 
 /** Marks in a layer's archive (OCI image specification, "Whiteouts"). */

@@ -1,5 +1,5 @@
 import { DiskReserve } from './disk-reserve.js'
-import { TarReader, layerLimits, type TarLimits } from './tar/reader.js'
+import { TarReader, layerLimits, type TarLimits } from '#base/tar/reader.js'
 import { byteString, type ByteString } from './paths.js'
 import { TimeSlice } from '../kernel/time-slice.js'
 import { TreeWriter, type WhiteoutMode } from './tree-writer.js'

@@ -103,6 +103,18 @@ export function tarEntry(given: Partial<TarEntry> & { name: string }): TarEntry 
   }
 }
 
+/** An entry with its content. */
+export type TarFile = Partial<TarEntry> & { name: string; content?: string | Uint8Array }
+
+/** A whole archive in memory. The size of an entry is the size of its content by default. */
+export function tarOf(...files: TarFile[]): Buffer {
+  const parts = files.flatMap(({ content = '', ...entry }) => {
+    const body = typeof content === 'string' ? Buffer.from(content) : content
+    return [encodeHeader(tarEntry({ size: body.length, ...entry })), body, paddingFor(body.length)]
+  })
+  return Buffer.concat([...parts, endOfArchive()])
+}
+
 /** Works byte by byte and sums up on the way, because each native call costs more than all of this. */
 function ustar(block: Buffer, at: number, entry: TarEntry, name: string, prefix: string, flag: string): void {
   block.fill(0, at, at + blockBytes)

@@ -13,8 +13,9 @@ import {
 import { join } from 'node:path'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { extract, type Header } from 'tar-stream'
 import { invalid } from '#base/errors.js'
+import type { TarEntry } from '#base/tar/header.js'
+import { copyLimits, entryPath, TarReader } from '#base/tar/reader.js'
 import { execOk } from '#sys/exec.js'
 
 export interface ExtractOptions {
@@ -30,15 +31,11 @@ export interface ExtractOptions {
  */
 export async function extractFiles(source: Readable, folder: string, options: ExtractOptions): Promise<void> {
   const writer = new EntryWriter(folder, options)
-  const archive = extract()
-  const feeding = pipeline(source, archive as unknown as NodeJS.WritableStream)
-  feeding.catch(() => undefined)
+  const reader = new TarReader(source, copyLimits)
   try {
-    for await (const entry of archive) {
-      await writer.add(entry.header, entry as unknown as Readable)
-      entry.resume()
-    }
-    await feeding
+    for (let entry = await reader.next(); entry; entry = await reader.next())
+      await writer.add({ ...entry, name: entryPath(entry.name), linkName: entryPath(entry.linkName) }, reader.content())
+    await reader.drain()
   } catch (thrown) {
     source.destroy()
     throw thrown
@@ -47,7 +44,7 @@ export async function extractFiles(source: Readable, folder: string, options: Ex
 }
 
 class EntryWriter {
-  private readonly folderTimes = new Map<string, Date>()
+  private readonly folderTimes = new Map<string, number>()
   /** Links from this archive, which no later entry may pass through. */
   private readonly links = new Set<string>()
 
@@ -56,7 +53,7 @@ class EntryWriter {
     private readonly options: ExtractOptions,
   ) {}
 
-  async add(header: Header, content: Readable): Promise<void> {
+  async add(header: TarEntry, content: AsyncIterable<Buffer>): Promise<void> {
     const name = this.renamed(cleanName(header.name))
     if (name === '') return
     const path = join(this.root, name)
@@ -71,7 +68,7 @@ class EntryWriter {
       if (!present) mkdirSync(path)
       this.own(path, header)
       chmodSync(path, mode)
-      this.folderTimes.set(path, header.mtime)
+      this.folderTimes.set(path, header.mtimeSeconds)
       return
     }
     if (present?.isDirectory())
@@ -81,18 +78,17 @@ class EntryWriter {
     if (present) rmSync(path)
     switch (header.type) {
       case 'file':
-      case 'contiguous-file':
         await pipeline(content, createWriteStream(path, { flags: 'wx', mode: 0o600 }))
         this.own(path, header)
         chmodSync(path, mode)
         break
       case 'symlink':
-        symlinkSync(header.linkname, path)
+        symlinkSync(header.linkName, path)
         this.links.add(path)
         this.own(path, header)
         break
       case 'link': {
-        const target = this.renamed(cleanName(header.linkname))
+        const target = this.renamed(cleanName(header.linkName))
         this.makeParents(target, header.name)
         linkSync(join(this.root, target), path)
         return
@@ -101,19 +97,19 @@ class EntryWriter {
         await execOk('mkfifo', ['-m', mode.toString(8), path])
         this.own(path, header)
         break
-      case 'character-device':
-      case 'block-device':
+      case 'character':
+      case 'block':
         await execOk('mknod', [
           '-m',
           mode.toString(8),
           path,
-          header.type === 'block-device' ? 'b' : 'c',
-          String(header.devmajor),
-          String(header.devminor),
+          header.type === 'block' ? 'b' : 'c',
+          String(header.device.major),
+          String(header.device.minor),
         ])
         this.own(path, header)
     }
-    lutimesSync(path, header.mtime, header.mtime)
+    lutimesSync(path, header.mtimeSeconds, header.mtimeSeconds)
   }
 
   /** Times of folders, set at the end because unpacking files changes them. */
@@ -142,7 +138,7 @@ class EntryWriter {
     }
   }
 
-  private own(path: string, { uid, gid }: Header): void {
+  private own(path: string, { uid, gid }: TarEntry): void {
     if (this.options.keepOwners && process.getuid?.() === 0) lchownSync(path, uid, gid)
   }
 }

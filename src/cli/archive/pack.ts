@@ -1,7 +1,8 @@
 import { createReadStream, lstatSync, opendirSync, readlinkSync, type Stats } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { pack, type Header, type Pack } from 'tar-stream'
+import { TarType, type TarEntry } from '#base/tar/header.js'
+import { encodeHeader, endOfArchive, entryName, paddingFor, tarEntry } from '#base/tar/writer.js'
 
 /** A local path, and its name in an archive. */
 export interface PackSource {
@@ -11,81 +12,59 @@ export interface PackSource {
   name: string
 }
 
-type EntryHeader = Partial<Header> & Pick<Header, 'name'>
-
-interface Link {
-  name: string
-}
-
 /**
  * A tar archive of files, and of folders with their contents. Links stay links. A file with several names is included
  * once, and its other names are links to it. Sockets are left out. The stream fails if reading does.
  */
 export function packFiles(...sources: readonly PackSource[]): Readable {
-  const archive = pack()
-  const seen = new Map<string, Link>()
-  const walkAll = async (): Promise<void> => {
-    for (const { path, name } of sources) await walk(archive, path, name, seen)
+  async function* chunks(): AsyncGenerator<Buffer, void, undefined> {
+    const firstNames = new Map<string, string>()
+    for (const { path, name } of sources) yield* packPath(path, name, firstNames)
+    yield endOfArchive()
   }
-  walkAll().then(
-    () => archive.finalize(),
-    (thrown: unknown) => archive.destroy(thrown instanceof Error ? thrown : new Error(String(thrown))),
-  )
-  // The archive itself is no stream of Node.js: it has no `unpipe`, for example.
-  return Readable.from(archive, { objectMode: false })
+  return Readable.from(chunks(), { objectMode: false })
 }
 
-async function walk(archive: Pack, path: string, name: string, seen: Map<string, Link>): Promise<void> {
+/** `firstNames` has the entry of each file with several names, by device and inode. */
+async function* packPath(
+  path: string,
+  name: string,
+  firstNames: Map<string, string>,
+): AsyncGenerator<Buffer, void, undefined> {
   const stat = lstatSync(path)
+  const header = (fields: Partial<TarEntry>): Buffer => encodeHeader({ ...entryOf(stat, name), ...fields })
   if (stat.isDirectory()) {
-    await put(archive, { ...common(stat, `${name}/`), type: 'directory' })
+    yield header({ type: TarType.directory })
     const folder = opendirSync(path)
     try {
       for (let entry = folder.readSync(); entry; entry = folder.readSync())
-        await walk(archive, join(path, entry.name), `${name}/${entry.name}`, seen)
+        yield* packPath(join(path, entry.name), `${name}/${entry.name}`, firstNames)
     } finally {
       folder.closeSync()
     }
-    return
-  }
-  if (stat.isSymbolicLink())
-    return put(archive, { ...common(stat, name), type: 'symlink', linkname: readlinkSync(path) })
-  if (stat.isFile()) {
+  } else if (stat.isSymbolicLink()) yield header({ type: TarType.symlink, linkName: entryName(readlinkSync(path)) })
+  else if (stat.isFile()) {
     const id = `${stat.dev}:${stat.ino}`
-    const first = stat.nlink > 1 ? seen.get(id) : undefined
-    if (first) return put(archive, { ...common(stat, name), type: 'link', linkname: first.name })
-    if (stat.nlink > 1) seen.set(id, { name })
-    return putFile(archive, path, { ...common(stat, name), type: 'file', size: stat.size })
+    const first = stat.nlink > 1 ? firstNames.get(id) : undefined
+    if (first !== undefined) return yield header({ type: TarType.link, linkName: entryName(first) })
+    if (stat.nlink > 1) firstNames.set(id, name)
+    yield header({ size: stat.size })
+    if (stat.size > 0) yield* packContent(path, stat.size)
+  } else if (stat.isFIFO()) yield header({ type: TarType.fifo })
+  else if (stat.isCharacterDevice() || stat.isBlockDevice()) {
+    const device = { major: (stat.rdev >> 8) & 0xfff, minor: (stat.rdev & 0xff) | ((stat.rdev >> 12) & 0xfff00) }
+    yield header({ type: stat.isBlockDevice() ? TarType.block : TarType.character, device })
   }
-  if (stat.isFIFO()) return put(archive, { ...common(stat, name), type: 'fifo' })
-  if (!stat.isCharacterDevice() && !stat.isBlockDevice()) return
-  const device = { devmajor: (stat.rdev >> 8) & 0xfff, devminor: (stat.rdev & 0xff) | ((stat.rdev >> 12) & 0xfff00) }
-  await put(archive, {
-    ...common(stat, name),
-    ...device,
-    type: stat.isBlockDevice() ? 'block-device' : 'character-device',
-  })
 }
 
-function common(stat: Stats, name: string): EntryHeader {
-  return { name, mode: stat.mode & 0o7777, uid: stat.uid, gid: stat.gid, mtime: stat.mtime, size: 0 }
+function entryOf({ mode, uid, gid, mtimeMs }: Stats, name: string): TarEntry {
+  return tarEntry({ name: entryName(name), mode, uid, gid, mtimeSeconds: mtimeMs / 1000 })
 }
 
-function put(archive: Pack, header: EntryHeader): Promise<void> {
-  return new Promise((resolve, reject) => {
-    archive.entry(header, '', (thrown) => (thrown ? reject(thrown) : resolve()))
-  })
-}
-
-function putFile(archive: Pack, path: string, header: EntryHeader & { size: number }): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const entry = archive.entry(header, (thrown) => (thrown ? reject(thrown) : resolve()))
-    // If a file grows, its original length is sent. If it shrinks, its entry fails.
-    const source = header.size === 0 ? undefined : createReadStream(path, { end: header.size - 1 })
-    if (!source) entry.end(null)
-    else {
-      source.once('error', (thrown) => archive.destroy(thrown))
-      source.pipe(entry as unknown as NodeJS.WritableStream)
-    }
-  })
+/** If the file grows, its original length is sent. If it shrinks, the archive fails. */
+async function* packContent(path: string, size: number): AsyncGenerator<Buffer, void, undefined> {
+  const file = createReadStream(path, { end: size - 1 })
+  yield* file
+  if (file.bytesRead < size) throw new Error(`${path} became shorter while it was read`)
+  yield paddingFor(size)
 }

@@ -3,6 +3,7 @@ import type { EngineApi } from '#client/engine.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import { invalid } from '#base/errors.js'
+import { entryName, tarOf, type TarFile } from '#base/tar/writer.js'
 import { fileTarget } from './container-request.js'
 
 /**
@@ -20,11 +21,7 @@ export async function copyData(
     ...(service.secrets ?? []).map((reference) => ({ reference, kind: 'secret' as const, known: project.secrets })),
     ...(service.configs ?? []).map((reference) => ({ reference, kind: 'config' as const, known: project.configs })),
   ]
-  if (all.length === 0) return
-  // Loaded on demand: most services have no such files.
-  const { pack } = await import('tar-stream')
-  const archive = pack()
-  let files = 0
+  const files: TarFile[] = []
   for (const { reference, kind, known } of all) {
     const { content, environment } = known[reference.source ?? ''] ?? {}
     const value = content ?? (environment === undefined ? undefined : project.environment.get(environment))
@@ -33,17 +30,16 @@ export async function copyData(
         `environment variable ${JSON.stringify(environment)} of ${kind} ${reference.source ?? ''} is not set`,
       )
     if (value === undefined) continue
-    files++
-    archive.entry(
-      {
-        name: fileTarget(kind, reference).slice(1),
-        mode: reference.mode ?? 0o444,
-        uid: Number(reference.uid ?? 0),
-        gid: Number(reference.gid ?? 0),
-      },
-      value,
-    )
+    const owner = { uid: Number(reference.uid ?? 0), gid: Number(reference.gid ?? 0) }
+    if (!Object.values(owner).every((id) => Number.isInteger(id) && id >= 0))
+      throw invalid(`the uid and gid of ${kind} ${reference.source ?? ''} must be numbers`)
+    files.push({
+      name: entryName(fileTarget(kind, reference).slice(1)),
+      mode: reference.mode ?? 0o444,
+      ...owner,
+      mtimeSeconds: Date.now() / 1000,
+      content: value,
+    })
   }
-  archive.finalize()
-  if (files > 0) await api.containers.writeArchive(container, '/', Readable.from(archive))
+  if (files.length > 0) await api.containers.writeArchive(container, '/', Readable.from([tarOf(...files)]))
 }

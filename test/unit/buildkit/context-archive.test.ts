@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { setImmediate as turn } from 'node:timers/promises'
-import { TarReader } from '#engine/snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 import { ArchiveWriter } from '#buildkit/context-archive.js'
 
 describe('the archive of the files that BuildKit clients send', () => {

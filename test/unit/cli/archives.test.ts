@@ -19,7 +19,7 @@ import { finished } from 'node:stream/promises'
 import { TarType } from '#base/tar/header.js'
 import { extractFiles } from '#cli/archive/extract.js'
 import { packFiles } from '#cli/archive/pack.js'
-import { tarOf, type TarFile } from '../../support/tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 describe('archives of the command line', () => {
   let folder: string

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { contextArchive } from '#cli/build/context-archive.js'
 import type { ContextPart } from '#cli/build/context-files.js'
-import { TarReader } from '#engine/snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 
 describe("the archive of a build's context", () => {
   let folder: string

@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { pack } from 'tar-stream'
 import { parseFlags } from '#base/flags.js'
 import {
   contextNameOf,
@@ -11,6 +10,7 @@ import {
   localHost,
   type GlobalFlagValues,
 } from '#client/config/contexts/endpoint.js'
+import { tarOf } from '#base/tar/writer.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 
@@ -136,10 +136,11 @@ describe('contexts', () => {
       assert.match(stderr, why)
       assert.ok(!existsSync(join(folder, 'contexts/x1.json')) && !existsSync(join(folder, 'contexts/tls')))
     }
-    for (const [files, why] of cases) await refused(await tarOf(files), why)
+    for (const [files, why] of cases)
+      await refused(tarOf(...Object.entries(files).map(([name, content]) => ({ name, content }))), why)
     await refused(Buffer.from('PK\x03\x04'), /zip archives of contexts are not supported/)
     await refused(Buffer.alloc(1024, 'x'), /the context cannot be read/)
-    const whole = await tarOf({ 'meta.json': good })
+    const whole = tarOf({ name: 'meta.json', content: good })
     await refused(whole.subarray(0, 512), /the context cannot be read/)
     // Docker's archives end with the last byte of the last file.
     assert.equal((await importOf(whole.subarray(0, 512 + good.length))).code, 0)
@@ -186,12 +187,3 @@ describe('contexts', () => {
     assert.throws(() => endpointOf(flags('--tls', '--tlskey', '/nonexistent/key.pem'), {}), /could not read/)
   })
 })
-
-async function tarOf(files: Record<string, string>): Promise<Buffer> {
-  const archive = pack()
-  for (const [name, text] of Object.entries(files)) archive.entry({ name }, text)
-  archive.finalize()
-  const chunks: Buffer[] = []
-  for await (const chunk of archive) chunks.push(chunk as Buffer)
-  return Buffer.concat(chunks)
-}

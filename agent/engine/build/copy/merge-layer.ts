@@ -3,7 +3,7 @@ import { removeTree } from '#sys/remove-tree.js'
 import { TimeSlice } from '../../kernel/time-slice.js'
 import { layerOf } from '../../snapshot/layer-archive.js'
 import { osPath } from '../../snapshot/paths.js'
-import { TarReader } from '../../snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 import { opaqueMark, TreeWriter, WhiteoutMode, whiteoutPrefix } from '../../snapshot/tree-writer.js'
 
 /** Applies the layer in `layerFolder`, with its whiteouts, to the file system at `root`. */

@@ -4,12 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { gzipSync } from 'node:zlib'
-import { pack, type Header } from 'tar-stream'
 import { BuildContext } from '#engine/build/context/build-context.js'
 import { filesHere, removeBelow } from '#engine/build/copy/file-work.js'
 import { ContextSource } from '#engine/build/copy/copy-source.js'
-
-type Entry = Partial<Header> & { name: string; content?: string }
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 describe('a build context', () => {
   let folder: string
@@ -19,18 +17,10 @@ describe('a build context', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  const archive = async (entries: readonly Entry[]): Promise<Buffer> => {
-    const tar = pack()
-    for (const { content = '', ...header } of entries) tar.entry({ mtime: new Date(0), ...header }, content)
-    tar.finalize()
-    const pieces: Buffer[] = []
-    for await (const piece of tar as AsyncIterable<Buffer>) pieces.push(piece)
-    return Buffer.concat(pieces)
-  }
   let received = 0
-  const receive = async (entries: readonly Entry[], options: { wanted?: string[]; prefix?: string } = {}) =>
+  const receive = async (entries: readonly TarFile[], options: { wanted?: string[]; prefix?: string } = {}) =>
     BuildContext.receive(
-      Readable.from([await archive(entries)]),
+      Readable.from([tarOf(...entries)]),
       join(folder, String(received++)),
       {
         wanted: options.wanted ?? [],
@@ -39,7 +29,7 @@ describe('a build context', () => {
       },
       signal,
     )
-  const digest = async (entries: readonly Entry[], pattern: string, ignore = ''): Promise<string> => {
+  const digest = async (entries: readonly TarFile[], pattern: string, ignore = ''): Promise<string> => {
     const { context } = await receive(entries)
     await using held = context
     await held.ignore(ignore)
@@ -50,7 +40,7 @@ describe('a build context', () => {
     const { context, files } = await receive(
       [
         { name: './Dockerfile', content: 'FROM x' },
-        { name: 'link', type: 'symlink', linkname: 'Dockerfile' },
+        { name: 'link', type: 'symlink', linkName: 'Dockerfile' },
         { name: 'a/b', content: 'c' },
       ],
       { wanted: ['Dockerfile', 'none'] },
@@ -65,10 +55,7 @@ describe('a build context', () => {
 
   it('may be compressed, and may have a link as its Dockerfile', async () => {
     const data = gzipSync(
-      await archive([
-        { name: 'real', content: 'FROM y' },
-        { name: 'Dockerfile', type: 'symlink', linkname: 'real' },
-      ]),
+      tarOf({ name: 'real', content: 'FROM y' }, { name: 'Dockerfile', type: 'symlink', linkName: 'real' }),
     )
     const { context, files } = await BuildContext.receive(
       Readable.from([data]),
@@ -81,7 +68,7 @@ describe('a build context', () => {
   })
 
   it('has a digest of names, modes and content, but not of times and owners', async () => {
-    const base: Entry[] = [
+    const base: TarFile[] = [
       { name: 'd/', type: 'directory' },
       { name: 'd/f', content: '1' },
     ]
@@ -89,7 +76,7 @@ describe('a build context', () => {
     assert.equal(
       await digest(
         [
-          { name: 'd/f', content: '1', mtime: new Date(5000), uid: 7 },
+          { name: 'd/f', content: '1', mtimeSeconds: 5, uid: 7 },
           { name: 'other', content: 'x' },
           { name: 'd/', type: 'directory' },
         ],
@@ -112,23 +99,23 @@ describe('a build context', () => {
       ],
       [
         { name: 'd/', type: 'directory' },
-        { name: 'd/f', type: 'symlink', linkname: '1' },
+        { name: 'd/f', type: 'symlink', linkName: '1' },
       ],
       [
         { name: 'd/', type: 'directory' },
         { name: 'd/f', content: '1' },
         { name: 'd/e/', type: 'directory' },
       ],
-    ] satisfies Entry[][])
+    ] satisfies TarFile[][])
       assert.notEqual(await digest(changed, 'd'), same)
     assert.equal(await digest([...base, { name: 'd/x.log', content: '3' }], 'd', '**/*.log'), same)
-    assert.equal(await digest([...base, { name: 'l', type: 'symlink', linkname: './d' }], 'l'), same)
+    assert.equal(await digest([...base, { name: 'l', type: 'symlink', linkName: './d' }], 'l'), same)
     await assert.rejects(
       digest(base, 'none'),
       /file not found in build context or excluded by \.dockerignore: stat none/,
     )
     await assert.rejects(digest(base, 'd', 'd'), /file not found/)
-    await assert.rejects(digest([{ name: 'l', type: 'symlink', linkname: 'l' }], 'l'), /too many symbolic links/)
+    await assert.rejects(digest([{ name: 'l', type: 'symlink', linkName: 'l' }], 'l'), /too many symbolic links/)
   })
 
   it('does not unpack ignored files, and separates named contexts', async () => {
@@ -153,14 +140,14 @@ describe('a build context', () => {
   })
 
   it('leaves no ignored files behind, even if they were unpacked for a hard link or a linked Dockerfile', async () => {
-    const entries: Entry[] = [
+    const entries: TarFile[] = [
       { name: 'd/one.log', content: '1' },
-      { name: 'keep/two', type: 'link', linkname: 'd/one.log' },
+      { name: 'keep/two', type: 'link', linkName: 'd/one.log' },
       { name: 'gone/a/b', content: 'x' },
-      { name: 'through', type: 'symlink', linkname: 'keep' },
+      { name: 'through', type: 'symlink', linkName: 'keep' },
       { name: 'through/three.log', content: '3' },
       { name: 'real', content: 'FROM x' },
-      { name: 'Dockerfile', type: 'symlink', linkname: 'real' },
+      { name: 'Dockerfile', type: 'symlink', linkName: 'real' },
     ]
     for (const wanted of [[], ['Dockerfile']]) {
       const { context } = await receive(entries, { wanted })
@@ -185,7 +172,7 @@ describe('a build context', () => {
     writeFileSync(join(folder, 'outside/x.log'), 'kept')
     writeFileSync(join(folder, 'outside/file'), 'kept')
     const { context } = await receive([
-      { name: 'l', type: 'symlink', linkname: join(folder, 'outside') },
+      { name: 'l', type: 'symlink', linkName: join(folder, 'outside') },
       { name: 'd/', type: 'directory' },
     ])
     await using held = context
@@ -197,12 +184,12 @@ describe('a build context', () => {
 
   it('refuses a named context that is a link', async () => {
     for (const entries of [
-      [{ name: 'extra', type: 'symlink', linkname: '/' }],
+      [{ name: 'extra', type: 'symlink', linkName: '/' }],
       [
         { name: 'extra/lib/', type: 'directory' },
-        { name: 'extra/lib', type: 'symlink', linkname: '/etc' },
+        { name: 'extra/lib', type: 'symlink', linkName: '/etc' },
       ],
-    ] satisfies Entry[][]) {
+    ] satisfies TarFile[][]) {
       const { context } = await receive(entries, { prefix: 'extra' })
       await using held = context
       await assert.rejects(
@@ -230,8 +217,8 @@ describe('a build context', () => {
     for (const entries of [
       [{ name: '../x', content: 'x' }],
       [{ name: 'a/../../x', content: 'x' }],
-      [{ name: 'h', type: 'link', linkname: 'none' }],
-    ] satisfies Entry[][])
+      [{ name: 'h', type: 'link', linkName: 'none' }],
+    ] satisfies TarFile[][])
       await assert.rejects(receive(entries), { kind: 'invalid' })
   })
 })

@@ -25,7 +25,7 @@ import { digestOf } from '#sys/digest.js'
 import { listXattrs, setXattr } from '#engine/kernel/xattr.js'
 import { layerOf } from '#engine/snapshot/layer-archive.js'
 import type { PresentLayer } from '#engine/snapshot/layer-tree.js'
-import { tarOf, type TarFile } from '../../../../support/tar.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 const { directory, symlink, link, fifo } = TarType
 const mtimeSeconds = 1_000_000_000

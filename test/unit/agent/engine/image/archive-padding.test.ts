@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { withoutPadding } from '#engine/image/archive-padding.js'
-import { tarOf } from '../../../../support/tar.js'
+import { tarOf } from '#base/tar/writer.js'
 
 describe('the padding of an archive', () => {
   const taken = async (pieces: Iterable<Uint8Array>): Promise<Buffer> => {

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { pack } from 'tar-stream'
+import { Readable } from 'node:stream'
 import { pluginBundle } from '#engine/plugin/bundle.js'
 import { LineLimit, OutputLines } from '#engine/plugin/output-lines.js'
 import { splitPluginArchive } from '#engine/plugin/plugin-archive.js'
@@ -7,10 +7,11 @@ import { parsePluginConfig } from '#engine/plugin/plugin-config.js'
 import { contentKeys, type PluginRecord } from '#engine/plugin/plugin-record.js'
 import { PluginStore } from '#engine/plugin/plugin-store.js'
 import { initialSettings } from '#engine/plugin/settings.js'
-import { TarReader } from '#engine/snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 import { MemoryKeyValue } from '#test/support/memory-key-value.js'
 import { volumePluginConfig } from '#test/support/volume-plugin.js'
 import { ManualClock } from '#test/support/manual-clock.js'
+import { tarOf, type TarFile } from '#base/tar/writer.js'
 
 function record(id: string, name: string, over: Record<string, unknown> = {}): PluginRecord {
   const config = parsePluginConfig(Buffer.from(JSON.stringify(volumePluginConfig(over))))
@@ -139,17 +140,8 @@ describe('bundles of plugins', () => {
 })
 
 describe('archives of plugins', () => {
-  interface Entry {
-    name: string
-    type?: 'file' | 'directory' | 'link'
-    linkname?: string
-    content?: string
-  }
-  async function split(entries: Entry[]): Promise<{ layer: string[]; config: () => Buffer }> {
-    const archive = pack()
-    for (const { content = '', ...entry } of entries) archive.entry({ type: 'file', ...entry }, content)
-    archive.finalize()
-    const parts = splitPluginArchive(archive as unknown as AsyncIterable<Uint8Array>)
+  async function split(entries: TarFile[]): Promise<{ layer: string[]; config: () => Buffer }> {
+    const parts = splitPluginArchive(Readable.from([tarOf(...entries)]))
     const reader = new TarReader(parts.layer)
     const layer: string[] = []
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
@@ -166,7 +158,7 @@ describe('archives of plugins', () => {
       { name: './rootfs/', type: 'directory' },
       { name: './rootfs/bin/sh', content: 'program' },
       { name: 'config.json', content: '{"a":1}' },
-      { name: 'rootfs/bin/ash', type: 'link', linkname: 'rootfs/bin/sh' },
+      { name: 'rootfs/bin/ash', type: 'link', linkName: 'rootfs/bin/sh' },
       { name: 'rootfs2/x', content: 'not ours' },
       { name: 'README', content: 'not ours' },
     ])

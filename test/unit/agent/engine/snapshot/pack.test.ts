@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { HeldFolder } from '#engine/snapshot/held-folder.js'
 import { packPlace } from '#engine/snapshot/pack.js'
-import { TarReader } from '#engine/snapshot/tar/reader.js'
+import { TarReader } from '#base/tar/reader.js'
 
 describe('packing a folder', () => {
   let folder: string

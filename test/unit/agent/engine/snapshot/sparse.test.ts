@@ -5,8 +5,8 @@ import { closeSync, mkdtempSync, openSync, rmSync, truncateSync, writeSync } fro
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { leadingSparseParts } from '#engine/snapshot/tar/sparse.js'
-import { layerLimits, TarReader } from '#engine/snapshot/tar/reader.js'
+import { leadingSparseParts } from '#base/tar/sparse.js'
+import { layerLimits, TarReader } from '#base/tar/reader.js'
 
 describe('sparse files in archives', () => {
   const fileBytes = 40 * 8192 + 100

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { extract, pack } from 'tar-stream'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
-import { TarReader, layerLimits, type TarLimits } from '#engine/snapshot/tar/reader.js'
+import { TarReader, layerLimits, type TarLimits } from '#base/tar/reader.js'
 import { encodeHeader, endOfArchive, paddingFor, tarEntry } from '#base/tar/writer.js'
 
 type Read = TarEntry & { content: string }

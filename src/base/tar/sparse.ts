@@ -1,4 +1,4 @@
-import { TarError } from '#base/tar/header.js'
+import { TarError } from './header.js'
 
 /**
  * Sparse files in the formats of GNU tar (its manual, "Storing Sparse Files"): the archive holds only parts of a file,

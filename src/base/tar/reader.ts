@@ -7,7 +7,7 @@ import {
   TarType,
   type RawHeader,
   type TarEntry,
-} from '#base/tar/header.js'
+} from './header.js'
 import { leadingSparseParts, oldSparseMap, paxSparseMap, SparseContent, type SparseMap } from './sparse.js'
 
 /** The limits of a reader. It refuses archives beyond them with a message. */
@@ -28,6 +28,14 @@ export const layerLimits: TarLimits = {
   contentBytesMax: 2 * 1024 ** 4,
   pathBytesMax: 4096,
   extendedHeaderBytesMax: 1024 * 1024,
+}
+
+/** For files that a user copies on purpose, whose number and size only the disk limits. */
+export const copyLimits: TarLimits = {
+  ...layerLimits,
+  entriesMax: Infinity,
+  contentBytesMax: Infinity,
+  pathBytesMax: layerLimits.extendedHeaderBytesMax,
 }
 
 /** A name, a link's target, an own PAX header and a global one. No program writes more before an entry. */
@@ -121,6 +129,11 @@ export class TarReader {
   /** The next part of the current entry's content, valid until the next call. Undefined at its end. */
   async read(): Promise<Buffer | undefined> {
     return this.sparse ? this.sparse.read((bytesMax) => this.stored(bytesMax)) : this.stored(this.contentLeft)
+  }
+
+  /** The rest of the current entry's content, as `read` returns it. */
+  async *content(): AsyncGenerator<Buffer, void, undefined> {
+    for (let chunk = await this.read(); chunk; chunk = await this.read()) yield chunk
   }
 
   private async stored(bytesMax: number): Promise<Buffer | undefined> {
@@ -365,5 +378,10 @@ function oldSparse(name: string): TarError {
 
 /** A name for messages, in quotes. */
 export function shown(name: string): string {
-  return JSON.stringify(Buffer.from(name, 'latin1').toString('utf8'))
+  return JSON.stringify(entryPath(name))
+}
+
+/** The name of an entry, which has one character for each byte, as a path. */
+export function entryPath(name: string): string {
+  return Buffer.from(name, 'latin1').toString('utf8')
 }
