@@ -1,5 +1,5 @@
 import { hostname } from 'node:os'
-import { insecureByDefault } from '#engine/image/registry/endpoints.js'
+import { insecureByDefault } from '#registry/endpoints.js'
 import type { AdjustableLogger, LogLevel } from '#sys/logger.js'
 import type { AuthorizationPlugins } from './authorization.js'
 import type { DaemonConfig } from './config.js'

@@ -5,8 +5,8 @@ import type { Logger } from '#base/log.js'
 import { TaskError } from '#agent/executor/controller.js'
 import type { ImagePuller } from '#agent/executor/task-engine.js'
 import { familiarName, parseReference, withDefaultTag } from '#model/image-reference.js'
-import { credentialsOf } from '#engine/image/registry/credentials.js'
-import { RegistryError } from '#engine/image/registry/errors.js'
+import { credentialsOf } from '#registry/credentials.js'
+import { RegistryError } from '#registry/errors.js'
 import type { Registries } from '#engine/image/registry/registries.js'
 
 interface Shared {

@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { unpackArchive } from '#engine/image/archive-unpacker.js'
-import { TimeSlice } from '#engine/kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { tarEntry, tarOf } from '#base/tar/writer.js'
 import { SharedTree } from '#engine/snapshot/tree-paths.js'

@@ -1,8 +1,8 @@
 import { seededRng } from '#base/rng.js'
-import { TokenCache } from '#engine/image/registry/authorizer.js'
-import { RegistryClient } from '#engine/image/registry/client.js'
-import { Transport } from '#engine/image/registry/transport.js'
-import { TrustStore } from '#engine/image/registry/trust-store.js'
+import { TokenCache } from '#registry/authorizer.js'
+import { RegistryClient } from '#registry/client.js'
+import { Transport } from '#registry/transport.js'
+import { TrustStore } from '#registry/trust-store.js'
 import { systemClock } from '#sys/system-clock.js'
 
 /** A client for a registry on loopback, without anything else of a host. */

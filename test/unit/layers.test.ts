@@ -21,17 +21,20 @@ const layers: Record<string, readonly string[]> = {
   'src/pki': ['src/model', 'src/base'],
   'src/wire': ['src/pki', 'src/sys', 'src/model', 'src/base'],
   'src/buildkit': foundations,
+  // The client of image registries, for the engine and the command line.
+  'src/registry': foundations,
   'src/api': ['src/buildkit', 'src/model', 'src/base'],
   'src/client': ['src/model', 'src/base'],
   // The user's contexts and credentials, in the files of Docker's client.
   'src/client/config': ['src/client', 'src/sys', 'src/model', 'src/base'],
   'src/compose': ['src/sys', 'src/model', 'src/base'],
-  'src/cli': ['src/compose', 'src/client', 'src/client/config', 'src/model', 'src/base', 'src/sys'],
+  'src/cli': ['src/compose', 'src/registry', 'src/client', 'src/client/config', 'src/model', 'src/base', 'src/sys'],
   // The modules that other programs import from the package.
   'src/library': ['src/client', 'src/client/config', 'src/model', 'src/base'],
   'src/daemon': [
     'src/api',
     'src/buildkit',
+    'src/registry',
     'src/client',
     'src/wire',
     'src/pki',
@@ -48,6 +51,7 @@ const layers: Record<string, readonly string[]> = {
   'src/node': [
     'src/api',
     'src/buildkit',
+    'src/registry',
     'src/client',
     'src/wire',
     'src/pki',
@@ -120,9 +124,9 @@ const layers: Record<string, readonly string[]> = {
     'agent/engine/plugin-protocol',
     'agent/engine/kernel',
   ],
-  'agent/engine/plugin': [...foundations, ...containerParts, 'agent/engine/plugin-protocol'],
+  'agent/engine/plugin': [...foundations, 'src/registry', ...containerParts, 'agent/engine/plugin-protocol'],
   'agent/engine/plugin-protocol': [...foundations, 'agent/engine/kernel'],
-  'agent/engine/build': [...foundations, ...containerParts, 'agent/engine/packages'],
+  'agent/engine/build': [...foundations, 'src/registry', ...containerParts, 'agent/engine/packages'],
   'agent/engine/packages': [...foundations, 'agent/engine/kernel', 'agent/engine/snapshot'],
   'agent/engine/scan': [
     ...foundations,
@@ -140,7 +144,7 @@ const layers: Record<string, readonly string[]> = {
     'agent/engine/file-threads',
   ],
   'agent/engine/runtime': [...foundations, 'agent/engine/kernel'],
-  'agent/engine/image': [...foundations, 'agent/engine/kernel', 'agent/engine/snapshot'],
+  'agent/engine/image': [...foundations, 'src/registry', 'agent/engine/kernel', 'agent/engine/snapshot'],
   'agent/engine/snapshot': [...foundations, 'agent/engine/kernel'],
   'agent/engine/network': [...networkBase, 'agent/engine/plugin-protocol', 'agent/engine/network/*'],
   'agent/engine/network/drivers': [...networkBase, 'agent/engine/plugin-protocol', 'agent/engine/network/firewall'],

@@ -7,7 +7,7 @@ import type { ImageStore } from '../image/image-store.js'
 import type { BuildCache } from './cache/build-cache.js'
 import type { ImageDigests } from './copy/copy-source.js'
 import type { BuildFiles } from './copy/file-work.js'
-import type { Proxies } from '../image/registry/proxies.js'
+import type { Proxies } from '#registry/proxies.js'
 import type { BuildSessions } from './context/session.js'
 
 /** The options of one run. */

@@ -20,7 +20,7 @@ import { imageBytes, imageHistory, inspectImage, listImages, manifestsOf, type I
 import { download } from './import-url.js'
 import type { Progress } from './progress.js'
 import { familiarName, referenceOf } from '#model/image-reference.js'
-import { Proxies } from './registry/proxies.js'
+import { Proxies } from '#registry/proxies.js'
 import { withoutPadding } from './archive-padding.js'
 
 /** A container's changes, from which an image is created. */

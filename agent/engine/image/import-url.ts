@@ -2,7 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { openUrl } from './open-url.js'
 import type { Progress } from './progress.js'
-import type { Proxies } from './registry/proxies.js'
+import type { Proxies } from '#registry/proxies.js'
 import { LayerProgress } from './registry/progress-text.js'
 
 export interface DownloadOptions {

@@ -3,8 +3,8 @@ import { HttpProxyAgent } from 'http-proxy-agent'
 import { HttpsProxyAgent } from 'https-proxy-agent'
 import { errnoOf, ErrorKind, invalid, StatusError } from '#base/errors.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
-import { connectionFailure } from './registry/errors.js'
-import type { Proxies } from './registry/proxies.js'
+import { connectionFailure } from '#registry/errors.js'
+import type { Proxies } from '#registry/proxies.js'
 
 export interface OpenUrlOptions {
   proxies: Proxies

@@ -16,7 +16,7 @@ import {
   withDefaultTag,
   type Reference,
 } from '#model/image-reference.js'
-import type { Credentials } from '../image/registry/credentials.js'
+import type { Credentials } from '#registry/credentials.js'
 import { bringPlugin, fetchPlugin, pushPlugin, type PluginContent } from '../image/registry/plugins.js'
 import { unmountAll } from '../kernel/mount.js'
 import type { ManagedPlugin, ManagedPlugins, PluginInterface } from '../plugin-protocol/plugins.js'

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, readlinkSync, type BigIntStats } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
-import { TimeSlice } from '../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
 import { hasWhiteoutFile, hidesLower, isOpaque, isWhiteout, markedByFile } from './overlay-marks.js'
 import { vanishing } from './pack-file.js'

@@ -1,5 +1,5 @@
 import { lstatSync } from 'node:fs'
-import { TimeSlice } from '../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
 import { vanishing } from './pack-file.js'
 import { osPath, type ByteString } from './paths.js'

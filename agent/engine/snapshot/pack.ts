@@ -1,6 +1,6 @@
 import { lstatSync, type BigIntStats } from 'node:fs'
 import { invalid } from '#base/errors.js'
-import { TimeSlice } from '../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { HeldFolder, type Place, type Tree } from './held-folder.js'
 import { entryOf, openEntry, packEntry, vanishing } from './pack-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'

@@ -37,7 +37,7 @@ import { removeTree } from '#sys/remove-tree.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
 import { shown } from '#base/tar/reader.js'
 import { isHole } from '#base/tar/sparse.js'
-import type { TimeSlice } from '../kernel/time-slice.js'
+import type { TimeSlice } from '#sys/time-slice.js'
 
 /** Marks in a layer's archive (OCI image specification, "Whiteouts"). */
 export const whiteoutPrefix = '.wh.'

@@ -1,7 +1,7 @@
 import { DiskReserve } from './disk-reserve.js'
 import { TarReader, layerLimits, type TarLimits } from '#base/tar/reader.js'
 import { byteString, type ByteString } from './paths.js'
-import { TimeSlice } from '../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { TreeWriter, type WhiteoutMode } from './tree-writer.js'
 
 export interface UnpackOptions {

@@ -1,6 +1,6 @@
 import { NftElements } from '#engine/kernel/nft-elements.js'
 import type { ElementChange } from '#engine/kernel/nft-elements.js'
-import { TimeSlice } from '#engine/kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import type { HostKernel } from '#engine/network/host-kernel.js'
 import {
   addIngressSize,

@@ -12,7 +12,7 @@ import { hostPlatform, parsePlatform } from '#engine/image/descriptor.js'
 import type { ImageStore } from '#engine/image/image-store.js'
 import { parseReference } from '#model/image-reference.js'
 import type { Registries } from '#engine/image/registry/registries.js'
-import { credentialsOf } from '#engine/image/registry/credentials.js'
+import { credentialsOf } from '#registry/credentials.js'
 
 /** The caches that a build starts with. */
 export interface ImportedCaches {

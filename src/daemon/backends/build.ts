@@ -24,7 +24,7 @@ import { canonicalName, parseReference, withDefaultTag } from '#model/image-refe
 import type { Registries } from '#engine/image/registry/registries.js'
 import { emulatedArchitectures } from '#engine/runtime/emulation.js'
 import { cacheWriter, importCaches } from './build-caches.js'
-import { credentialsOf } from '#engine/image/registry/credentials.js'
+import { credentialsOf } from '#registry/credentials.js'
 
 /** Builds images, pulling base images with the client's credentials. */
 export function buildBackend(

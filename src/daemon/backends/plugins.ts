@@ -1,6 +1,6 @@
 import type { PluginsBackend } from '#api/plugins/backend.js'
 import type { PluginManager } from '#engine/plugin/plugin-manager.js'
-import { credentialsOf } from '#engine/image/registry/credentials.js'
+import { credentialsOf } from '#registry/credentials.js'
 
 /** Plugins of this host and of registries, as the API asks for them. */
 export function pluginsBackend(plugins: PluginManager): PluginsBackend {

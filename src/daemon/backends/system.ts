@@ -7,7 +7,7 @@ import { isSubnet } from '#model/address-text.js'
 import type { FirewallInfo, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { CdiDevices } from '#engine/containers/cdi/registry.js'
 import { chainIds } from '#engine/image/descriptor.js'
-import { shownProxy } from '#engine/image/registry/proxies.js'
+import { shownProxy } from '#registry/proxies.js'
 import { proxySettings, type DaemonConfig } from '../config.js'
 import { remoteApiWarnings } from '../api-sockets/served-addresses.js'
 import type { AuthorizationPlugins } from '../authorization.js'
@@ -20,7 +20,7 @@ import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'
 import { commit, version } from '#sys/version.js'
 import { machineName } from '#sys/machine-name.js'
-import { credentialsOf } from '#engine/image/registry/credentials.js'
+import { credentialsOf } from '#registry/credentials.js'
 
 export interface SystemDeps {
   parts: HostParts

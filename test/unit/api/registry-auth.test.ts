@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { registryAccess, registryAuth } from '#api/registry-auth.js'
 import { kindOf } from '#base/errors.js'
-import { credentialsOf } from '#engine/image/registry/credentials.js'
+import { credentialsOf } from '#registry/credentials.js'
 
 describe('X-Registry-Auth', () => {
   const read = (value: unknown, encoding: 'base64' | 'base64url' = 'base64url') =>

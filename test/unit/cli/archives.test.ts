@@ -112,7 +112,7 @@ describe('archives of the command line', () => {
     const whole = tarOf({ name: 'a', content: 'x'.repeat(2000) })
     await assert.rejects(
       extractFiles(Readable.from([whole.subarray(0, 900)]), to(), { keepOwners: false }),
-      /Unexpected end|closed|premature/i,
+      /the tar archive is cut off/,
     )
     await assert.rejects(
       extractFiles(packFiles({ path: join(folder, 'gone'), name: 'gone' }), to(), { keepOwners: false }),

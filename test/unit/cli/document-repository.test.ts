@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { systemClock } from '#sys/system-clock.js'
 import { DocumentRepository } from '#cli/compose/remote/registry.js'
 import { digestOf } from '#sys/digest.js'
 
@@ -31,7 +32,13 @@ describe('the repository of a published project', () => {
     server.close()
   })
   const read = (auth: { username?: string; password?: string }): Promise<Buffer> =>
-    new DocumentRepository(host, 'shop', { insecure: true, auth, signal: new AbortController().signal }).blob(blob)
+    new DocumentRepository(host, 'shop', {
+      insecure: true,
+      actions: 'pull',
+      auth,
+      clock: systemClock,
+      signal: new AbortController().signal,
+    }).blob(blob)
   const basic = `Basic ${Buffer.from('ann:secret').toString('base64')}`
 
   it('gets a token where the registry says, with the credentials', async () => {
@@ -54,6 +61,6 @@ describe('the repository of a published project', () => {
 
   it('refuses a registry that does not say where tokens are', async () => {
     challenge = 'Bearer realm="nowhere"'
-    await assert.rejects(read({}), /the registry does not say how to log in/)
+    await assert.rejects(read({}), /names "nowhere" for tokens, which is not a URL/)
   })
 })

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
 import { ErrorKind, notFound, StatusError } from '#base/errors.js'
-import { explainRead, RegistryError } from '#engine/image/registry/errors.js'
+import { explainRead, RegistryError } from '#registry/errors.js'
 import { familiarName, parseReference, type Reference } from '#model/image-reference.js'
 import type { PullOptions } from '#engine/image/registry/registries.js'
 

@@ -6,7 +6,7 @@ import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import type { ImageStore } from '../../image/image-store.js'
 import { makeIndex, type IndexPart } from '../../image/index-make.js'
 import { isPlain } from '../../image/registry/push.js'
-import { packed } from '../../image/registry/upload.js'
+import { packed } from '#registry/upload.js'
 import { compressZstd } from '../../image/zstd-compress.js'
 import { digestSet, packageUrl, statementData, type Predicate } from './provenance.js'
 

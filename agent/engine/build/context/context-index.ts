@@ -3,7 +3,7 @@ import { invalid } from '#base/errors.js'
 import { byteString, textOf, type ByteString } from '../../snapshot/paths.js'
 import { linksMax } from '../../snapshot/resolve-in-root.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
-import { TimeSlice } from '../../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { EntryListBuilder, type EntryList } from '../copy/entry-list.js'
 import { isPattern, matchingPaths, mayMatchNothing } from '../copy/glob.js'
 

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { open } from 'node:fs/promises'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { openUrl } from '../../image/open-url.js'
-import type { Proxies } from '../../image/registry/proxies.js'
+import type { Proxies } from '#registry/proxies.js'
 
 /** A download. */
 export interface Download {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { invalid } from '#base/errors.js'
-import type { Proxies } from '../../image/registry/proxies.js'
+import type { Proxies } from '#registry/proxies.js'
 import { serveAgent } from './agent-socket.js'
 import type { BuildSession } from './session.js'
 

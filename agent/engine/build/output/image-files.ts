@@ -1,7 +1,7 @@
 import { createReadStream, lstatSync } from 'node:fs'
 import { ErrorKind, internal, invalid, kindOf } from '#base/errors.js'
 import type { BuiltFile } from '#model/built-file.js'
-import { TimeSlice } from '../../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { entryOf } from '../../snapshot/pack-file.js'
 import { HeldFolder, findPlace, type Tree } from '../../snapshot/held-folder.js'
 import { packPlace, setTime } from '../../snapshot/pack.js'

@@ -4,7 +4,7 @@ import { planResolvConf, type HostResolvConf } from '../../network/dns/resolv-co
 import type { EndpointInfo } from '../../network/types.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
-import { TimeSlice } from '../../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { isKept, updateUnedited, writeGenerated } from './generated-file.js'
 
 /** The list of servers behind systemd-resolved's stub. */

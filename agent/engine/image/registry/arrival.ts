@@ -4,8 +4,8 @@ import type { Ingested } from '../content-store.js'
 import type { Descriptor, Digest } from '../descriptor.js'
 import type { ImageStore } from '../image-store.js'
 import { downloadBlob } from './blob-download.js'
-import type { RegistryClient } from './client.js'
-import { ContentMismatchError } from './errors.js'
+import type { RegistryClient } from '#registry/client.js'
+import { ContentMismatchError } from '#registry/errors.js'
 import type { LayerProgress } from './progress-text.js'
 
 /** The dependencies of a download of blobs. */

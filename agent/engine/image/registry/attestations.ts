@@ -1,6 +1,6 @@
 import type { Descriptor, Digest } from '../descriptor.js'
 import { isObject, parseManifest } from '../manifest.js'
-import type { RegistryClient } from './client.js'
+import type { RegistryClient } from '#registry/client.js'
 import { fetchManifest } from './manifests.js'
 import { bring, type ArrivalDeps } from './arrival.js'
 import { LayerProgress } from './progress-text.js'

@@ -1,9 +1,9 @@
 import { Backoff } from '#base/backoff.js'
 import { delay } from '#base/clock.js'
 import type { Digest } from '../descriptor.js'
-import { askedToWait, mayPass, type RegistryClient } from './client.js'
-import { ConnectionError, connectionError, ContentMismatchError, RegistryError } from './errors.js'
-import { dropBody, type Answer } from './transport.js'
+import { askedToWait, mayPass, type RegistryClient } from '#registry/client.js'
+import { ConnectionError, connectionError, ContentMismatchError, RegistryError } from '#registry/errors.js'
+import { dropBody, type Answer } from '#registry/transport.js'
 
 /** A download ends after this many failures in a row without this much data in between. */
 const progressBytesMin = 1024 * 1024

@@ -22,9 +22,9 @@ import {
 } from '../manifest.js'
 import { ErrorKind, StatusError } from '#base/errors.js'
 import { downloadBlob } from './blob-download.js'
-import type { RegistryClient } from './client.js'
-import { ContentMismatchError } from './errors.js'
-import { readBody } from './transport.js'
+import type { RegistryClient } from '#registry/client.js'
+import { ContentMismatchError } from '#registry/errors.js'
+import { readBody } from '#registry/transport.js'
 
 /** A manifest or index from a registry, verified by its digest. */
 export interface Fetched {

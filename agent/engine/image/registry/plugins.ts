@@ -11,12 +11,12 @@ import type { Progress } from '../progress.js'
 import { canonicalName, type Reference } from '#model/image-reference.js'
 import { TarError } from '#base/tar/header.js'
 import type { Semaphore } from '#base/semaphore.js'
-import type { RegistryClient } from './client.js'
+import type { RegistryClient } from '#registry/client.js'
 import { fetchConfigData, pluginConfigType, resolveManifest, type Fetched, type Resolved } from './manifests.js'
 import { LayerProgress } from './progress-text.js'
 import { bring, type ArrivalDeps } from './arrival.js'
-import { dropBody } from './transport.js'
-import { hasBlob, uploadBlob, uploadData } from './upload.js'
+import { dropBody } from '#registry/transport.js'
+import { hasBlob, uploadBlob, uploadData } from '#registry/upload.js'
 
 /** The most layers that overlayfs supports. Real plugins have one. */
 const layersMax = 100

@@ -10,12 +10,12 @@ import type { ImageStore } from '../image-store.js'
 import { documentBytesMax, type Manifest } from '../manifest.js'
 import type { Progress } from '../progress.js'
 import { familiarName, familiarRepository, repositoryOf, type Reference } from '#model/image-reference.js'
-import type { RegistryClient } from './client.js'
-import { RegistryError } from './errors.js'
+import type { RegistryClient } from '#registry/client.js'
+import { RegistryError } from '#registry/errors.js'
 import type { LayerMemory } from './layer-memory.js'
 import type { Semaphore } from '#base/semaphore.js'
 import { LayerProgress } from './progress-text.js'
-import { hasBlob, mountBlob, uploadBlob, uploadData, uploadManifest } from './upload.js'
+import { hasBlob, mountBlob, uploadBlob, uploadData, uploadManifest } from '#registry/upload.js'
 
 export interface PushDeps {
   store: ImageStore

@@ -1,10 +1,10 @@
 import type { ImageSearchResponseItem } from '#model/engine-api/image.js'
 import { parseObject } from '../manifest.js'
-import type { RegistryClient } from './client.js'
-import { hubDomain } from './endpoints.js'
-import { RegistryError } from './errors.js'
+import type { RegistryClient } from '#registry/client.js'
+import { hubDomain } from '#registry/endpoints.js'
+import { RegistryError } from '#registry/errors.js'
 import { pages } from './tags.js'
-import { readBody } from './transport.js'
+import { readBody } from '#registry/transport.js'
 
 const answerBytesMax = 4 * 1024 * 1024
 

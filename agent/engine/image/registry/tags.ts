@@ -1,7 +1,7 @@
 import { parseObject } from '../manifest.js'
-import type { RegistryClient } from './client.js'
-import { ContentMismatchError } from './errors.js'
-import { readBody, type Answer } from './transport.js'
+import type { RegistryClient } from '#registry/client.js'
+import { ContentMismatchError } from '#registry/errors.js'
+import { readBody, type Answer } from '#registry/transport.js'
 
 const pageBytesMax = 4 * 1024 * 1024
 const pagesMax = 1_000

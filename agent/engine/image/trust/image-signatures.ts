@@ -8,7 +8,7 @@ import type {
 import { formatPlatform, hostPlatform, parsePlatform } from '../descriptor.js'
 import { attestationMark, isIndex, parseIndex } from '../manifest.js'
 import { canonicalName, familiarName, withDefaultTag, type Reference } from '#model/image-reference.js'
-import type { Credentials } from '../registry/credentials.js'
+import type { Credentials } from '#registry/credentials.js'
 import { fetchManifest, resolveManifest } from '../registry/manifests.js'
 import type { Registries } from '../registry/registries.js'
 import { attachSignature } from './attach.js'

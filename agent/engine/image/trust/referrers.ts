@@ -1,10 +1,10 @@
 import { isDigest, MediaType, type Descriptor, type Digest } from '../descriptor.js'
 import { documentBytesMax, isObject, parseIndex, parseObject } from '../manifest.js'
-import type { RegistryClient } from '../registry/client.js'
-import { ContentMismatchError, RegistryError } from '../registry/errors.js'
+import type { RegistryClient } from '#registry/client.js'
+import { ContentMismatchError, RegistryError } from '#registry/errors.js'
 import { fetchManifest, type Fetched } from '../registry/manifests.js'
 import { nextPage } from '../registry/tags.js'
-import { readBody } from '../registry/transport.js'
+import { readBody } from '#registry/transport.js'
 
 /** The statuses by which registries say that they do not list referrers. */
 const unsupported = [400, 404, 405, 406, 501]

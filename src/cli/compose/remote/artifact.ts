@@ -8,7 +8,7 @@ import { fullName } from '../image-digests.js'
 import { composeVersion } from '../names.js'
 import { rootFlags } from '../root-flags.js'
 import { fillOnce } from './fill-once.js'
-import { DocumentRepository, type Descriptor } from './registry.js'
+import { DocumentRepository, type Descriptor, type RegistryOptions } from './registry.js'
 import { digestOf } from '#sys/digest.js'
 
 /** The media types of docker compose's artifacts. */
@@ -40,8 +40,9 @@ export interface PublishedFile {
 
 /** The repository of `HOST/NAME:TAG`, and the tag or digest. */
 async function repositoryOf(
-  { environment, signal }: Context,
+  { environment, clock, signal }: Context,
   reference: string,
+  actions: RegistryOptions['actions'],
   insecure: readonly string[],
 ): Promise<{ repository: DocumentRepository; tag: string }> {
   const { name, tag, digest } = splitReference(reference)
@@ -51,6 +52,8 @@ async function repositoryOf(
   const repository = new DocumentRepository(host, path.join('/'), {
     insecure: isLocal || insecure.includes(host),
     auth: await new CredentialStore(environment).get(registryOf(name)),
+    actions,
+    clock,
     signal,
   })
   return { repository, tag: digest || tag || 'latest' }
@@ -69,6 +72,7 @@ export async function pushArtifact(
   const { repository, tag } = await repositoryOf(
     context,
     reference,
+    'pull,push',
     insecure ? [fullName(name).split('/')[0] ?? ''] : [],
   )
   const empty = Buffer.from('{}')
@@ -109,7 +113,7 @@ export async function pushArtifact(
 
 /** Fetches a published project. Returns the path of its Compose file, beside which its other files are. */
 export async function pullArtifact(context: Context, reference: string, folder: string): Promise<string> {
-  const { repository, tag } = await repositoryOf(context, reference, rootFlags(context)['insecure-registry'])
+  const { repository, tag } = await repositoryOf(context, reference, 'pull', rootFlags(context)['insecure-registry'])
   const found = await repository.manifest(tag)
   const place = join(folder, found.digest.replace('sha256:', ''))
   const file = join(place, 'compose.yaml')

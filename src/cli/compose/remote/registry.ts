@@ -1,6 +1,16 @@
-import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
+import type { Clock } from '#base/clock.js'
+import { ErrorKind, invalid, StatusError } from '#base/errors.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
+import { noCredentials, TokenCache } from '#registry/authorizer.js'
+import { RegistryClient, type Ask } from '#registry/client.js'
+import { credentialsOf } from '#registry/credentials.js'
+import { Endpoints } from '#registry/endpoints.js'
+import { ConnectionError, ContentMismatchError, RegistryError } from '#registry/errors.js'
+import { readBody, Transport } from '#registry/transport.js'
+import { hasBlob, uploadData, uploadManifest } from '#registry/upload.js'
 import { digestOf } from '#sys/digest.js'
+import { systemRng } from '#sys/system-rng.js'
+import { version } from '../../version.js'
 
 /** More of a registry's answers is not read. */
 const answerBytesMax = 4 * 1024 * 1024
@@ -17,160 +27,111 @@ export interface Descriptor {
 export interface RegistryOptions {
   /** The registry may be reached without TLS. */
   insecure: boolean
+  actions: 'pull' | 'pull,push'
   auth: AuthConfig
+  clock: Clock
   signal: AbortSignal
 }
 
 /** One repository of a registry, for small documents: the daemon transfers images. */
 export class DocumentRepository {
-  private base: string
-  private authorization: string | undefined
+  /** One for each address to try, in order. An address that cannot be reached is dropped. */
+  private readonly clients: RegistryClient[]
 
   constructor(
     private readonly host: string,
     private readonly name: string,
     private readonly options: RegistryOptions,
   ) {
-    this.base = `https://${host === 'docker.io' ? 'registry-1.docker.io' : host}`
+    const { insecure, actions, auth, clock } = options
+    const deps = {
+      transport: new Transport({ userAgent: `skep/${version}` }),
+      // Certificates are always verified, with the authorities of Node.js, which include NODE_EXTRA_CA_CERTS.
+      trust: { of: () => Promise.resolve({ id: 'default', insecure: false }) },
+      tokens: new TokenCache(clock),
+      clock,
+      rng: systemRng,
+    }
+    this.clients = new Endpoints({ mirrors: [], insecure: insecure ? [host] : [] })
+      .of(host)
+      .map((endpoint) => new RegistryClient(deps, endpoint, credentialsOf(auth), [`repository:${name}:${actions}`]))
   }
 
   /** A manifest by its tag or digest. */
-  async manifest(reference: string): Promise<{ mediaType: string; digest: string; content: Buffer }> {
+  async manifest(reference: string): Promise<{ digest: string; content: Buffer }> {
     const accept =
       'application/vnd.oci.image.manifest.v1+json, application/vnd.oci.image.index.v1+json, application/vnd.docker.distribution.manifest.v2+json'
-    const answer = await this.ask('GET', `manifests/${reference}`, { headers: { accept } })
-    const content = await contentOf(answer)
+    const content = await this.read(`manifests/${reference}`, { headers: { accept } })
     const digest = digestOf(content)
     if (reference.startsWith('sha256:') && reference !== digest)
       throw new StatusError(ErrorKind.unavailable, `${this.host}: the manifest does not match its digest ${reference}`)
-    return { mediaType: answer.headers.get('content-type') ?? '', digest, content }
+    return { digest, content }
   }
 
   async blob({ digest, size }: Descriptor): Promise<Buffer> {
     if (size > answerBytesMax)
       throw invalid(`${this.host}/${this.name}: ${digest} is larger than ${answerBytesMax} bytes`)
-    const content = await contentOf(await this.ask('GET', `blobs/${digest}`))
+    const content = await this.read(`blobs/${digest}`, { verified: true })
     if (digestOf(content) !== digest)
       throw new StatusError(ErrorKind.unavailable, `${this.host}: the content does not match its digest ${digest}`)
     return content
   }
 
-  async writeBlob(content: Buffer): Promise<void> {
-    const digest = digestOf(content)
-    const present = await this.ask('HEAD', `blobs/${digest}`, {}, [404])
-    if (present.ok) return
-    const begun = await this.ask('POST', 'blobs/uploads/')
-    const place = new URL(begun.headers.get('location') ?? '', begun.url)
-    place.searchParams.set('digest', digest)
-    await this.ask('PUT', place, { body: content, headers: { 'content-type': 'application/octet-stream' } })
+  writeBlob(content: Buffer): Promise<void> {
+    const { signal } = this.options
+    return this.withClient(async (client) => {
+      if (!(await hasBlob(client, this.name, digestOf(content), signal)))
+        await uploadData(client, this.name, content, signal)
+    })
   }
 
   /** Returns the status of a registry that refuses the manifest, for other reasons than missing permission. */
-  async writeManifest(tag: string, mediaType: string, content: Buffer): Promise<number> {
-    const refusals = Array.from({ length: 100 }, (_, i) => 400 + i).filter(
-      (status) => ![401, 403, 407].includes(status),
-    )
-    const answer = await this.ask(
-      'PUT',
-      `manifests/${tag}`,
-      { body: content, headers: { 'content-type': mediaType } },
-      refusals,
-    )
-    return answer.status
-  }
-
-  /** Sends a request, again with a token if the registry asks for one. Throws for all but the allowed failures. */
-  private async ask(
-    method: string,
-    path: string | URL,
-    { headers = {}, body }: { headers?: Record<string, string>; body?: Buffer } = {},
-    allowed: readonly number[] = [],
-  ): Promise<Response> {
-    const send = async (): Promise<Response> => {
-      const url = path instanceof URL ? path : new URL(`${this.base}/v2/${this.name}/${path}`)
-      // Uploads may go to another server, which must not get the credentials.
-      const isOwn = url.origin === new URL(this.base).origin
-      return fetch(url, {
-        method,
-        headers: {
-          ...headers,
-          ...(isOwn && this.authorization !== undefined && { authorization: this.authorization }),
-        },
-        signal: this.options.signal,
-        ...(body && { body: new Uint8Array(body) }),
-      })
-    }
-    let answer = await send().catch((thrown: unknown) => {
-      if (!this.options.insecure || this.base.startsWith('http:') || path instanceof URL) throw this.unreachable(thrown)
-      this.base = this.base.replace(/^https:/, 'http:')
-      return send().catch((again: unknown) => {
-        throw this.unreachable(again)
-      })
+  writeManifest(tag: string, mediaType: string, data: Buffer): Promise<number> {
+    const manifest = { data, descriptor: { mediaType, digest: digestOf(data) } }
+    return this.withClient(async (client) => {
+      try {
+        await uploadManifest(client, this.name, tag, manifest, this.options.signal)
+        return 201
+      } catch (thrown) {
+        const status = thrown instanceof RegistryError ? thrown.status : 0
+        if (status >= 400 && status < 500 && ![401, 403, 407].includes(status)) return status
+        throw thrown
+      }
     })
-    if (answer.status === 401) {
-      this.authorization = await this.authorize(answer.headers.get('www-authenticate') ?? '')
-      answer = await send()
-    }
-    if (answer.ok || allowed.includes(answer.status)) return answer
-    const text = (await contentOf(answer)).toString('utf8').slice(0, 500)
-    const kind = answer.status === 404 ? ErrorKind.notFound : ErrorKind.unavailable
-    throw new StatusError(kind, `${this.host}/${this.name}: the registry answered ${answer.status} ${text}`.trim())
   }
 
-  private unreachable(thrown: unknown): Error {
-    const cause = thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown
-    return new StatusError(ErrorKind.unavailable, `${this.base}: ${messageOf(cause)}`, { cause: thrown })
-  }
-
-  /** The header that answers a challenge (distribution-spec; Docker's token authentication). */
-  private async authorize(challenge: string): Promise<string> {
-    const { username = '', password = '', identitytoken: refresh } = this.options.auth
-    const basic = `Basic ${Buffer.from(`${username}:${password}`).toString('base64')}`
-    const refused = (why: string): Error => new StatusError(ErrorKind.forbidden, `${this.host}/${this.name}: ${why}`)
-    if (/^basic /i.test(challenge)) {
-      if (username === '') throw refused('the registry wants credentials: run skep login')
-      return basic
-    }
-    const fields = new Map([...challenge.matchAll(/(\w+)="([^"]*)"/g)].map(([, key = '', value = '']) => [key, value]))
-    const address = fields.get('realm') ?? ''
-    if (!URL.canParse(address)) throw refused('the registry does not say how to log in')
-    const realm = new URL(address)
-    if (realm.protocol !== 'https:' && !this.base.startsWith('http:'))
-      throw refused(`the registry wants credentials sent without TLS to ${realm.host}`)
-    const query = {
-      service: fields.get('service') ?? '',
-      scope: fields.get('scope') ?? `repository:${this.name}:pull,push`,
-    }
-    const asksWithToken = refresh !== undefined && refresh !== ''
-    if (!asksWithToken) realm.search = new URLSearchParams(query).toString()
-    const answer = await fetch(realm, {
-      signal: this.options.signal,
-      ...(asksWithToken
-        ? {
-            method: 'POST',
-            body: new URLSearchParams({
-              ...query,
-              grant_type: 'refresh_token',
-              refresh_token: refresh,
-              client_id: 'skep',
-            }),
-          }
-        : username !== '' && { headers: { authorization: basic } }),
+  private read(path: string, request: Pick<Ask, 'headers' | 'verified'>): Promise<Buffer> {
+    return this.withClient(async (client) => {
+      const answer = await client.ask(client.url(`${this.name}/${path}`), { ...request, signal: this.options.signal })
+      return readBody(answer, answerBytesMax)
     })
-    if (!answer.ok) throw refused(`the login at ${realm.host} failed with ${answer.status}: run skep login`)
-    const found = JSON.parse((await contentOf(answer)).toString('utf8')) as { token?: string; access_token?: string }
-    return `Bearer ${found.token ?? found.access_token ?? ''}`
   }
-}
 
-async function contentOf(answer: Response): Promise<Buffer> {
-  const chunks: Uint8Array[] = []
-  let size = 0
-  for await (const chunk of answer.body ?? []) {
-    size += chunk.length
-    if (size > answerBytesMax)
-      throw new StatusError(ErrorKind.unavailable, `${answer.url}: the answer is larger than ${answerBytesMax} bytes`)
-    chunks.push(chunk)
+  /** Runs requests at the first address that answers. */
+  private async withClient<T>(run: (client: RegistryClient) => Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await run(this.clients[0] as RegistryClient)
+      } catch (thrown) {
+        if (!(thrown instanceof ConnectionError) || this.clients.length === 1) throw this.explain(thrown)
+        this.clients.shift()
+      }
+    }
   }
-  return Buffer.concat(chunks)
+
+  /** Adds the repository to the error of a request, and the remedy if there is one. */
+  private explain(thrown: unknown): unknown {
+    const error = (kind: ErrorKind, why: string): Error =>
+      new StatusError(kind, `${this.host}/${this.name}: ${why}`, { cause: thrown })
+    if (thrown instanceof ConnectionError || thrown instanceof ContentMismatchError)
+      return error(ErrorKind.unavailable, thrown.message)
+    if (!(thrown instanceof RegistryError)) return thrown
+    const { code, status, message } = thrown
+    if (code === noCredentials) return error(ErrorKind.forbidden, 'the registry wants credentials: run skep login')
+    if (status === 401) return error(ErrorKind.forbidden, `${message}: run skep login`)
+    return error(
+      status === 404 ? ErrorKind.notFound : ErrorKind.unavailable,
+      `the registry answered ${status} ${message}`,
+    )
+  }
 }

@@ -1,7 +1,7 @@
 import { LinkBatch } from '../../../kernel/link.js'
 import type { Links } from '../../../kernel/link.js'
 import type { Neighbour } from '../../../kernel/netlink-route.js'
-import { TimeSlice } from '../../../kernel/time-slice.js'
+import { TimeSlice } from '#sys/time-slice.js'
 import { change, wantedEntries } from './forwarding.js'
 import type { ForwardingDevices, Reachable } from './forwarding.js'
 

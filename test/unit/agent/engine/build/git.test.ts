@@ -18,7 +18,7 @@ import { join } from 'node:path'
 import { gitAddress, type GitAddress } from '#sys/git-source.js'
 import { fetchGit } from '#engine/build/context/remote-sources.js'
 import type { BuildSession } from '#engine/build/context/session.js'
-import { Proxies } from '#engine/image/registry/proxies.js'
+import { Proxies } from '#registry/proxies.js'
 import { serveRepositories } from '#test/support/git-server.js'
 
 describe('git repositories for builds', () => {

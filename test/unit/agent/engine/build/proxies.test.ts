@@ -8,7 +8,7 @@ import { fetchToFile } from '#engine/build/context/fetch-url.js'
 import { gitEnvironment } from '#engine/build/context/git-access.js'
 import { checkOut, gitAddress, resolveCommit, type GitAddress } from '#sys/git-source.js'
 import { remoteContext } from '#engine/build/context/remote-context.js'
-import { Proxies } from '#engine/image/registry/proxies.js'
+import { Proxies } from '#registry/proxies.js'
 
 describe('downloads of builds', () => {
   const { signal } = new AbortController()

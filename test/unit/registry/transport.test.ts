@@ -1,8 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { ConnectionError } from '#engine/image/registry/errors.js'
-import { Transport, type Call } from '#engine/image/registry/transport.js'
+import { ConnectionError } from '#registry/errors.js'
+import { Transport, type Call } from '#registry/transport.js'
 
 describe('connections to registries', () => {
   it('name the client, and time out if the server is silent, but wait longer after an upload', async () => {

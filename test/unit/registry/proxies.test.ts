@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { Proxies, shownProxy } from '#engine/image/registry/proxies.js'
+import { Proxies, shownProxy } from '#registry/proxies.js'
 
 describe('proxies of registries', () => {
   const settings = { httpProxy: 'plain.test:3128', httpsProxy: 'http://ann:secret@secure.test:8080', noProxy: '' }

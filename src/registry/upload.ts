@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto'
 import { PassThrough, pipeline, Readable } from 'node:stream'
 import { createGzip } from 'node:zlib'
 import { Backoff, retry } from '#base/backoff.js'
-import type { Descriptor, Digest } from '../descriptor.js'
 import { askedToWait, mayPass, type RegistryClient } from './client.js'
 import { ContentMismatchError, RegistryError } from './errors.js'
 import { dropBody, type Answer } from './transport.js'
@@ -18,12 +17,12 @@ export interface BlobToUpload {
   /** It is compressed while it is sent, which determines its digest and size. */
   pack: boolean
   /** The size to send. Unknown if it is compressed. */
-  digest?: Digest
+  digest?: string
   size?: number
 }
 
 export interface Uploaded {
-  digest: Digest
+  digest: string
   size: number
 }
 
@@ -31,7 +30,7 @@ export interface Uploaded {
 export async function hasBlob(
   client: RegistryClient,
   repository: string,
-  digest: Digest,
+  digest: string,
   signal: AbortSignal,
 ): Promise<boolean> {
   const answer = await client.ask(client.url(`${repository}/blobs/${digest}`), {
@@ -49,7 +48,7 @@ export async function mountBlob(
   client: RegistryClient,
   repository: string,
   from: string,
-  digest: Digest,
+  digest: string,
   signal: AbortSignal,
 ): Promise<boolean> {
   const url = client.url(`${repository}/blobs/uploads/`)
@@ -149,7 +148,7 @@ export async function uploadManifest(
   client: RegistryClient,
   repository: string,
   tag: string | undefined,
-  { data, descriptor }: { data: Buffer; descriptor: Descriptor },
+  { data, descriptor }: { data: Buffer; descriptor: { mediaType: string; digest: string } },
   signal: AbortSignal,
 ): Promise<Answer['headers']> {
   const answer = await client.ask(client.url(`${repository}/manifests/${tag ?? descriptor.digest}`), {
