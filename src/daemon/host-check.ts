@@ -165,14 +165,16 @@ async function findRuntimes(
       absent.push(`Containers cannot use the OCI runtime ${name}: ${path} cannot be run; install it and restart skepd`)
     else if (path.includes('/')) note(`OCI runtime ${name}: ${path} cannot be run`)
   }
-  if (defaultRuntime !== '') {
-    const at = found.findIndex(({ name, path }) => name === defaultRuntime || path === defaultRuntime)
-    if (at < 0)
-      note(
-        `OCI runtime: specified default runtime '${defaultRuntime}' does not exist; install it or give its path with --add-runtime`,
-      )
-    else found.unshift(...found.splice(at, 1))
-  } else if (found.length === 0) note('OCI runtime: neither crun nor runc is installed; install the package crun')
+  // An added runtime is the default only if it is named so, or if neither crun nor runc is installed.
+  const at = found.findIndex(({ name, path }) =>
+    defaultRuntime === '' ? knownRuntimes.includes(name) : name === defaultRuntime || path === defaultRuntime,
+  )
+  if (at >= 0) found.unshift(...found.splice(at, 1))
+  else if (defaultRuntime !== '')
+    note(
+      `OCI runtime: specified default runtime '${defaultRuntime}' does not exist; install it or give its path with --add-runtime`,
+    )
+  else if (found.length === 0) note('OCI runtime: neither crun nor runc is installed; install the package crun')
   return { runtimes: found, absent }
 }
 
