@@ -1,3 +1,5 @@
+import { PassThrough } from 'node:stream'
+import { text as readText } from 'node:stream/consumers'
 import type { Clock } from '#base/clock.js'
 import type { ImageProgress } from '#client/images.js'
 import type { OutputStream } from '../context.js'
@@ -140,6 +142,15 @@ export async function showClassicBuild(
     classic.show(message)
   }
   return { id }
+}
+
+/** Like `showClassicBuild`, but shows the progress only after a failure, as docker's `build --quiet` does. */
+export async function showClassicFailure(progress: AsyncIterable<ImageProgress>, out: OutputStream): Promise<BuildEnd> {
+  const kept = new PassThrough()
+  const shown = readText(kept)
+  const end = await showClassicBuild(progress, kept, undefined).finally(() => kept.end())
+  if (end.failure) out.write(await shown)
+  return end
 }
 
 class ClassicOutput {

@@ -112,11 +112,9 @@ export const build = verb({
     const call = parseCall(values.call, values.check)
     const caches = parseCaches(values['cache-from'], values['cache-to'], warn)
     let sentBytes = 0
+    const classic = environment['DOCKER_BUILDKIT'] === '0'
     // Otherwise the daemon may find the whole build in its cache, or have the same files from an earlier build.
-    const takesFiles =
-      (environment['DOCKER_BUILDKIT'] === '0' && !quiet) ||
-      outputs.some(isOfFiles) ||
-      caches.imports.length + caches.exports.length > 0
+    const takesFiles = classic || outputs.some(isOfFiles) || caches.imports.length + caches.exports.length > 0
     const { prepareContext } = await import('../../build/build-context.js')
     const prepared = await prepareContext({
       context: path,
@@ -150,8 +148,6 @@ export const build = verb({
     const contextName = [context.host, resolve(path), values.file ?? ''].join('\0')
     const isNew = listing !== undefined && sentContexts.keyOf(contextName) !== listing.key
     const earlier = isNew ? sentContexts.find(contextName) : undefined
-    // Both formats are the same if nothing is shown.
-    const classic = environment['DOCKER_BUILDKIT'] === '0' && !quiet
     const request = (archive: Readable | undefined, base?: string): Promise<AsyncIterable<ImageProgress>> =>
       api.build.build(
         values.compress ? archive?.pipe(process.getBuiltinModule('node:zlib').createGzip()) : archive,
@@ -183,12 +179,12 @@ export const build = verb({
       return await request(prepared.archive)
     }
     const out = !classic || outputs.some(({ dest }) => dest === '-') ? stderr : stdout
-    const { BuildProgress, showClassicBuild } = await import('../../build/build-progress.js')
+    const { BuildProgress, showClassicBuild, showClassicFailure } = await import('../../build/build-progress.js')
     let warnings: readonly StepWarning[] = []
     const run = async (): Promise<BuildEnd> => {
       if (classic) {
         const lines = await send()
-        return showClassicBuild(lines, out, prepared.archive && sentBytes)
+        return quiet ? showClassicFailure(lines, stderr) : showClassicBuild(lines, out, prepared.archive && sentBytes)
       }
       using progress = new BuildProgress(display, clock, quiet ? undefined : stderr)
       warnings = progress.warnings
