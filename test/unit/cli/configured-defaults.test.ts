@@ -73,6 +73,7 @@ describe('the defaults in config.json', () => {
     const filtersOf = async (line: string) =>
       (await run(line, { pruneFilters: ['label!=keep'] })).calls[0]?.query['filters']
     assert.match((await filtersOf('volume prune -f')) ?? '', /^\{"label!":.*keep/)
+    assert.match((await filtersOf('builder prune -f')) ?? '', /^\{"label!":.*keep/)
     assert.doesNotMatch((await filtersOf('volume prune -f --filter label=keep')) ?? '!', /!/)
   })
 

@@ -1,8 +1,7 @@
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
-import { confirmed, pruned, pruneFlags } from '../../prune.js'
+import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { build } from '../image/build.js'
-import { filterValues } from '../../formatter.js'
 
 const prune = verb({
   name: 'prune',
@@ -22,7 +21,7 @@ const prune = verb({
     const [maxUsed, minFree] = [flags['max-used-space'], flags['min-free-space']]
     const { CachesDeleted: ids, SpaceReclaimed: bytes } = await context.api.build.prune({
       all: flags.all,
-      filters: filterValues(flags.filter),
+      filters: pruneFilters(context, flags.filter),
       ...(reserved !== undefined && { 'reserved-space': reserved }),
       ...(maxUsed !== undefined && { 'max-used-space': maxUsed }),
       ...(minFree !== undefined && { 'min-free-space': minFree }),
