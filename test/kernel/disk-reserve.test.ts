@@ -64,6 +64,23 @@ describe('the reserve of a disk on which archives are unpacked', function () {
     assert.equal((await unpack(gzipSync(tarOf(zeros('big', 8.5))))).bytes, 8.5 * megabyte)
   })
 
+  it('is not needed on a file system without a size', async () => {
+    execFileSync('umount', [disk])
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=0,nr_inodes=0', 'tmpfs', disk])
+    assert.equal((await unpack(tarOf(zeros('small', 1)))).bytes, megabyte)
+  })
+
+  it('is taken from the blocks of root once no others are left', async () => {
+    const image = join(folder, 'ext4')
+    execFileSync('mkfs.ext4', ['-q', '-m', '25', image, '32M'])
+    execFileSync('umount', [disk])
+    execFileSync('mount', ['-o', 'loop', image, disk])
+    writeFileSync(join(disk, 'log'), Buffer.alloc(freeBytes() + megabyte))
+    assert.equal(freeBytes(), 0)
+    assert.equal((await unpack(tarOf(zeros('small', 1)))).bytes, megabyte)
+    await assert.rejects(unpack(tarOf(zeros('big', 8))), refusal)
+  })
+
   it('does not count the holes of sparse files, which stay holes', async () => {
     const path = join(folder, 'holes')
     writeFileSync(path, 'start')

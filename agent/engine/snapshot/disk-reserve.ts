@@ -1,4 +1,4 @@
-import { statfsSync } from 'node:fs'
+import { statfsSync, type StatsFs } from 'node:fs'
 import { internal } from '#base/errors.js'
 import { shown } from '#base/tar/reader.js'
 
@@ -17,13 +17,16 @@ const entryBytes = 4096
 export class DiskReserve {
   private readonly reservedBytes: number
   private readonly reservedInodes: number
+  /** Whether only the blocks that the file system keeps for root were left at the start. */
+  private readonly usesRootBlocks: boolean
   /** What may be written before the next check. */
   private allowedBytes = 0
 
   constructor(private readonly folder: string | Buffer) {
-    const { bavail, bsize, ffree } = statfsSync(folder)
-    this.reservedBytes = Math.min(reservedBytesMax, Math.floor(bavail * bsize * reservedShare))
-    this.reservedInodes = Math.floor(ffree * reservedShare)
+    const disk = statfsSync(folder)
+    this.usesRootBlocks = disk.bavail === 0
+    this.reservedBytes = Math.min(reservedBytesMax, Math.floor(this.freeBytesOf(disk) * reservedShare))
+    this.reservedInodes = Math.floor(disk.ffree * reservedShare)
   }
 
   /** Call it before a file is created, with its size if that is known. Throws `internal` if it does not fit. */
@@ -40,8 +43,9 @@ export class DiskReserve {
 
   private require(name: string, bytes: number): void {
     if (bytes <= this.allowedBytes) return
-    const { bavail, bsize, files, ffree } = statfsSync(this.folder)
-    const freeBytes = bavail * bsize
+    const disk = statfsSync(this.folder)
+    const { files, ffree } = disk
+    const freeBytes = this.freeBytesOf(disk)
     // File systems that make inodes on demand report none.
     const inodes = files === 0 ? Infinity : ffree - this.reservedInodes
     if (inodes <= 0)
@@ -51,6 +55,11 @@ export class DiskReserve {
         `${shown(name)} needs ${bytes} more bytes, and the disk has ${freeBytes} free, of which ${this.reservedBytes} are kept for containers`,
       )
     this.allowedBytes = Math.min(checkEveryBytes, freeBytes - this.reservedBytes, inodes * entryBytes)
+  }
+
+  private freeBytesOf({ blocks, bfree, bavail, bsize }: StatsFs): number {
+    // File systems without a size, such as ramfs, report no blocks.
+    return blocks === 0 ? Infinity : (this.usesRootBlocks ? bfree : bavail) * bsize
   }
 }
 
