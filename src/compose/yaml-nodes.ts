@@ -45,11 +45,13 @@ export async function parseYaml(file: string, text: string): Promise<YamlNode[]>
     logLevel: 'error',
   })
   const converter = new Converter(yaml, file, lines)
-  return documents.flatMap(({ contents }) => (contents === null ? [] : [converter.convert(contents)]))
+  return documents.flatMap(({ contents }) => (contents === null ? [] : [converter.convertDocument(contents)]))
 }
 
 /** Twice the largest file, so that only aliases get there. */
 const charactersMax = 32 * 1024 * 1024
+/** The keys that `<<` copies, also those that are then replaced and so are no values of the file. */
+const mergedKeysMax = 4 * yamlValuesMax
 
 /** The size of a value with its aliases written out: a short file can stand for billions of values. */
 interface Extent {
@@ -62,7 +64,7 @@ class Converter {
   private readonly done = new Map<unknown, YamlNode>()
   /** For lists and mappings. */
   private readonly extents = new Map<YamlNode, Extent>()
-  private readonly total = { values: 0, characters: 0 }
+  private readonly total = { values: 0, characters: 0, mergedKeys: 0 }
   /** The last node with each anchor. The library looks for it in the whole document for each alias. */
   private readonly anchors = new Map<string, unknown>()
   /** Nodes that are being read, to find an alias within its own anchor. */
@@ -74,7 +76,16 @@ class Converter {
     private readonly lines: Yaml.LineCounter,
   ) {}
 
-  convert(node: unknown): YamlNode {
+  convertDocument(contents: unknown): YamlNode {
+    const converted = this.convert(contents)
+    const { values, characters } = this.extentOf(converted)
+    this.total.values += values
+    this.total.characters += characters
+    this.requireWithinLimits(this.total, converted.line)
+    return converted
+  }
+
+  private convert(node: unknown): YamlNode {
     const { yaml, file } = this
     const found = this.done.get(node)
     if (found) return found
@@ -83,9 +94,7 @@ class Converter {
       const target = this.anchors.get(node.source)
       if (!target) throw this.wrong(line, `there is no anchor &${node.source} before this alias`)
       if (this.open.has(target)) throw this.wrong(line, `the anchor &${node.source} contains itself`)
-      const repeated = this.convert(target)
-      this.count(this.extentOf(repeated), line)
-      return repeated
+      return this.convert(target)
     }
     const { anchor } = node as { anchor?: string }
     if (anchor !== undefined) this.anchors.set(anchor, node)
@@ -99,14 +108,15 @@ class Converter {
     this.open.delete(node)
     const converted = { value, file, line, ...(mark && { mark }) }
     if (anchor !== undefined) this.done.set(node, converted)
-    this.count({ values: 1, characters: typeof value === 'string' ? value.length : 0 }, line)
-    if (this.extentOf(converted).depth > yamlDepthMax) throw this.wrong(line, nestedTooDeeply)
+    const extent = this.extentOf(converted)
+    this.requireWithinLimits(extent, line)
+    if (extent.depth > yamlDepthMax) throw this.wrong(line, nestedTooDeeply)
     return converted
   }
 
-  private count({ values, characters }: Omit<Extent, 'depth'>, line: number): void {
-    if ((this.total.values += values) > yamlValuesMax) throw this.wrong(line, tooManyValues)
-    if ((this.total.characters += characters) > charactersMax)
+  private requireWithinLimits({ values, characters }: Omit<Extent, 'depth'>, line: number): void {
+    if (values > yamlValuesMax) throw this.wrong(line, tooManyValues)
+    if (characters > charactersMax)
       throw this.wrong(line, `the file has more than ${charactersMax} characters, its aliases included`)
   }
 
@@ -148,6 +158,8 @@ class Converter {
     const sources = Array.isArray(value) ? (value as YamlNode[]).map((item) => item.value) : [value]
     for (const source of sources) {
       if (!(source instanceof Map)) throw this.wrong(line, 'the value of << must be a mapping, or a list of mappings')
+      if ((this.total.mergedKeys += source.size) > mergedKeysMax)
+        throw this.wrong(line, `<< repeats more than ${mergedKeysMax} keys in this file`)
       for (const [key, one] of source as Map<string, YamlNode>) if (!merged.has(key)) merged.set(key, one)
     }
   }

@@ -25,6 +25,11 @@ describe('the limits of Compose files', () => {
       () => `x-a: &a ${'x'.repeat(100_000)}\n${start}    command: [${'*a,'.repeat(400)}]`,
       /compose\.yml:5: .* more than 33554432 characters/,
     ],
+    [
+      'many merges of the same keys',
+      () => `x-a: &a\n${lines(2000, (n) => `  k${n}: 1`)}x-b:\n${lines(501, () => '  <<: *a')}`,
+      /<< repeats more than 1000000 keys/,
+    ],
     ['deep brackets', () => `x-a: ${'['.repeat(20_000)}${']'.repeat(20_000)}`, tooDeep],
     ['deep dashes', () => `x-a:\n ${'- '.repeat(20_000)}1\n${start}`, tooDeep],
     ['deep aliases', () => `x-0: &a0 [1]\n${lines(300, (n) => `x-${n + 1}: &a${n + 1} [*a${n}]`)}`, tooDeep],
@@ -38,6 +43,13 @@ describe('the limits of Compose files', () => {
   ]
   for (const [name, text, error] of refused)
     it(`refuse ${name}`, () => assert.rejects(folder.write({ 'compose.yml': text() }).load(), error))
+
+  it('do not count merged values that a service replaces', async () => {
+    const base = `x-base: &base\n  image: x\n  environment:\n${lines(1000, (n) => `    V${n}: v`)}`
+    const services = lines(300, (n) => `  s${n}: {<<: *base, environment: {A: b}}`)
+    const project = await folder.write({ 'compose.yml': `${base}services:\n${services}` }).load()
+    assert.equal(Object.keys(project.services).length, 300)
+  })
 
   it('allow nesting up to the limit', async () => {
     const project = await folder.write({ 'compose.yml': `${start}x-a: ${'['.repeat(199)}1${']'.repeat(199)}` }).load()
