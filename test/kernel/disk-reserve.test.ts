@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readFileSync,
@@ -70,7 +71,8 @@ describe('the reserve of a disk on which archives are unpacked', function () {
     assert.equal((await unpack(tarOf(zeros('small', 1)))).bytes, megabyte)
   })
 
-  it('is taken from the blocks of root once no others are left', async () => {
+  it('is taken from the blocks of root once no others are left', async function () {
+    if (!existsSync('/dev/loop-control')) this.skip()
     const image = join(folder, 'ext4')
     execFileSync('mkfs.ext4', ['-q', '-m', '25', image, '32M'])
     execFileSync('umount', [disk])
