@@ -101,6 +101,9 @@ async function main(words: readonly string[]): Promise<number> {
   // with.
   process.umask(0o022)
   const log = createLogger(levelOf(config), undefined, config['log-format'] as LogFormat)
+  // Waiting for a signal, or for a child of `spawnWithFds`, does not keep Node.js running. With nothing else open, as
+  // after a failed start, it would end with 0 before the error is reported.
+  setInterval(() => undefined, 3_600_000)
   if (stopsContainers) {
     try {
       const { stopContainersWithoutDaemon } = await import('./stop-containers.js')

@@ -332,6 +332,18 @@ describe('the daemon: settings, signals, figures and TLS', function () {
     await host.docker('rm', '-f', id)
   })
 
+  it('says why it cannot start and ends with 1, also if its socket was open already', async () => {
+    const other = join(host.folder, 'failing')
+    const { code, stderr } = await host.run(process.execPath, [
+      join(programsFolder, 'skepd'),
+      ...['--data-root', join(other, 'data'), '--exec-root', join(other, 'exec'), '--pidfile', join(other, 'pid')],
+      ...['-H', `unix://${other}.sock`, '--add-runtime', 'vm=/nowhere/vm', '--default-runtime', 'vm'],
+    ])
+    assert.equal(code, 1, stderr)
+    assert.match(stderr, /^skepd: this host lacks what skepd needs/m)
+    assert.deepEqual([existsSync(`${other}.sock`), existsSync(join(other, 'pid'))], [false, false])
+  })
+
   it('reloads its settings on SIGHUP with an event, and keeps the old ones if the file is invalid', async () => {
     const sinceSeconds = Math.floor(Date.now() / 1000)
     writeFileSync(
