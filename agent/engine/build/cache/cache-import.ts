@@ -7,7 +7,7 @@ import { canonicalName, withDefaultTag, type Reference } from '#model/image-refe
 import type { Credentials } from '#registry/credentials.js'
 import { fetchConfigData, fetchManifest, resolveManifest } from '../../image/registry/manifests.js'
 import { LayerProgress } from '../../image/registry/progress-text.js'
-import { bring } from '../../image/registry/arrival.js'
+import { downloadLayer } from '../../image/registry/arrival.js'
 import type { Registries } from '../../image/registry/registries.js'
 import { parseCacheConfig, parseCacheManifest, parseInlineSteps } from './cache-config.js'
 import type { RemoteCache } from './remote-caches.js'
@@ -40,7 +40,7 @@ export function openRegistryCache(
         find,
         bring: (layer, until) =>
           registries.receive(reference, credentials, until, (again, deps) =>
-            bring(
+            downloadLayer(
               deps,
               again,
               path,
@@ -67,7 +67,7 @@ export async function openBlobCache(
   return {
     name,
     find: parseCacheConfig(await whole(read, manifest.config.digest), manifest.layers),
-    bring: async (layer: Descriptor) => {
+    downloadLayer: async (layer: Descriptor) => {
       if (store.content.has(layer.digest)) return
       const ingested = await store.content.ingest(read(layer.digest), { digest: layer.digest, size: layer.size })
       await ingested.commit()

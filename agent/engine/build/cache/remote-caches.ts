@@ -11,7 +11,7 @@ export interface RemoteCache {
   name: string
   find: FindLayers
   /** Downloads the archive of a layer into the content store. Throws if it is missing or damaged. */
-  bring(layer: ImageLayer, signal: AbortSignal): Promise<void>
+  downloadLayer(layer: ImageLayer, signal: AbortSignal): Promise<void>
 }
 
 /** A restored layer, kept until disposed. Without a layer, the step changed no files. */
@@ -69,7 +69,7 @@ export class RemoteCaches {
       return { layer: present, [Symbol.dispose]: () => pin[Symbol.dispose]() }
     }
     using _blob = store.pin([wanted.digest])
-    await cache.bring(wanted, signal)
+    await cache.downloadLayer(wanted, signal)
     const { digest, size } = wanted
     const blob = { path: store.content.path(digest), digest, size }
     const added = await addLayer(store, blob, parent && topChain(parent), signal, { keepsEmpty: true })

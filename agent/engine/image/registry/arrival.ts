@@ -21,7 +21,7 @@ export interface ArrivalDeps {
  * Downloads the archive of one layer and checks its digest. Throws like `RegistryClient.ask`, and
  * `ContentMismatchError`.
  */
-export async function bring(
+export async function downloadLayer(
   deps: ArrivalDeps,
   client: RegistryClient,
   repository: string,

@@ -2,7 +2,7 @@ import type { Descriptor, Digest } from '../descriptor.js'
 import { isObject, parseManifest } from '../manifest.js'
 import type { RegistryClient } from '#registry/client.js'
 import { fetchManifest } from './manifests.js'
-import { bring, type ArrivalDeps } from './arrival.js'
+import { downloadLayer, type ArrivalDeps } from './arrival.js'
 import { LayerProgress } from './progress-text.js'
 
 /** BuildKit writes one manifest for each image, with a statement for each kind. */
@@ -20,7 +20,7 @@ export interface Attestation {
  * Downloads the attestations of an image, such as its provenance. The image can be used without them, so one that is
  * missing, damaged or too large is left out. `hold` is called before the blobs arrive, so that they are kept.
  */
-export async function bringAttestations(
+export async function pullAttestations(
   deps: ArrivalDeps,
   client: RegistryClient,
   repository: string,
@@ -31,7 +31,7 @@ export async function bringAttestations(
   const found = await Promise.all(
     manifests.slice(0, attestationsMax).map(async (descriptor) => {
       try {
-        return await bringAttestation(deps, client, repository, descriptor, hold, signal)
+        return await pullAttestation(deps, client, repository, descriptor, hold, signal)
       } catch {
         signal.throwIfAborted()
         return undefined
@@ -41,7 +41,7 @@ export async function bringAttestations(
   return found.flatMap((one) => one ?? [])
 }
 
-async function bringAttestation(
+async function pullAttestation(
   deps: ArrivalDeps,
   client: RegistryClient,
   repository: string,
@@ -57,7 +57,7 @@ async function bringAttestation(
   hold([descriptor.digest, ...blobs.map(({ digest }) => digest)])
   const unseen = (blob: Descriptor): LayerProgress =>
     new LayerProgress(() => undefined, deps.store.clock, '', blob.size)
-  await Promise.all(blobs.map((blob) => bring(deps, client, repository, blob, unseen(blob), signal)))
+  await Promise.all(blobs.map((blob) => downloadLayer(deps, client, repository, blob, unseen(blob), signal)))
   await deps.store.content.write(data)
   return { descriptor, blobs }
 }

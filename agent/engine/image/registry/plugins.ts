@@ -14,7 +14,7 @@ import type { Semaphore } from '#base/semaphore.js'
 import type { RegistryClient } from '#registry/client.js'
 import { fetchConfigData, pluginConfigType, resolveManifest, type Fetched, type Resolved } from './manifests.js'
 import { LayerProgress } from './progress-text.js'
-import { bring, type ArrivalDeps } from './arrival.js'
+import { downloadLayer, type ArrivalDeps } from './arrival.js'
 import { dropBody } from '#registry/transport.js'
 import { hasBlob, uploadBlob, uploadData } from '#registry/upload.js'
 
@@ -91,7 +91,7 @@ export async function bringPlugin(
     let chainId: string | undefined
     for (const [i, layer] of resolved.manifest.layers.entries()) {
       const line = must(lines[i], 'every layer has its line')
-      await bring(deps, client, reference.path, layer, line, signal)
+      await downloadLayer(deps, client, reference.path, layer, line, signal)
       const blob = { path: store.content.path(layer.digest), digest: layer.digest, size: layer.size }
       const added = await addLayer(store, blob, chainId, signal)
       if (!added) continue

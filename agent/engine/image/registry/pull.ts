@@ -16,8 +16,8 @@ import { familiarName, familiarRepository, repositoryOf, type Reference } from '
 import type { ImageTrust } from '../trust/image-trust.js'
 import { unpackLayers, type LayerSource } from '../unpack-layers.js'
 import { attestedDigest, type IndexEntry, type IndexRecord } from '../image-index.js'
-import { bringAttestations, type Attestation } from './attestations.js'
-import { bring, type ArrivalDeps } from './arrival.js'
+import { pullAttestations, type Attestation } from './attestations.js'
+import { downloadLayer, type ArrivalDeps } from './arrival.js'
 import type { RegistryClient } from '#registry/client.js'
 import type { LayerMemory } from './layer-memory.js'
 import { fetchConfig, resolveManifest, type FetchedIndex, type Resolved } from './manifests.js'
@@ -72,7 +72,7 @@ export async function pullImage(
   ]
   const release = (): void => pins.splice(0).forEach((pin) => pin[Symbol.dispose]())
   const failed = new AbortController()
-  const attesting = bringAttestations(
+  const attesting = pullAttestations(
     deps,
     client,
     path,
@@ -84,7 +84,7 @@ export async function pullImage(
   try {
     // The same image from another registry already has its layers, unless their files were lost.
     if (!store.byId(id) || !chain.every((chainId) => store.snapshots.has(chainId))) {
-      await bringLayers(deps, client, path, layers, chain, progress, signal)
+      await pullLayers(deps, client, path, layers, chain, progress, signal)
       await Promise.all([store.content.write(configData), store.content.write(resolved.data)])
     }
     const attestations = await attesting
@@ -147,7 +147,7 @@ function indexRecord(
 }
 
 /** Downloads and unpacks at the same time. The first failure ends both. */
-async function bringLayers(
+async function pullLayers(
   deps: PullDeps,
   client: RegistryClient,
   repository: string,
@@ -177,7 +177,7 @@ async function bringLayers(
   layers.forEach((layer, i) => {
     if (coming.has(layer.digest) || here(layer, i)) return
     const line = lines.get(layer.digest) as LayerProgress
-    const arrival = bring(deps, client, repository, layer, line, either)
+    const arrival = downloadLayer(deps, client, repository, layer, line, either)
     arrival.catch((thrown: unknown) => failed.abort(thrown))
     coming.set(layer.digest, arrival)
   })
