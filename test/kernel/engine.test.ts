@@ -55,11 +55,11 @@ describe('engine on the real kernel', function () {
     })
     for (const _ of ['first', 'again']) {
       await engine.start(id)
-      const look = await engine.execs.create(id, {
+      const probe = await engine.execs.create(id, {
         Cmd: ['sh', '-c', 'ls /.dockerenv; busybox readlink /etc/mtab'],
         AttachStdout: true,
       })
-      assert.equal((await collect((await engine.execs.start(look, {})).output)).stdout, '/.dockerenv\n/proc/mounts\n')
+      assert.equal((await collect((await engine.execs.start(probe, {})).output)).stdout, '/.dockerenv\n/proc/mounts\n')
       assert.deepEqual(await engine.changes(id), [])
       await engine.kill(id, 'KILL')
       await eventually('the end', async () => (await engine.inspect(id, { size: false })).State?.Running === false)
@@ -77,8 +77,8 @@ describe('engine on the real kernel', function () {
     const db = await sleep({ ExposedPorts: { '5432/tcp': {} } })
     const app = await sleep({ HostConfig: { Links: [`${db}:db`] } })
     const environment = async (): Promise<string> => {
-      const look = await engine.execs.create(app, { Cmd: ['env'], AttachStdout: true })
-      return (await collect((await engine.execs.start(look, {})).output)).stdout
+      const probe = await engine.execs.create(app, { Cmd: ['env'], AttachStdout: true })
+      return (await collect((await engine.execs.start(probe, {})).output)).stdout
     }
     assert.match(await environment(), /^DB_PORT_5432_TCP_PORT=5432$/m)
     await engine.remove(db, { force: true, volumes: true, link: false })

@@ -121,12 +121,15 @@ describe('the docker client and a real registry', function () {
     )
     await refused(/An image does not exist locally with the tag: .*\/nothing/, 'push', `${registry.host}/nothing:1`)
     await refused(/tag does not exist: .*\/team\/app:none/, 'push', `${registry.host}/team/app:none`)
-    const looked = await host.registries.inspect(
+    const inspected = await host.registries.inspect(
       { domain: registry.host, path: 'team/app', tag: '1' },
       {},
       new AbortController().signal,
     )
-    assert.deepEqual([looked.Descriptor?.digest, looked.Platforms], [digest, [{ architecture: 'amd64', os: 'linux' }]])
+    assert.deepEqual(
+      [inspected.Descriptor?.digest, inspected.Platforms],
+      [digest, [{ architecture: 'amd64', os: 'linux' }]],
+    )
   })
 
   it('pushes and pulls all platforms of an image, or one of them', async function () {

@@ -29,7 +29,7 @@ export function watchSilence(
   let known: number | undefined
   let sinceMs = 0
   let isQuiet = false
-  const look = (): void => {
+  const checkActivity = (): void => {
     const now = activity(pid)
     if (known === undefined || now === undefined || now > known + stirMax) {
       known = now
@@ -41,8 +41,8 @@ export function watchSilence(
       isQuiet = true
       if (clock.monotonicMs() - sinceMs >= limitMs) return listener.onSilent()
     }
-    timer = clock.setTimer(sampleMs, look)
+    timer = clock.setTimer(sampleMs, checkActivity)
   }
-  let timer = clock.setTimer(sampleMs, look)
+  let timer = clock.setTimer(sampleMs, checkActivity)
   return { cancel: () => timer.cancel() }
 }

@@ -31,7 +31,7 @@ const stopTimeoutMs = 10_000
 const listenTimeoutMs = 10_000
 const listenRetryMs = 50
 /** How often plugins without a supervisor are checked. */
-const lookMs = 100
+const exitCheckPeriodMs = 100
 const exitCodeKilled = 137
 
 /** The parts needed to run plugins. */
@@ -174,7 +174,7 @@ export class PluginRun {
       const exitCode = exitWatch.read(this.record.id)
       if (exitCode !== undefined) this.ended(exitCode)
       else if (!isAlive(this.process) && !isAlive(this.conmon)) this.ended(exitCodeKilled)
-      else await delay(clock, lookMs)
+      else await delay(clock, exitCheckPeriodMs)
     }
     return this.hasEnded
   }

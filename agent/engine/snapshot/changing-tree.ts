@@ -43,9 +43,9 @@ export class ChangingTree implements Disposable {
   }
 }
 
-function present(look: () => string | Buffer): ByteString | undefined {
+function present(read: () => string | Buffer): ByteString | undefined {
   try {
-    const path = vanishing(look)
+    const path = vanishing(read)
     return typeof path === 'string' ? path : path?.toString('latin1')
   } catch (thrown) {
     // A link or file has replaced the folder.

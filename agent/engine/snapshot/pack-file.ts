@@ -98,9 +98,9 @@ export async function* packEntry(opened: OpenedEntry | undefined): AsyncGenerato
 }
 
 /** Undefined if it disappeared or changed its type since it was listed. */
-export function vanishing<T>(look: () => T): T | undefined {
+export function vanishing<T>(read: () => T): T | undefined {
   try {
-    return look()
+    return read()
   } catch (thrown) {
     const code = errnoOf(thrown)
     if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ELOOP' || code === 'ENXIO' || code === 'EINVAL')

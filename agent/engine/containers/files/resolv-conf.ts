@@ -13,7 +13,7 @@ const resolvedList = '/run/systemd/resolve/resolv.conf'
  * How often the host's name servers are read, in milliseconds. This is more reliable than a watch, because the file may
  * be a link, a mount or replaced by another.
  */
-const roundMs = 5_000
+const checkPeriodMs = 5_000
 
 /**
  * Writes /etc/resolv.conf, in a running container only if the user has not changed it. On networks with container
@@ -48,7 +48,7 @@ export function followHostNameServers(context: EngineContext): () => void {
   const { clock, log } = context
   let known = ''
   let stopped = false
-  const round = async (): Promise<void> => {
+  const syncWithHost = async (): Promise<void> => {
     const found = JSON.stringify(readHost(context))
     if (found === known) return
     known = found
@@ -63,14 +63,14 @@ export function followHostNameServers(context: EngineContext): () => void {
       await slice.pause()
     }
   }
-  const look = (): void => {
-    void round()
+  const runCheck = (): void => {
+    void syncWithHost()
       .catch((err: unknown) => log.warn("cannot read the host's name servers", { err }))
       .then(() => {
-        if (!stopped) timer = clock.setTimer(roundMs, look)
+        if (!stopped) timer = clock.setTimer(checkPeriodMs, runCheck)
       })
   }
-  let timer = clock.setTimer(0, look)
+  let timer = clock.setTimer(0, runCheck)
   return () => {
     stopped = true
     timer.cancel()

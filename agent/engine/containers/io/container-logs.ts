@@ -48,7 +48,7 @@ interface KnownLog {
   /** Set while the log does not grow. */
   watch?: Disposable
   bytes: number
-  lookedMs: number
+  lastCheckMs: number
   rotatedMs: number
 }
 
@@ -76,7 +76,7 @@ export class ContainerLogs {
   begin(all: () => readonly Container[]): void {
     this.round = this.deps.clock.setTimer(roundMs, () => {
       for (const container of all()) {
-        if (container.isUp) this.guard(container)
+        if (container.isUp) this.startChecks(container)
         else this.unwatch(container)
       }
       if (!this.closed) this.begin(all)
@@ -188,7 +188,7 @@ export class ContainerLogs {
    * be repeated.
    */
   ship(container: Container): void {
-    if (container.isUp) this.guard(container)
+    if (container.isUp) this.startChecks(container)
     const { driver, options } = configOf(container.record)
     if (this.closed || !isRemote(driver) || !existsSync(this.deps.paths.log(container.id))) return
     const known = this.of(container)
@@ -278,8 +278,8 @@ export class ContainerLogs {
     }
   }
 
-  private guard(container: Container): void {
-    if (!this.timers.has(container.id) && this.known.get(container.id)?.watch === undefined) this.look(container)
+  private startChecks(container: Container): void {
+    if (!this.timers.has(container.id) && this.known.get(container.id)?.watch === undefined) this.checkSize(container)
   }
 
   /** The kernel limits watches, so none is used for a log that nobody writes. */
@@ -289,7 +289,7 @@ export class ContainerLogs {
     delete known?.watch
   }
 
-  private look(container: Container): void {
+  private checkSize(container: Container): void {
     this.timers.delete(container.id)
     try {
       this.keepWithinLimits(container)
@@ -307,36 +307,37 @@ export class ContainerLogs {
     const nowMs = this.deps.clock.monotonicMs()
     const bytes = segments.currentBytes
     const grewBytes = bytes - known.bytes
-    const perMs = Math.max(0, grewBytes) / Math.max(1, nowMs - known.lookedMs)
+    const perMs = Math.max(0, grewBytes) / Math.max(1, nowMs - known.lastCheckMs)
     Object.assign(known, { bytes, lookedMs: nowMs })
     const failed = (err: unknown): void => this.deps.log.warn('cannot rotate a log', { container: container.id, err })
     if (bytes > limit) this.rotate(container).catch(failed)
     else if (nowMs - known.rotatedMs > calmMs) segments.compress().catch(failed)
     const fullInMs = perMs === 0 ? Infinity : (bytes > limit ? limit : limit - bytes) / perMs
-    if (grewBytes !== 0 || bytes > limit) this.lookIn(container, Math.max(soonestMs, Math.min(growingMs, fullInMs)))
-    else if (!segments.mayCompress) this.lookAtGrowth(container, known)
+    if (grewBytes !== 0 || bytes > limit)
+      this.scheduleCheck(container, Math.max(soonestMs, Math.min(growingMs, fullInMs)))
+    else if (!segments.mayCompress) this.watchGrowth(container, known)
   }
 
-  private lookIn(container: Container, delayMs: number): void {
+  private scheduleCheck(container: Container, delayMs: number): void {
     this.timers.set(
       container.id,
-      this.deps.clock.setTimer(delayMs, () => this.look(container)),
+      this.deps.clock.setTimer(delayMs, () => this.checkSize(container)),
     )
   }
 
   /** Without a watch, the periodic check continues. */
-  private lookAtGrowth(container: Container, known: KnownLog): void {
+  private watchGrowth(container: Container, known: KnownLog): void {
     const watch = onGrowth(known.segments.path, () => {
       delete known.watch
       if (this.known.get(container.id) === known && !this.closed && !this.timers.has(container.id))
-        this.lookIn(container, soonestMs)
+        this.scheduleCheck(container, soonestMs)
     })
     if (watch) known.watch = watch
     // The watch does not report earlier changes.
     if (watch && known.segments.currentBytes !== known.bytes) {
       watch[Symbol.dispose]()
       delete known.watch
-      this.lookIn(container, soonestMs)
+      this.scheduleCheck(container, soonestMs)
     }
   }
 
@@ -345,7 +346,7 @@ export class ContainerLogs {
     if (!known) {
       const { driver, options } = configOf(container.record)
       const segments = new LogSegments(this.deps.paths.log(container.id), logLimits(driver, options))
-      known = { segments, bytes: segments.currentBytes, lookedMs: this.deps.clock.monotonicMs(), rotatedMs: 0 }
+      known = { segments, bytes: segments.currentBytes, lastCheckMs: this.deps.clock.monotonicMs(), rotatedMs: 0 }
       this.known.set(container.id, known)
     }
     return known

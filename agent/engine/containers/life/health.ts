@@ -81,7 +81,7 @@ export function stopHealthChecks(container: Container): void {
 /** How often to check whether an ended check has stopped. */
 const endRecheckMs = 20
 /** Processes that a check left behind may keep its output open. After this many tries, the wait ends. */
-const endLooksMax = 50
+const endChecksMax = 50
 
 class Checks implements HealthChecks {
   private timer: Timer | undefined
@@ -107,7 +107,7 @@ class Checks implements HealthChecks {
   async end(): Promise<void> {
     const { context } = this
     this.stop()
-    for (let looks = 0; this.underWay && looks < endLooksMax; looks++) {
+    for (let checks = 0; this.underWay && checks < endChecksMax; checks++) {
       // Do not kill the runtime before it has started the program, which would continue and keep the pipes open.
       if (this.session && execProcess(context, this.session)) killExec(context, this.session, signalNumber('KILL'))
       await withTimeout(context.clock, endRecheckMs, this.underWay, () => new Error('not over')).catch(() => undefined)

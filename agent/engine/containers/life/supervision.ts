@@ -5,7 +5,7 @@ import { handleExit } from './exit.js'
 import { signalNumber } from '../signals.js'
 
 /** How often supervisors are checked, in milliseconds. */
-const roundMs = 5_000
+const checkPeriodMs = 5_000
 /** The most containers that are checked without a break, which takes some milliseconds. */
 const checkedAtOnce = 100
 /** The shell's exit code for a process that SIGKILL ended. */
@@ -17,9 +17,9 @@ const exitCodeKilled = 137
  */
 export function superviseContainers(context: EngineContext): () => void {
   let stopped = false
-  let timer = context.clock.setTimer(roundMs, round)
+  let timer = context.clock.setTimer(checkPeriodMs, checkSupervisors)
   let due: Container[] = []
-  function round(): void {
+  function checkSupervisors(): void {
     if (due.length === 0) due = context.store.all().filter(({ isUp }) => isUp)
     for (const container of due.splice(0, checkedAtOnce)) {
       try {
@@ -28,7 +28,7 @@ export function superviseContainers(context: EngineContext): () => void {
         context.log.error('cannot check a container: retrying', { container: container.id, err })
       }
     }
-    if (!stopped) timer = context.clock.setTimer(due.length > 0 ? 0 : roundMs, round)
+    if (!stopped) timer = context.clock.setTimer(due.length > 0 ? 0 : checkPeriodMs, checkSupervisors)
   }
   return () => {
     stopped = true
