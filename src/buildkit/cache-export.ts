@@ -50,7 +50,7 @@ export async function exportCaches(
   for (const { type, attrs } of caches) {
     if (type === 'inline') continue
     const { ref = '', dest = '' } = attrs ?? {}
-    await job.tell(
+    await job.sendStatus(
       job.progress.begin(type === 'local' ? 'exporting cache to client directory' : `exporting cache to ${ref}`),
     )
     try {
@@ -58,9 +58,9 @@ export async function exportCaches(
       written = await withProgress(job, (progress) =>
         backend.writeCache(image, formOf(attrs ?? {}), target, progress, signal),
       )
-      await job.tell(job.progress.end())
+      await job.sendStatus(job.progress.end())
     } catch (thrown) {
-      await job.tell(job.progress.end(messageOf(thrown)))
+      await job.sendStatus(job.progress.end(messageOf(thrown)))
       signal.throwIfAborted()
       if (!isTrue(attrs?.['ignore-error'] ?? 'false')) throw thrown
     }

@@ -32,7 +32,7 @@ interface ContextJob {
   /** The client's session. */
   readonly session: string
   readonly progress: BuildProgress
-  tell(messages: readonly Buffer[]): Promise<void>
+  sendStatus(messages: readonly Buffer[]): Promise<void>
 }
 
 type ContextPlan = Pick<
@@ -63,12 +63,12 @@ export async function clientContext(
     }
   if (context.kind === 'upload') {
     const session = await backend.findSession(job.session, signal)
-    await job.tell(job.progress.begin('[internal] load build context'))
+    await job.sendStatus(job.progress.begin('[internal] load build context'))
     return { archive: upload(session, context.path, signal), options: { dockerfile: filename } }
   }
   const folder = (name: string): LocalFolder =>
     new LocalFolder(name, async () => backend.findSession(plan.sessions.get(name) ?? job.session, signal), signal)
-  await job.tell(job.progress.begin(`${definitionStep} from ${filename}`))
+  await job.sendStatus(job.progress.begin(`${definitionStep} from ${filename}`))
   const definitions = folder(plan.dockerfileFolder ?? context.name)
   const lowerCase = /(^|\/)Dockerfile$/.test(filename) ? [filename.replace(/Dockerfile$/, 'dockerfile')] : []
   const ignoreName = `${filename}.dockerignore`
@@ -77,7 +77,7 @@ export async function clientContext(
   if (text === undefined) throw invalid(`failed to read dockerfile: open ${filename}: no such file or directory`)
   requireSyntax(text.toString())
   const main = folder(context.name)
-  await job.tell(job.progress.begin('[internal] load .dockerignore'))
+  await job.sendStatus(job.progress.begin('[internal] load .dockerignore'))
   const rules = texts.get(ignoreName) ?? (await main.texts(['.dockerignore'])).get('.dockerignore')
 
   const prefix = `.contexts-${ids.hexId().slice(0, 16)}`
@@ -88,21 +88,21 @@ export async function clientContext(
     // The client leaves ignored files out, so the builder need not.
     await writer.file(`${dockerfile}.dockerignore`, Buffer.alloc(0))
     if (plan.question !== undefined) return
-    await job.tell(job.progress.begin('[internal] load build context'))
+    await job.sendStatus(job.progress.begin('[internal] load build context'))
     let bytes = await main.write(writer, '', ignoreLines(appliedIgnore))
     for (const [name, localName] of namedFolders) {
       const named = folder(localName)
       const ignored = (await named.texts(['.dockerignore'])).get('.dockerignore')
       bytes += await named.write(writer, `${prefix}/${name}/`, ignoreLines(ignored?.toString() ?? ''))
     }
-    await job.tell(
+    await job.sendStatus(
       job.progress.translate({
         id: 'transferring context:',
         status: 'transfer complete',
         progressDetail: { current: bytes, total: bytes },
       }),
     )
-    await job.tell(job.progress.end())
+    await job.sendStatus(job.progress.end())
   })
   return { archive, options: { dockerfile, namedContextsPrefix: prefix, appliedIgnore } }
 }

@@ -45,7 +45,7 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
         solver.contexts(job, request.frontendInputs, call.signal)
       if (frontendAttrs['requestid']) {
         // Only clients that control the build themselves get the answer.
-        await solver.ask(job, frontend, frontendAttrs, await contexts(), call.signal)
+        await solver.answerSubrequest(job, frontend, frontendAttrs, await contexts(), call.signal)
         return { response: {}, statements: [] }
       }
       // An empty graph has no result. Without any graph, the client controls the build.

@@ -32,7 +32,7 @@ export interface ExportJob {
   /** The attestations that the client wants. */
   readonly attestations: Attestations
   readonly progress: BuildProgress
-  tell(messages: readonly Buffer[]): Promise<void>
+  sendStatus(messages: readonly Buffer[]): Promise<void>
 }
 
 /** The inputs of an export. */
@@ -122,7 +122,7 @@ export async function exportImage(
   for (const [output, { type, attributes }] of wanted.entries()) {
     const exporter = exporters[type]
     if (!exporter) continue
-    await job.tell(job.progress.begin(exporter.title))
+    await job.sendStatus(job.progress.begin(exporter.title))
     const rewriteTimestamps = exporter.ofImage && isTrue(attributes['rewrite-timestamp'] ?? 'false')
     const names = exporter.ofImage ? namesOf(attributes) : []
     const leaves = isTrue(attributes['push'] ?? 'false') || type === 'oci'
@@ -144,9 +144,9 @@ export async function exportImage(
           signal,
         }),
       )
-      await job.tell(job.progress.end())
+      await job.sendStatus(job.progress.end())
     } catch (thrown) {
-      await job.tell(job.progress.end(messageOf(thrown)))
+      await job.sendStatus(job.progress.end(messageOf(thrown)))
       throw thrown
     }
   }
@@ -156,7 +156,7 @@ export async function exportImage(
 async function keepImage(work: Work): Promise<Answer> {
   const { backend, job, image, config, names, attributes } = work
   const done = (what: string): Promise<void> =>
-    job.tell(job.progress.translate({ id: what, status: 'export complete', progressDetail: {} }))
+    job.sendStatus(job.progress.translate({ id: what, status: 'export complete', progressDetail: {} }))
   await done(`writing image ${image}`)
   for (const name of names) {
     await backend.tag(image, name)
@@ -170,7 +170,7 @@ async function keepImage(work: Work): Promise<Answer> {
 async function pushAll({ backend, job, names, signal }: Work): Promise<Answer> {
   let pushed: PushedImage | undefined
   for (const name of names) {
-    await job.tell(job.progress.begin(`pushing ${name}`))
+    await job.sendStatus(job.progress.begin(`pushing ${name}`))
     pushed = await withProgress(job, (progress) =>
       backend.push(name, (domain) => clientCredentials(backend, job.session, domain, signal), progress, signal),
     )
@@ -185,7 +185,7 @@ export async function withProgress<T>(
 ): Promise<T> {
   let last: Promise<void> = Promise.resolve()
   const done = await work((message) => {
-    last = last.then(() => job.tell(job.progress.translate(message)))
+    last = last.then(() => job.sendStatus(job.progress.translate(message)))
   })
   await last
   return done
@@ -242,9 +242,11 @@ async function counted(
     all += bytes
     if (all - reported < reportBytes) return
     reported = all
-    void job.tell(job.progress.translate({ id: what, status: 'transferring', progressDetail: { current: all } }))
+    void job.sendStatus(job.progress.translate({ id: what, status: 'transferring', progressDetail: { current: all } }))
   })
-  await job.tell(job.progress.translate({ id: what, status: 'transfer complete', progressDetail: { current: all } }))
+  await job.sendStatus(
+    job.progress.translate({ id: what, status: 'transfer complete', progressDetail: { current: all } }),
+  )
 }
 
 /** With a compression, layers are compressed as a registry would get them. */

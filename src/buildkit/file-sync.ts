@@ -129,7 +129,7 @@ export class FileSync {
           wanted.push(next)
           aheadBytes += next.size
         }
-        if (wanted.length > 0) this.ask(wanted)
+        if (wanted.length > 0) this.requestFiles(wanted)
       }
       yield { file, data: file.size > smallFileBytesMax ? this.dataOf(file) : await this.whole(file) }
       aheadBytes -= file.size
@@ -150,7 +150,7 @@ export class FileSync {
     this.stream.close()
   }
 
-  private ask(files: readonly SyncEntry[]): void {
+  private requestFiles(files: readonly SyncEntry[]): void {
     for (const file of files) this.arriving.set(file.id, { file, pieces: [], bytes: 0, complete: false })
     this.stream.sendTogether(files.map(({ id }) => Packet.encode({ type: PacketType.request, id }).finish()))
   }

@@ -137,7 +137,7 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
         ? { 'cache-imports': JSON.stringify(cacheImports.map(({ type, attrs }) => ({ Type: type, Attrs: attrs }))) }
         : {}
     if (frontendOpt['requestid']) {
-      const parts = await job.turns.run(() => solver.ask(job, frontend, frontendOpt, inputs, call.signal))
+      const parts = await job.turns.run(() => solver.answerSubrequest(job, frontend, frontendOpt, inputs, call.signal))
       const metadata = Object.entries(parts).map(([name, text]) => [name, Buffer.from(text)])
       return { result: { metadata: Object.fromEntries(metadata) as Record<string, Uint8Array> } }
     }

@@ -98,7 +98,7 @@ export class BuildHistory {
     const record = { startedMs: this.clock.nowMs(), response: {}, steps: none, statements: [], pinned: false }
     const begun: BuildRecord = { ...description, ...record }
     this.running.set(ref, { record: begun, job })
-    this.tell()
+    this.notifyListeners()
     const end = async (result: Partial<BuildRecord>): Promise<void> => {
       job.record = undefined
       const endedMs = this.clock.nowMs()
@@ -120,7 +120,7 @@ export class BuildHistory {
       throw thrown
     } finally {
       this.running.delete(ref)
-      this.tell()
+      this.notifyListeners()
     }
   }
 
@@ -132,7 +132,7 @@ export class BuildHistory {
     { ref, activeOnly, earlyExit }: Pick<buildkit.control.BuildHistoryRequest, 'ref' | 'activeOnly' | 'earlyExit'>,
     signal: AbortSignal,
   ): AsyncGenerator<Uint8Array, void, undefined> {
-    const told = new Map<string, BuildRecord>()
+    const sentRecords = new Map<string, BuildRecord>()
     for (;;) {
       let wake = (): void => undefined
       const changed = new Promise<void>((resolve) => (wake = resolve))
@@ -142,16 +142,16 @@ export class BuildHistory {
         ...[...this.running.values()].map(({ record }) => [record.ref, record] as const),
       ])
       for (const [key, record] of present) {
-        if ((ref !== '' && ref !== key) || told.get(key) === record) continue
+        if ((ref !== '' && ref !== key) || sentRecords.get(key) === record) continue
         const isOver = record.endedMs !== undefined
-        if (isOver && activeOnly && !told.has(key)) continue
-        told.set(key, record)
+        if (isOver && activeOnly && !sentRecords.has(key)) continue
+        sentRecords.set(key, record)
         const type = isOver ? Type.COMPLETE : Type.STARTED
         yield BuildHistoryEvent.encode({ type, record: this.encoded(record) }).finish()
       }
-      for (const key of told.keys()) {
+      for (const key of sentRecords.keys()) {
         if (present.has(key)) continue
-        told.delete(key)
+        sentRecords.delete(key)
         yield BuildHistoryEvent.encode({ type: Type.DELETED, record: { ref: key } }).finish()
       }
       if (earlyExit) return
@@ -181,7 +181,7 @@ export class BuildHistory {
       await this.records.put(keyOf(ref), changed)
       this.ended.set(ref, changed)
     }
-    this.tell()
+    this.notifyListeners()
   }
 
   /** A statement about a build, or its trace, by its digest. */
@@ -210,7 +210,7 @@ export class BuildHistory {
     await this.logs.delete(keyOf(ref))
   }
 
-  private tell(): void {
+  private notifyListeners(): void {
     for (const listener of this.listeners) listener()
     this.listeners.clear()
   }

@@ -82,7 +82,7 @@ export class Job {
   }
 
   /** Sends progress. Resolves when the reader keeps up. Without a reader, lines over a limit are dropped. */
-  async tell(messages: readonly Buffer[]): Promise<void> {
+  async sendStatus(messages: readonly Buffer[]): Promise<void> {
     for (const message of messages) {
       this.record?.(message)
       if (this.queuedBytes > queuedBytesMax && !this.hasReader) return

@@ -96,7 +96,7 @@ export class BuildProgress {
       source.text.length > warnedTextCharactersMax
         ? null
         : { filename: source.name, data: Buffer.from(source.text), language: 'Dockerfile' }
-    const told = found.map((one) => {
+    const warnings = found.map((one) => {
       const lines = Array.from({ length: one.lines.last - one.lines.first + 1 }, (_, n) => one.lines.first + n)
       const warning = {
         ...{ vertex, level: 1, url: one.url, info },
@@ -106,7 +106,7 @@ export class BuildProgress {
       }
       return Buffer.from(buildkit.control.StatusResponse.encode({ warnings: [warning] }).finish())
     })
-    return [...begun, ...told, ...(begun.length > 0 ? this.end(undefined, lane) : [])]
+    return [...begun, ...warnings, ...(begun.length > 0 ? this.end(undefined, lane) : [])]
   }
 
   /** The current step of the lane has ended. */

@@ -42,7 +42,7 @@ export async function recordBuild(
   const record = (messages: readonly Buffer[]): void => {
     for (const one of messages) job.record?.(one)
   }
-  const tell: Emit = (message) => {
+  const emitAndRecord: Emit = (message) => {
     record(progress.translate(message))
     return emit(message)
   }
@@ -56,7 +56,7 @@ export async function recordBuild(
   const response = await history.run(job, description, async () => {
     let image: string
     try {
-      image = await build(tell)
+      image = await build(emitAndRecord)
       record(progress.end())
     } catch (thrown) {
       record(progress.end(solveMessageOf(thrown)))

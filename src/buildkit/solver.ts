@@ -67,7 +67,7 @@ export class Solver {
   }
 
   /** Answers the question in the attribute `requestid`: the parts of the answer by their names. */
-  async ask(
+  async answerSubrequest(
     job: Job,
     frontend: string,
     attributes: Readonly<Record<string, string>>,
@@ -90,7 +90,7 @@ export class Solver {
   }
 
   private readonly build: Work<string> = (archive, request, signal, job) =>
-    this.backend.build(archive, request, (message) => job.tell(job.progress.translate(message)), signal)
+    this.backend.build(archive, request, (message) => job.sendStatus(job.progress.translate(message)), signal)
 
   /** Gets files from an address, as an image with nothing else. Returns its id. */
   fetch(job: Job, files: RemoteFiles, signal: AbortSignal): Promise<string> {
@@ -129,7 +129,7 @@ export class Solver {
       source: (step, emit, signal) => this.source(job, step, emit, signal),
       decode: (data) => readGraph(buildkit.control.Definition.decode(data)),
     }
-    const emit = (message: BuildMessage): Promise<void> => job.tell(job.progress.translate(message))
+    const emit = (message: BuildMessage): Promise<void> => job.sendStatus(job.progress.translate(message))
     return await this.backend.solveGraph(graph, this.requestOf(job, undefined, until), client, emit, until)
   }
 
@@ -216,10 +216,10 @@ export class Solver {
         credentials: (domain: string) => clientCredentials(this.backend, job.session, domain, until),
       }
       const result = await work(archive, request, until, job)
-      await job.tell(job.progress.end())
+      await job.sendStatus(job.progress.end())
       return result
     } catch (thrown) {
-      await job.tell(job.progress.end(solveMessageOf(thrown)))
+      await job.sendStatus(job.progress.end(solveMessageOf(thrown)))
       throw thrown
     } finally {
       // Ends the rest of the transfer.
@@ -231,7 +231,7 @@ export class Solver {
   private async layouts(job: Job, plan: FrontendPlan, signal: AbortSignal): Promise<Record<string, string>> {
     const found: Record<string, string> = {}
     for (const [name, layout] of plan.layouts) {
-      await job.tell(job.progress.begin(`[context ${name}] OCI load from client`))
+      await job.sendStatus(job.progress.begin(`[context ${name}] OCI load from client`))
       const session = await this.backend.findSession(job.session, signal)
       const { platform } = plan.options
       if (platform?.includes(',') === true)

@@ -207,24 +207,24 @@ describe('encrypted overlay networks in the kernel', function () {
     using links = inNetns(inTwo, () => Links.open())
     const index = links.find(interfaceName(two.tunnelDir, 'a'))?.index ?? 0
     links.apply(new LinkBatch().addAddress({ index, address: stranger, prefixLength: 128 }))
-    const heard: string[] = []
+    const received: string[] = []
     const datagrams = new NumberedDatagrams(inTwo, inOne, yours, 9)
     servers.push(datagrams)
-    datagrams.onRequest((from) => heard.push(from))
+    datagrams.onRequest((from) => received.push(from))
     const [honest, forged] = [datagrams.sender(mine), datagrams.sender(stranger)]
     await eventually('what the node says as itself arrives', () => {
       forged()
       honest()
-      return heard.includes(mine)
+      return received.includes(mine)
     })
     forged()
     honest()
-    const count = heard.length
+    const count = received.length
     await eventually('what was sent after it too', () => {
       honest()
-      return heard.length > count + 1
+      return received.length > count + 1
     })
-    assert.deepEqual([...new Set(heard)], [mine])
+    assert.deepEqual([...new Set(received)], [mine])
   })
 
   it('change their keys under a flow that loses nothing', async () => {

@@ -101,13 +101,13 @@ describe('scans by grype and Trivy', function () {
     copyFileSync(join(data, 'trivy-db.tar.gz'), join(folder, 'db.tar.gz'))
     await using host = await hostWith(folder)
     const lines: string[] = []
-    const found = await host.scans.scan('app:1', { see: (line) => lines.push(line) }, signal)
+    const found = await host.scans.scan('app:1', { onProgress: (line) => lines.push(line) }, signal)
     assert.deepEqual(found.Vulnerabilities, expected)
     assert.deepEqual([found.Scanner, found.Database.ModifiedAt], ['trivy', '2026-01-02T03:04:05.000Z'])
 
     await load(host, 'java:1', [{ name: 'a.jar', content: zipOf({ 'A.class': 'a' }) }])
     await assert.rejects(
-      host.scans.scan('java:1', { see: (line) => lines.push(line) }, signal),
+      host.scans.scan('java:1', { onProgress: (line) => lines.push(line) }, signal),
       /the image has Java archives: name a folder that also has Trivy's javadb.tar.gz/,
     )
     assert.deepEqual(lines, ['Importing the database of trivy'])

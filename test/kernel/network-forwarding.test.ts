@@ -78,11 +78,11 @@ describe('a host between two networks', () => {
     const subnet = /src (\d+\.\d+)\./.exec(tool(container, 'ip', '-4', 'route'))?.[1] ?? ''
     tool(host.client, 'ip', 'addr', 'add', `${subnet}.9.9/32`, 'dev', 'lo')
     tool(host.client, 'ip', 'route', 'replace', 'default', 'via', '192.0.2.1', 'src', `${subnet}.9.9`)
-    const heard: string[] = []
+    const received: string[] = []
     const listener = host.udpSocket(far, 9)
     const second = new Promise<void>((resolve) =>
       listener.on('message', (text) => {
-        heard.push(text.toString())
+        received.push(text.toString())
         if (text.toString() === 'container') resolve()
       }),
     )
@@ -93,7 +93,7 @@ describe('a host between two networks', () => {
     await send(host.client, 'neighbour')
     await send(container, 'container')
     await second
-    assert.deepEqual(heard, ['container'])
+    assert.deepEqual(received, ['container'])
   })
 
   it('turns forwarding for containers on again after another program turned it off', async () => {

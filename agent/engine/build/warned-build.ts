@@ -54,7 +54,7 @@ export class WarnedBuild {
     const first = await this.check((name, platform) => this.store.lookUp(name, platform)?.config)
     const final = first.isStrict && !first.isComplete ? await this.check((...image) => this.pulled(...image)) : first
     if (final.isStrict || final.isComplete) {
-      await this.tell(final)
+      await this.emitWarnings(final)
       final.requireNone()
       return await build()
     }
@@ -66,7 +66,7 @@ export class WarnedBuild {
       throw thrown
     } finally {
       if (!isRepeated && !this.signal.aborted)
-        await this.tell(
+        await this.emitWarnings(
           await this.check((name, platform) => (this.store.lookUp(name, platform) ?? this.store.lookUp(name))?.config),
         )
     }
@@ -93,7 +93,7 @@ export class WarnedBuild {
     return (present ?? this.store.lookUp(name, platform))?.config
   }
 
-  private async tell({ warnings: found }: DockerfileCheck): Promise<void> {
+  private async emitWarnings({ warnings: found }: DockerfileCheck): Promise<void> {
     if (found.length > 0) await this.emit({ warnings: { source: this.use.source, found } })
   }
 }

@@ -50,7 +50,7 @@ export class Container {
   /** When it last started, by the monotonic clock. */
   upSinceMs = 0
   /** Whether its lack of memory was already reported, while the supervisor's mark still exists. */
-  isOomTold = false
+  isOomReported = false
   /** The number of ended runs and failed starts since the daemon's start, which identifies a run. */
   endedRuns = 0
   private readonly operations = new Sequencer()

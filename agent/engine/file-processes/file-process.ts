@@ -19,7 +19,7 @@ export class FileProcess {
 
   constructor(private readonly child: SpawnedProcess) {
     this.answers = readFrames(child.reader(1))
-    this.pending = this.ask()
+    this.pending = this.nextAnswer()
     child.reader(2).on('data', (data: Buffer) => (this.said = `${this.said}${data}`.slice(-wordsCharactersMax)))
     this.ended = child.ended.then(() => void (this.isKilled = true))
   }
@@ -42,7 +42,7 @@ export class FileProcess {
   async next(): Promise<Answer | undefined> {
     const { value } = await this.pending
     if (value === undefined) return undefined
-    this.pending = this.ask()
+    this.pending = this.nextAnswer()
     const answer = value as Answer
     if (answer.kind === 'at') this.place = answer.place
     return answer
@@ -56,7 +56,7 @@ export class FileProcess {
     void this.answers.return()
   }
 
-  private ask(): Promise<IteratorResult<unknown, void>> {
+  private nextAnswer(): Promise<IteratorResult<unknown, void>> {
     // A broken pipe ends like a closed one.
     return this.answers.next().catch(() => ({ done: true, value: undefined }))
   }

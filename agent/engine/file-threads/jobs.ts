@@ -18,10 +18,14 @@ export type FileJob =
 export type FileResult = AppliedLayer | Described | WrittenLayer | PackedArchive | PackedLayer | undefined | void
 
 /** Runs a job on the calling thread. `see` is called with the number of bytes that were read from a layer's archive. */
-export async function perform(job: FileJob, see: (bytes: number) => void, signal: AbortSignal): Promise<FileResult> {
+export async function perform(
+  job: FileJob,
+  onProgress: (bytes: number) => void,
+  signal: AbortSignal,
+): Promise<FileResult> {
   switch (job.kind) {
     case 'layer':
-      return unpackHere.unpack(job.layer, see, signal)
+      return unpackHere.unpack(job.layer, onProgress, signal)
     case 'removeTree':
       return removeTreeHere(job.path)
     case 'unpackContext':

@@ -30,13 +30,13 @@ const idlePerWork = 20
 
 /** A caller that waits for a thread. */
 interface Waiting {
-  given: (thread: Thread) => void
+  resolve: (thread: Thread) => void
   refused: (thrown: Error) => void
 }
 
 /** The operations of a thread. */
 interface Work {
-  see: (bytes: number) => void
+  onProgress: (bytes: number) => void
   resolve: (result: FileResult) => void
   reject: (thrown: Error) => void
 }
@@ -68,8 +68,8 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
     private readonly start: () => Worker = startFileThread,
   ) {}
 
-  unpack(layer: LayerFile, see: (bytes: number) => void, signal: AbortSignal): Promise<AppliedLayer> {
-    return this.perform({ kind: 'layer', layer }, signal, see) as Promise<AppliedLayer>
+  unpack(layer: LayerFile, onProgress: (bytes: number) => void, signal: AbortSignal): Promise<AppliedLayer> {
+    return this.perform({ kind: 'layer', layer }, signal, onProgress) as Promise<AppliedLayer>
   }
 
   unpackContext(build: ContextJob, signal: AbortSignal): Promise<void> {
@@ -124,12 +124,12 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
   private async perform(
     job: FileJob,
     signal: AbortSignal,
-    see: (bytes: number) => void = () => undefined,
+    onProgress: (bytes: number) => void = () => undefined,
   ): Promise<FileResult> {
     const thread = await this.take(signal)
     const beganMs = this.clock.monotonicMs()
     try {
-      return await this.run(thread, job, see, signal)
+      return await this.run(thread, job, onProgress, signal)
     } finally {
       thread.workedMs += this.clock.monotonicMs() - beganMs
       this.free(thread)
@@ -142,7 +142,7 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
       signal.throwIfAborted()
       if (this.closed) throw internal('the daemon is stopping')
       const waiting: Waiting = {
-        given: (thread) => {
+        resolve: (thread) => {
           aborted[Symbol.dispose]()
           resolve(thread)
         },
@@ -168,7 +168,7 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
     thread.taken = true
     thread.idle?.cancel()
     thread.worker.ref()
-    this.waiting.shift()?.given(thread)
+    this.waiting.shift()?.resolve(thread)
     this.next()
   }
 
@@ -176,14 +176,19 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
     return [...this.threads].find(({ taken, ending }) => !taken && !ending)
   }
 
-  private run(thread: Thread, job: FileJob, see: (bytes: number) => void, signal: AbortSignal): Promise<FileResult> {
+  private run(
+    thread: Thread,
+    job: FileJob,
+    onProgress: (bytes: number) => void,
+    signal: AbortSignal,
+  ): Promise<FileResult> {
     return new Promise((resolve, reject) => {
       signal.throwIfAborted()
       if (!this.threads.has(thread)) throw endedEarly(undefined)
       // Wait until the thread confirms the end: until then, its folder must not be removed.
       const aborted = onAbort(signal, () => send(thread.worker, { kind: 'abort' }))
       thread.work = {
-        see,
+        onProgress,
         resolve: (result) => {
           aborted[Symbol.dispose]()
           resolve(result)
@@ -221,7 +226,7 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
     }
     this.threads.add(thread)
     let failure: Error | undefined
-    thread.worker.on('message', (message: FromThread) => heard(thread, message))
+    thread.worker.on('message', (message: FromThread) => onMessage(thread, message))
     thread.worker.on('error', (thrown: Error) => (failure = thrown))
     thread.worker.on('exit', () => {
       this.threads.delete(thread)
@@ -233,10 +238,10 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
   }
 }
 
-function heard(thread: Thread, message: FromThread): void {
+function onMessage(thread: Thread, message: FromThread): void {
   const { work } = thread
   if (!work) return
-  if (message.kind === 'read') return work.see(message.bytes)
+  if (message.kind === 'read') return work.onProgress(message.bytes)
   thread.work = undefined
   if (message.kind === 'done') work.resolve(message.result)
   else work.reject(errorOf(message.failure))

@@ -40,7 +40,7 @@ function serve(): void {
   if (!port) return
   // On Linux, this concerns the calling thread only (setpriority(2)).
   setPriority(Math.min(niceness.max, getPriority() + niceness.added))
-  const tell = (message: FromThread): void => port.postMessage(message)
+  const sendToPool = (message: FromThread): void => port.postMessage(message)
   let controller = new AbortController()
   port.on('message', (message: ToThread) => {
     if (message.kind === 'abort') {
@@ -48,9 +48,9 @@ function serve(): void {
       return
     }
     controller = new AbortController()
-    perform(message.job, (bytes) => tell({ kind: 'read', bytes }), controller.signal).then(
-      (result) => tell({ kind: 'done', result }),
-      (thrown: unknown) => tell({ kind: 'failed', failure: failureOf(thrown) }),
+    perform(message.job, (bytes) => sendToPool({ kind: 'read', bytes }), controller.signal).then(
+      (result) => sendToPool({ kind: 'done', result }),
+      (thrown: unknown) => sendToPool({ kind: 'failed', failure: failureOf(thrown) }),
     )
   })
 }

@@ -53,10 +53,10 @@ export async function applyLayer(
 
 async function* tap(
   source: AsyncIterable<Uint8Array>,
-  see: (piece: Uint8Array) => void,
+  onProgress: (piece: Uint8Array) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   for await (const piece of source) {
-    see(piece)
+    onProgress(piece)
     yield piece
   }
 }

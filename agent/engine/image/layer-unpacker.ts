@@ -25,13 +25,13 @@ export interface LayerUnpacker {
    * See `applyLayer`. `see` is regularly called with the number of bytes read, and at the end. Throws `TarError` for a
    * damaged archive, system errors, and the signal's reason. The caller then removes the folder.
    */
-  unpack(layer: LayerFile, see: (bytes: number) => void, signal: AbortSignal): Promise<AppliedLayer>
+  unpack(layer: LayerFile, onProgress: (bytes: number) => void, signal: AbortSignal): Promise<AppliedLayer>
 }
 
 /** Unpacks on the calling thread, in slices of time. */
 export const unpackHere: LayerUnpacker = {
-  unpack: ({ path, folder, diffId, verified }, see, signal) =>
-    applyLayer(counted(path, see), folder, {
+  unpack: ({ path, folder, diffId, verified }, onProgress, signal) =>
+    applyLayer(counted(path, onProgress), folder, {
       signal,
       ...(diffId !== undefined && { diffId }),
       ...(verified !== undefined && { verified }),
@@ -39,12 +39,15 @@ export const unpackHere: LayerUnpacker = {
 }
 
 /** Reads synchronously, because handing each piece to the thread pool takes longer than reading it. */
-async function* counted(path: string, see: (bytes: number) => void): AsyncGenerator<Uint8Array, void, undefined> {
+async function* counted(
+  path: string,
+  onProgress: (bytes: number) => void,
+): AsyncGenerator<Uint8Array, void, undefined> {
   let bytes = 0
-  let said = 0
-  const say = (): void => {
-    said = bytes
-    see(bytes)
+  let reportedBytes = 0
+  const reportProgress = (): void => {
+    reportedBytes = bytes
+    onProgress(bytes)
   }
   const fd = openSync(path, 'r')
   try {
@@ -53,11 +56,11 @@ async function* counted(path: string, see: (bytes: number) => void): AsyncGenera
       const read = readSync(fd, piece)
       if (read === 0) break
       bytes += read
-      if (bytes - said >= saidBytes) say()
+      if (bytes - reportedBytes >= saidBytes) reportProgress()
       yield await Promise.resolve(piece.subarray(0, read))
     }
   } finally {
     closeSync(fd)
   }
-  if (bytes > said) say()
+  if (bytes > reportedBytes) reportProgress()
 }

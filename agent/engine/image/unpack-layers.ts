@@ -12,7 +12,7 @@ export interface LayerSource {
   /** The path of the archive if it exists. */
   arrived(): Promise<string>
   /** Called with the number of unpacked bytes. */
-  see?(bytes: number): void
+  onProgress?(bytes: number): void
 }
 
 /** Layers of one image at once. More would only compete for the disk. */
@@ -50,7 +50,7 @@ export async function unpackLayers(
       const path = await layer.arrived()
       either.throwIfAborted()
       const file = { path, folder: draft.folder, diffId: layer.diffId, verified: layer.digest }
-      const applied = await unpacker.unpack(file, (bytes) => layer.see?.(bytes), either)
+      const applied = await unpacker.unpack(file, (bytes) => layer.onProgress?.(bytes), either)
       drafts.set(i, {
         ...(drafts.get(i) as DraftToCommit),
         sizeBytes: applied.bytes,

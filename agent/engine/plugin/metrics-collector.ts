@@ -12,7 +12,7 @@ export function isMetricsCollector({ config }: PluginRecord): boolean {
 }
 
 /** Tells it to begin or to stop. A failure is logged: nothing else depends on it. */
-export async function tellCollector(
+export async function notifyCollector(
   { clock, log }: { clock: Clock; log: Logger },
   { name, path }: { name: string; path: string },
   call: 'StartMetrics' | 'StopMetrics',

@@ -16,9 +16,9 @@ export class OutputLines {
   add(stream: Stream, data: Buffer): void {
     const lines = (this.rest[stream] + this.decoders[stream].write(data)).split('\n')
     this.rest[stream] = lines.pop() ?? ''
-    for (const line of lines) this.tell(stream, line)
+    for (const line of lines) this.writeLine(stream, line)
     while (this.rest[stream].length > lineLengthMax) {
-      this.tell(stream, this.rest[stream].slice(0, lineLengthMax))
+      this.writeLine(stream, this.rest[stream].slice(0, lineLengthMax))
       this.rest[stream] = this.rest[stream].slice(lineLengthMax)
     }
   }
@@ -26,12 +26,12 @@ export class OutputLines {
   /** Output without a newline at its end counts as a line. */
   end(): void {
     for (const stream of ['stdout', 'stderr'] as const) {
-      this.tell(stream, this.rest[stream] + this.decoders[stream].end())
+      this.writeLine(stream, this.rest[stream] + this.decoders[stream].end())
       this.rest[stream] = ''
     }
   }
 
-  private tell(stream: Stream, line: string): void {
+  private writeLine(stream: Stream, line: string): void {
     for (let at = 0; at < line.length; at += lineLengthMax) this.write(stream, line.slice(at, at + lineLengthMax))
   }
 }

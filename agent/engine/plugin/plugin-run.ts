@@ -22,7 +22,7 @@ import { removeFolder } from '../runtime/remove-folder.js'
 import type { Snapshotter } from '../snapshot/snapshotter.js'
 import { pluginBundle, streamsInPlugin } from './bundle.js'
 import { LineLimit, OutputLines } from './output-lines.js'
-import { isMetricsCollector, tellCollector } from './metrics-collector.js'
+import { isMetricsCollector, notifyCollector } from './metrics-collector.js'
 import type { PluginPaths, PluginRecord } from './plugin-record.js'
 
 /** The time for a plugin to exit, as in Docker. */
@@ -91,7 +91,7 @@ export class PluginRun {
       await run.follow()
       await deps.runtime.start(id)
       await run.listens()
-      await run.tellCollector('StartMetrics')
+      await run.notifyIfCollector('StartMetrics')
       return run
     } catch (thrown) {
       await endLeftover(deps, id)
@@ -144,7 +144,7 @@ export class PluginRun {
   /** Asks it to exit, kills it if necessary, and removes everything but its mounts. */
   async stop(): Promise<void> {
     if (!this.hasEnded) {
-      await this.tellCollector('StopMetrics')
+      await this.notifyIfCollector('StopMetrics')
       sendSignal(this.process, signalNumber('TERM'))
       if (!(await this.within(stopTimeoutMs))) {
         sendSignal(this.process, signalNumber('KILL'))
@@ -155,10 +155,10 @@ export class PluginRun {
     await endLeftover(this.deps, this.record.id)
   }
 
-  private async tellCollector(call: 'StartMetrics' | 'StopMetrics'): Promise<void> {
+  private async notifyIfCollector(call: 'StartMetrics' | 'StopMetrics'): Promise<void> {
     const { deps, record } = this
     if (!isMetricsCollector(record)) return
-    await tellCollector(deps, { name: record.name, path: socketPath(deps.paths, record) }, call)
+    await notifyCollector(deps, { name: record.name, path: socketPath(deps.paths, record) }, call)
   }
 
   /** It keeps running without this daemon. */

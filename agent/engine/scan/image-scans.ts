@@ -35,11 +35,11 @@ export interface ScanSummary {
 
 export interface ScanOptions {
   platform?: string
-  see?: See
+  onProgress?: OnProgress
 }
 
 /** Called with a line of progress, while a new database is read. */
-type See = (status: string) => void
+type OnProgress = (status: string) => void
 
 type Findings = ScanResult & Pick<ImageScan, 'Unchecked' | 'Scanner' | 'Warnings'>
 
@@ -84,9 +84,9 @@ export class ImageScans {
    * Throws `notFound` for the image, `unavailable` without a database or its scanner, and `invalid` for an unreadable
    * database.
    */
-  async scan(ref: string, { platform, see }: ScanOptions, signal: AbortSignal): Promise<ImageScan> {
+  async scan(ref: string, { platform, onProgress }: ScanOptions, signal: AbortSignal): Promise<ImageScan> {
     const image = this.deps.store.find(ref, platform)
-    return await this.atOnce.run(() => this.scanImage(image, see, signal), signal)
+    return await this.atOnce.run(() => this.scanImage(image, onProgress, signal), signal)
   }
 
   /** The result of an image's latest scan. Undefined if it was not scanned. */
@@ -145,11 +145,15 @@ export class ImageScans {
     )
   }
 
-  private async scanImage(image: ImageRecord, see: See = () => undefined, signal: AbortSignal): Promise<ImageScan> {
+  private async scanImage(
+    image: ImageRecord,
+    onProgress: OnProgress = () => undefined,
+    signal: AbortSignal,
+  ): Promise<ImageScan> {
     const { scanner, ...database } = this.database()
     const { list, found, ...more } = scanner
-      ? await this.askScanner(image, { ...database, scanner }, see, signal)
-      : await this.lookUp(image, database, see, signal)
+      ? await this.askScanner(image, { ...database, scanner }, onProgress, signal)
+      : await this.lookUp(image, database, onProgress, signal)
     if (!found) throw internal('the scan has no result')
     const counts: SeverityCounts = {}
     for (const { Severity: severity } of found.Vulnerabilities) counts[severity] = (counts[severity] ?? 0) + 1
@@ -167,16 +171,21 @@ export class ImageScans {
     }
   }
 
-  private async lookUp(image: ImageRecord, { path }: Database, see: See, signal: AbortSignal): Promise<Findings> {
+  private async lookUp(
+    image: ImageRecord,
+    { path }: Database,
+    onProgress: OnProgress,
+    signal: AbortSignal,
+  ): Promise<Findings> {
     const work = { database: { path, index: join(this.deps.folder, 'advisories') } }
-    return await this.perform(image, work, see, signal)
+    return await this.perform(image, work, onProgress, signal)
   }
 
   /** The image's packages are listed here too, because scanners pass over a list of packages that is damaged. */
   private async askScanner(
     image: ImageRecord,
     database: Required<Database>,
-    see: See,
+    onProgress: OnProgress,
     signal: AbortSignal,
   ): Promise<Findings> {
     const { store, clock, folder, environment = process.env } = this.deps
@@ -185,10 +194,10 @@ export class ImageScans {
       { clock, folder, environment },
       database,
       (limit) => saveImageAs(store, image.id, [], true, limit),
-      () => see(`Importing the database of ${name}`),
+      () => onProgress(`Importing the database of ${name}`),
       signal,
     )
-    const result = await this.perform(image, { scanned: { name, paths: run.paths } }, see, signal)
+    const result = await this.perform(image, { scanned: { name, paths: run.paths } }, onProgress, signal)
     return {
       ...result,
       Scanner: name,
@@ -200,12 +209,12 @@ export class ImageScans {
   private async perform(
     image: ImageRecord,
     work: Omit<ScanWork, 'root'>,
-    see: See,
+    onProgress: OnProgress,
     signal: AbortSignal,
   ): Promise<ScanResult> {
     const { store, ids, start = startScan } = this.deps
     await using held = await holdImage(image, { snapshots: store.snapshots, ids })
-    return await runScan(() => start({ ...work, root: held.root }), see, signal)
+    return await runScan(() => start({ ...work, root: held.root }), onProgress, signal)
   }
 }
 
@@ -223,13 +232,13 @@ export function parseLimit(text: string, where = ''): Severity {
   return text
 }
 
-function runScan(start: () => Worker, see: See, signal: AbortSignal): Promise<ScanResult> {
+function runScan(start: () => Worker, onProgress: OnProgress, signal: AbortSignal): Promise<ScanResult> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted()
     const worker = start()
     const aborted = onAbort(signal, () => void worker.terminate())
     worker.on('message', (message: FromScan) => {
-      if (message.kind === 'records') see(`Reading advisories: ${message.read.toLocaleString('en')}`)
+      if (message.kind === 'records') onProgress(`Reading advisories: ${message.read.toLocaleString('en')}`)
       else if (message.kind === 'done') resolve(message.result)
       else reject(errorOf(message.failure))
     })

@@ -26,7 +26,7 @@ const partBytesMax = 256 * 1024
 export async function openIndex(
   database: string,
   path: string,
-  see: (records: number) => void,
+  onProgress: (records: number) => void,
 ): Promise<AdvisoryIndex> {
   const files = databaseFiles(database)
   const source = JSON.stringify(files)
@@ -43,7 +43,7 @@ export async function openIndex(
     const ecosystems = new Set<string>()
     for (const file of files)
       for await (const record of readRecords(file.path)) {
-        see(++records)
+        onProgress(++records)
         const parsed = parseRecord(record)
         if (!parsed) continue
         if (parsed.modified > modified) modified = parsed.modified

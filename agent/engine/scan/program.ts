@@ -53,13 +53,13 @@ export function startScan(work: ScanWork): Worker {
     : new Worker(text, { ...options, eval: true })
 }
 
-async function scan({ root, database, scanned }: ScanWork, see: (records: number) => void): Promise<ScanResult> {
+async function scan({ root, database, scanned }: ScanWork, onProgress: (records: number) => void): Promise<ScanResult> {
   const held = { root, [Symbol.asyncDispose]: () => Promise.resolve() }
   await using files = new ImageFiles(held, new AbortController().signal)
   const list = await findPackages(files)
   if (scanned) return { list, found: readReport(scanned.name, scanned.paths) }
   if (!database) return { list }
-  using index = await openIndex(database.path, database.index, see)
+  using index = await openIndex(database.path, database.index, onProgress)
   const { advisories, ecosystems, modified } = index.description
   if (advisories === 0) throw invalid(`the vulnerability database ${database.path} has no advisories in the OSV format`)
   const found = findVulnerabilities(list, index)
@@ -84,12 +84,12 @@ function readReport(name: ScannerName, paths: ScanPaths): ScannerReport {
 
 const own = workerData as { role?: unknown; work?: ScanWork } | null
 if (!isMainThread && own?.role === role && own.work) {
-  const tell = (message: FromScan): void => parentPort?.postMessage(message)
-  const see = (read: number): void => {
-    if (read % recordsShown === 0) tell({ kind: 'records', read })
+  const sendToDaemon = (message: FromScan): void => parentPort?.postMessage(message)
+  const onProgress = (read: number): void => {
+    if (read % recordsShown === 0) sendToDaemon({ kind: 'records', read })
   }
-  scan(own.work, see).then(
-    (result) => tell({ kind: 'done', result }),
-    (thrown: unknown) => tell({ kind: 'failed', failure: failureOf(thrown) }),
+  scan(own.work, onProgress).then(
+    (result) => sendToDaemon({ kind: 'done', result }),
+    (thrown: unknown) => sendToDaemon({ kind: 'failed', failure: failureOf(thrown) }),
   )
 }

@@ -72,11 +72,11 @@ export class SharedTree implements TreePaths {
 
   forget(path: ByteString): void {
     for (const [known, folder] of this.held)
-      if (known === path || known.startsWith(`${path}/`)) this.letGo(known, folder)
+      if (known === path || known.startsWith(`${path}/`)) this.release(known, folder)
   }
 
   [Symbol.dispose](): void {
-    for (const [known, folder] of this.held) this.letGo(known, folder)
+    for (const [known, folder] of this.held) this.release(known, folder)
     this.root[Symbol.dispose]()
   }
 
@@ -98,7 +98,7 @@ export class SharedTree implements TreePaths {
   private trim(): void {
     for (const [path, folder] of this.held) {
       if (this.held.size <= heldMax) return
-      this.letGo(path, folder)
+      this.release(path, folder)
     }
   }
 
@@ -113,7 +113,7 @@ export class SharedTree implements TreePaths {
     }
   }
 
-  private letGo(path: ByteString, folder: HeldFolder): void {
+  private release(path: ByteString, folder: HeldFolder): void {
     this.held.delete(path)
     folder[Symbol.dispose]()
   }

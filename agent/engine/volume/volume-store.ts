@@ -272,7 +272,7 @@ export class VolumeStore {
 
   /** The container no longer uses the volume: unmounts it after the last one. May be repeated. */
   async release(name: string, containerId: string): Promise<void> {
-    const driver = await this.letGo(name, containerId)
+    const driver = await this.releaseHold(name, containerId)
     if (driver !== undefined) this.listener({ action: 'unmount', name, attributes: { container: containerId, driver } })
   }
 
@@ -284,7 +284,7 @@ export class VolumeStore {
     try {
       return await act(folder)
     } finally {
-      await this.letGo(name, containerId)
+      await this.releaseHold(name, containerId)
     }
   }
 
@@ -338,7 +338,7 @@ export class VolumeStore {
   }
 
   /** Returns the driver, or undefined if the container did not hold the volume. */
-  private letGo(name: string, containerId: string): Promise<string | undefined> {
+  private releaseHold(name: string, containerId: string): Promise<string | undefined> {
     return this.changes.run(name, async () => {
       const holders = this.holders.get(name)
       if (!holders?.has(containerId)) return undefined

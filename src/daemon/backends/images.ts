@@ -33,7 +33,7 @@ export function imagesBackend(
     attestations: (ref, options) => attestationsOf(images.store, ref, options),
     scan: (ref, platform, progress, signal) => {
       const see = (status: string): void => progress({ id: 'database', status })
-      return scans.scan(ref, { see, ...(platform !== undefined && { platform }) }, signal)
+      return scans.scan(ref, { onProgress: see, ...(platform !== undefined && { platform }) }, signal)
     },
     packages: async (ref, format, platform, signal) => {
       const { id, config } = images.store.find(ref, platform)

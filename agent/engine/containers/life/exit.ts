@@ -19,7 +19,7 @@ export function handleExit(context: EngineContext, container: Container, exitCod
   const ranMs = context.clock.monotonicMs() - container.upSinceMs
   stopHealthChecks(container)
   noteOutOfMemory(context, container)
-  container.isOomTold = false
+  container.isOomReported = false
   state.exitCode = exitCode
   state.finishedMs = finishedMs
   const policy = container.record.hostConfig.RestartPolicy ?? {}

@@ -12,13 +12,13 @@ import { saveWithRetry } from '../late-record.js'
 export async function handleOutOfMemory(context: EngineContext, container: Container): Promise<void> {
   if (!noteOutOfMemory(context, container)) return
   if (await saveWithRetry(context, container)) context.exitWatch.forgetOutOfMemory(container.id)
-  container.isOomTold = false
+  container.isOomReported = false
 }
 
 /** Handles the supervisor's mark for a lack of memory. Returns false if there is none, or if it was already handled. */
 export function noteOutOfMemory(context: EngineContext, container: Container): boolean {
-  if (container.isOomTold || !ranOutOfMemory(context, container)) return false
-  container.isOomTold = true
+  if (container.isOomReported || !ranOutOfMemory(context, container)) return false
+  container.isOomReported = true
   container.record.state.oomKilled = true
   context.events.publish('container', 'oom', container.id, container.eventAttributes())
   return true

@@ -226,13 +226,13 @@ const network: SetUpStep = {
     )
     if (plan.bindings.length > 0) await context.network.publish(container.id, plan.bindings)
     container.record.endpoints = context.network.endpointsOf(container.id)
-    tellNetworks(context, container, 'connect')
+    publishNetworkEvents(context, container, 'connect')
     context.observer.onNetworkAction('allocate', context.clock.monotonicMs() - startMs)
   },
   down: async (context, container) => {
     const startMs = context.clock.monotonicMs()
     const isConnected = context.network.sandbox(container.id) !== undefined
-    if (isConnected) tellNetworks(context, container, 'disconnect')
+    if (isConnected) publishNetworkEvents(context, container, 'disconnect')
     await context.network.removeSandbox(container.id)
     if (isConnected) context.observer.onNetworkAction('release', context.clock.monotonicMs() - startMs)
   },
@@ -255,7 +255,7 @@ function networkDonor({ store }: EngineContext, container: Container, ref: strin
   return donor.id
 }
 
-function tellNetworks(context: EngineContext, container: Container, action: 'connect' | 'disconnect'): void {
+function publishNetworkEvents(context: EngineContext, container: Container, action: 'connect' | 'disconnect'): void {
   for (const { networkId, networkName } of container.record.endpoints) {
     context.events.publish('network', action, networkId, {
       container: container.id,

@@ -31,22 +31,22 @@ export function waitContainer(
       return
     }
     const listener = onAbort(signal, () => settle(() => reject(toAbortError(signal))))
-    const tell = (notice: ExitNotice): void => {
+    const deliverExit = (notice: ExitNotice): void => {
       for (const one of stop.splice(0)) one()
       const timer = clock.setTimer(deliveryTimeoutMs, () => settle(() => resolve(notice)))
       stop.push(() => timer.cancel())
       void container.delivered.then(() => settle(() => resolve(notice)))
     }
-    stop.push(container.onRemoval((notice, error) => tell(error === undefined ? notice : { ...notice, error })))
+    stop.push(container.onRemoval((notice, error) => deliverExit(error === undefined ? notice : { ...notice, error })))
     if (condition !== 'removed') {
       stop.push(
         // As in Docker, each exit ends the wait, even if a restart follows.
-        container.onExit(tell),
+        container.onExit(deliverExit),
       )
     }
     const over = !container.isUp && container.status !== 'restarting' && !container.record.state.starting
     if (condition !== 'not-running' || !over) accepted()
-    else tell(container.notice())
+    else deliverExit(container.notice())
   })
 }
 

@@ -96,12 +96,12 @@ async function settled(work: Promise<unknown>, signal: AbortSignal): Promise<voi
 
 async function* counted(
   source: AsyncIterable<Uint8Array>,
-  see: (bytes: number) => void,
+  onProgress: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let bytes = 0
   for await (const piece of source) {
     bytes += piece.length
-    see(bytes)
+    onProgress(bytes)
     yield piece
   }
 }

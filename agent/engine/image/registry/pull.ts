@@ -190,7 +190,7 @@ async function pullLayers(
         await coming.get(layer.digest)
         return store.content.path(layer.digest)
       },
-      see: (bytes) => line.at('Extracting', bytes),
+      onProgress: (bytes) => line.at('Extracting', bytes),
     }
   })
   /** Layers that are downloaded, but whose files were here, or come with another pull. */
