@@ -11,7 +11,7 @@ import type {
 } from '#model/build-graph.js'
 import { digestOf } from '#sys/digest.js'
 import type { buildkit } from './gen/buildkit.js'
-import { formatted } from './oci-layout.js'
+import { platformText } from './oci-layout.js'
 import { decodeGraph } from './source-graph.js'
 
 type Op = buildkit.control.Op
@@ -44,7 +44,7 @@ export function readGraph({ def, metadata }: buildkit.control.IDefinition): Buil
     const inputs = inputsOf(op)
     requireInputs(operation, inputs.length)
     const { os, architecture, variant } = op.platform ?? {}
-    const platform = os && architecture ? formatted({ os, architecture, ...(variant && { variant }) }) : undefined
+    const platform = os && architecture ? platformText({ os, architecture, ...(variant && { variant }) }) : undefined
     const name = description?.['llb.customname'] || nameOf(operation)
     steps.push({
       ...{ digest, name, inputs, operation, ignoreCache: ignoreCache ?? false },

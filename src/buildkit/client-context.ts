@@ -117,11 +117,11 @@ class LocalFolder {
 
   /** Those of the files that exist, with links followed. Throws `invalid` if one is too large. */
   texts(names: readonly string[]): Promise<ReadonlyMap<string, Buffer>> {
-    return this.synced({ followPaths: names }, async (sync, entries) => {
+    return this.withSync({ followPaths: names }, async (sync, entries) => {
       const byPath = new Map(entries.map((entry) => [entry.path, entry]))
       const wanted = new Map(
         names.flatMap((name) => {
-          const entry = followed(byPath, name)
+          const entry = followLinks(byPath, name)
           return entry?.kind === 'file' ? [[name, entry] as const] : []
         }),
       )
@@ -140,10 +140,10 @@ class LocalFolder {
 
   /** Writes all files that are not ignored below `prefix`. Returns their size. */
   write(writer: ArchiveWriter, prefix: string, excludes: readonly string[]): Promise<number> {
-    return this.synced({ excludes }, (sync, entries) => writer.folder(sync, entries, prefix))
+    return this.withSync({ excludes }, (sync, entries) => writer.folder(sync, entries, prefix))
   }
 
-  private async synced<T>(
+  private async withSync<T>(
     filter: SyncFilter,
     work: (sync: FileSync, entries: readonly SyncEntry[]) => Promise<T>,
   ): Promise<T> {
@@ -159,19 +159,19 @@ class LocalFolder {
 }
 
 /** The entry at a path, with symbolic links within the folder followed. */
-function followed(entries: ReadonlyMap<string, SyncEntry>, path: string): SyncEntry | undefined {
+function followLinks(entries: ReadonlyMap<string, SyncEntry>, path: string): SyncEntry | undefined {
   let at = path
   for (let links = 0; links < linksMax; links++) {
     const entry = entries.get(at)
     if (entry?.kind === 'hardlink') at = entry.target
     else if (entry?.kind === 'symlink')
-      at = joined(entry.target.startsWith('/') ? '' : at.replace(/[^/]*$/, ''), entry.target)
+      at = joinPath(entry.target.startsWith('/') ? '' : at.replace(/[^/]*$/, ''), entry.target)
     else return entry
   }
   return undefined
 }
 
-function joined(folder: string, path: string): string {
+function joinPath(folder: string, path: string): string {
   const parts: string[] = []
   for (const part of `${folder}/${path}`.split('/')) {
     if (part === '..') parts.pop()

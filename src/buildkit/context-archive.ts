@@ -35,7 +35,7 @@ export class ArchiveWriter {
     write(writer).then(() => end(), end)
     try {
       while (!writer.ended) {
-        if (writer.pieces.length === 0) await writer.woken()
+        if (writer.pieces.length === 0) await writer.waitForSignal()
         yield* writer.pieces.take()
         writer.signal()
       }
@@ -66,7 +66,7 @@ export class ArchiveWriter {
       if (file) await this.content(entry.path, header, file.data)
       else this.pieces.header(header)
       bytes += entry.size
-      if (this.pieces.length > 0) await this.flow()
+      if (this.pieces.length > 0) await this.waitForReader()
     }
     await files.return()
     return bytes
@@ -89,16 +89,16 @@ export class ArchiveWriter {
       for await (const piece of data as AsyncIterable<Uint8Array>) {
         add(piece)
         if (left < 0) break
-        if (pieces.length > 0) await this.flow()
+        if (pieces.length > 0) await this.waitForReader()
       }
     if (left !== 0) throw invalid(`${name} has another size than the ${header.size} bytes that the client announced`)
     pieces.pad(header.size)
   }
 
   /** Wakes the reader, and waits until it keeps up. Throws if it is gone. */
-  private async flow(): Promise<void> {
+  private async waitForReader(): Promise<void> {
     this.signal()
-    while (this.pieces.length > waitingMax && !this.ended) await this.woken()
+    while (this.pieces.length > waitingMax && !this.ended) await this.waitForSignal()
     if (this.ended) throw this.failure ?? unavailable('the build takes no more of its context')
   }
 
@@ -109,7 +109,7 @@ export class ArchiveWriter {
   }
 
   /** Never for both at a time: the reader waits without pieces, and the writer with too many. */
-  private woken(): Promise<void> {
+  private waitForSignal(): Promise<void> {
     return new Promise((resolve) => (this.wake = resolve))
   }
 }

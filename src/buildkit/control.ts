@@ -54,7 +54,7 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
       const image = request.definition?.def?.length
         ? await solver.solveGraph(job, request.definition, call.signal)
         : frontend === ''
-          ? await job.finished(call.signal)
+          ? await job.waitForOutcome(call.signal)
           : await solver.solve(job, frontend, frontendAttrs, await contexts(), call.signal)
       if (image === undefined) return { response: {}, statements: [] }
       const until = AbortSignal.any([call.signal, job.ended.signal])
@@ -108,7 +108,7 @@ export function controlProcedures({ backend, jobs, solver, history, clock, versi
     ),
     unary(`${service}/Solve`, messages.SolveRequest, messages.SolveResponse, solve),
     serverStream(`${service}/Status`, messages.StatusRequest, async function* ({ ref }, { signal }) {
-      const log = jobs.unread(ref) ? undefined : await history.log(ref)
+      const log = jobs.findUnread(ref) ? undefined : await history.log(ref)
       yield* log ?? (await jobs.find(ref, signal)).messages(signal)
     }),
     unary(`${service}/DiskUsage`, messages.DiskUsageRequest, messages.DiskUsageResponse, async ({ filter }) => {

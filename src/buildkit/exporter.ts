@@ -175,7 +175,7 @@ async function pushAll({ backend, job, names, signal }: Work): Promise<Answer> {
       backend.push(name, (domain) => clientCredentials(backend, job.session, domain, signal), progress, signal),
     )
   }
-  return pushed ? described(pushed) : {}
+  return pushed ? toExportAnswer(pushed) : {}
 }
 
 /** Runs work, and waits until its progress messages are sent. */
@@ -196,16 +196,16 @@ async function saveImage(work: Work, compatible: boolean): Promise<Answer> {
   const archive = await backend.save(image, names, compatible, signal)
   if (work.attributes['tar'] === 'false') {
     const session = await backend.findSession(work.job.session, signal)
-    await counted(work, 'copying blobs', (sent) => sendLayout(session, archive, sent, signal))
+    await sendWithProgress(work, 'copying blobs', (sent) => sendLayout(session, archive, sent, signal))
   } else await archiveToClient(work, archive)
-  return { ...described(backend.manifest(image)), 'containerimage.config.digest': config, ...imageName(names) }
+  return { ...toExportAnswer(backend.manifest(image)), 'containerimage.config.digest': config, ...imageName(names) }
 }
 
 async function copyFiles(work: Work): Promise<Answer> {
   const { backend, job, output, signal } = work
   return withFiles(work, async (files) => {
     const session = await backend.findSession(job.session, signal)
-    await counted(work, 'copying files', (sent) => sendFiles(session, output, files, sent, signal))
+    await sendWithProgress(work, 'copying files', (sent) => sendFiles(session, output, files, sent, signal))
   })
 }
 
@@ -228,11 +228,11 @@ async function withFiles(
 async function archiveToClient(work: Work, archive: AsyncIterable<Uint8Array>): Promise<void> {
   const { backend, job, output, signal } = work
   const session = await backend.findSession(job.session, signal)
-  await counted(work, 'sending tarball', (sent) => sendArchive(session, output, archive, sent, signal))
+  await sendWithProgress(work, 'sending tarball', (sent) => sendArchive(session, output, archive, sent, signal))
 }
 
 /** Regularly reports how much was sent. */
-async function counted(
+async function sendWithProgress(
   { job }: Work,
   what: string,
   send: (sent: (bytes: number) => void) => Promise<void>,
@@ -259,7 +259,7 @@ function withCompression(
   return { attestations: {}, annotations: {}, indexAnnotations: {}, ...additions, compression }
 }
 
-function described({ mediaType, digest, size }: PushedImage): Answer {
+function toExportAnswer({ mediaType, digest, size }: PushedImage): Answer {
   return {
     'containerimage.digest': digest,
     'containerimage.descriptor': Buffer.from(JSON.stringify({ mediaType, digest, size })).toString('base64'),

@@ -31,7 +31,7 @@ export async function sendArchive(
     'cannot send the result to the client',
     signal,
   )
-  const answers = drained(stream)
+  const answers = drainStream(stream)
   // The answer may arrive while the last parts are sent.
   answers.catch(() => undefined)
   try {
@@ -61,7 +61,7 @@ async function* messagesOf(
 }
 
 /** Reads until the client ends the call. It should send nothing. */
-async function drained(stream: SessionStream): Promise<false> {
+async function drainStream(stream: SessionStream): Promise<false> {
   for await (const message of stream.messages())
     if (message.length > 0) throw invalid('cannot send the result to the client: it answers what was not asked')
   return false

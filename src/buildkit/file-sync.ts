@@ -92,7 +92,7 @@ export class FileSync {
   async entries(): Promise<SyncEntry[]> {
     const found: SyncEntry[] = []
     for (let id = 0; ; id++) {
-      const packet = this.present() ?? (await this.next())
+      const packet = this.takeBufferedPacket() ?? (await this.next())
       if (packet.type !== PacketType.stat)
         throw invalid(`the client sends a packet of type ${packet.type} among the entries of ${this.name}`)
       if (!packet.stat) return found
@@ -131,7 +131,7 @@ export class FileSync {
         }
         if (wanted.length > 0) this.requestFiles(wanted)
       }
-      yield { file, data: file.size > smallFileBytesMax ? this.dataOf(file) : await this.whole(file) }
+      yield { file, data: file.size > smallFileBytesMax ? this.dataOf(file) : await this.readWholeFile(file) }
       aheadBytes -= file.size
     }
   }
@@ -142,8 +142,8 @@ export class FileSync {
     this.stream.end()
     // The client answers with FIN and ends the call.
     do {
-      while (this.present()) continue
-    } while (await this.more())
+      while (this.takeBufferedPacket()) continue
+    } while (await this.receiveBatch())
   }
 
   close(): void {
@@ -156,9 +156,9 @@ export class FileSync {
   }
 
   /** All parts of a small file. */
-  private async whole({ id }: SyncEntry): Promise<readonly Uint8Array[]> {
+  private async readWholeFile({ id }: SyncEntry): Promise<readonly Uint8Array[]> {
     const content = must(this.arriving.get(id), 'files are asked for before they are read')
-    while (!content.complete) this.take(this.present() ?? (await this.next()))
+    while (!content.complete) this.take(this.takeBufferedPacket() ?? (await this.next()))
     this.arriving.delete(id)
     return content.pieces
   }
@@ -168,7 +168,7 @@ export class FileSync {
     for (;;) {
       yield* content.pieces.splice(0)
       if (content.complete) break
-      this.take(this.present() ?? (await this.next()))
+      this.take(this.takeBufferedPacket() ?? (await this.next()))
     }
     this.arriving.delete(id)
   }
@@ -192,7 +192,7 @@ export class FileSync {
   }
 
   /** The next packet that has arrived. */
-  private present(): buildkit.session.Packet | undefined {
+  private takeBufferedPacket(): buildkit.session.Packet | undefined {
     const message = this.received[this.read]
     if (!message) return undefined
     this.read++
@@ -204,14 +204,14 @@ export class FileSync {
 
   private async next(): Promise<buildkit.session.Packet> {
     for (;;) {
-      if (!(await this.more())) throw invalid(`the client ended before it had sent all of ${this.name}`)
-      const packet = this.present()
+      if (!(await this.receiveBatch())) throw invalid(`the client ended before it had sent all of ${this.name}`)
+      const packet = this.takeBufferedPacket()
       if (packet) return packet
     }
   }
 
   /** Waits for more messages. False if there are none. */
-  private async more(): Promise<boolean> {
+  private async receiveBatch(): Promise<boolean> {
     const { done, value } = await this.batches.next()
     this.received = value ?? []
     this.read = 0

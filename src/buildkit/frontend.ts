@@ -196,7 +196,7 @@ function readContexts(
 
 /** Limits and network for the containers of RUN. */
 function hostConfigOf(text: (name: string) => string | undefined): HostConfig {
-  const whole = (name: string, field: keyof HostConfig): HostConfig => {
+  const parseWholeNumber = (name: string, field: keyof HostConfig): HostConfig => {
     const value = text(name)
     if (value === undefined) return {}
     const number = Number(value)
@@ -213,12 +213,12 @@ function hostConfigOf(text: (name: string) => string | undefined): HostConfig {
   const hosts = text('add-hosts')?.split(',') ?? []
   const limits = text('ulimit')?.split(',').map(ulimitOf) ?? []
   return {
-    ...whole('memory', 'Memory'),
-    ...whole('memswap', 'MemorySwap'),
-    ...whole('cpushares', 'CpuShares'),
-    ...whole('cpuperiod', 'CpuPeriod'),
-    ...whole('cpuquota', 'CpuQuota'),
-    ...whole('shm-size', 'ShmSize'),
+    ...parseWholeNumber('memory', 'Memory'),
+    ...parseWholeNumber('memswap', 'MemorySwap'),
+    ...parseWholeNumber('cpushares', 'CpuShares'),
+    ...parseWholeNumber('cpuperiod', 'CpuPeriod'),
+    ...parseWholeNumber('cpuquota', 'CpuQuota'),
+    ...parseWholeNumber('shm-size', 'ShmSize'),
     ...word('cpusetcpus', 'CpusetCpus'),
     ...word('cpusetmems', 'CpusetMems'),
     ...word('cgroup-parent', 'CgroupParent'),

@@ -181,8 +181,8 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
     unary(`${service}/Ping`, Empty, messages.PongResponse, async (_, call) => {
       await jobOf(call)
       return {
-        frontendApiCaps: enabled(capabilities),
-        llbCaps: enabled(buildCapabilities),
+        frontendApiCaps: toCapabilities(capabilities),
+        llbCaps: toCapabilities(buildCapabilities),
         workers: [workerOf(backend)],
       }
     }),
@@ -203,7 +203,7 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
         })),
     ),
     unary(`${service}/StatFile`, messages.StatFileRequest, messages.StatFileResponse, ({ ref, path }, call) =>
-      inResult(ref, call, (files) => ({ stat: named(files.stat(path)) })),
+      inResult(ref, call, (files) => ({ stat: toNamedStat(files.stat(path)) })),
     ),
     unary(
       `${service}/ReadDir`,
@@ -213,7 +213,7 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
         inResult(ref, call, (files) => {
           if (includePattern !== '')
             throw new StatusError(ErrorKind.unsupported, 'a folder of a result is listed whole: leave out the pattern')
-          return { entries: files.folder(dirPath).map(named) }
+          return { entries: files.folder(dirPath).map(toNamedStat) }
         }),
     ),
     unary(`${service}/Inputs`, Empty, Empty, () => ({})),
@@ -222,10 +222,10 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
 }
 
 /** Clients get the last part of a path. */
-function named(file: BuiltFile): buildkit.session.IStat {
+function toNamedStat(file: BuiltFile): buildkit.session.IStat {
   return { ...statOf(file), path: posix.basename(file.path) }
 }
 
-function enabled(ids: readonly string[]): buildkit.gateway.IAPICap[] {
+function toCapabilities(ids: readonly string[]): buildkit.gateway.IAPICap[] {
   return ids.map((id) => ({ id, enabled: true }))
 }

@@ -68,7 +68,7 @@ export function unary<Q, QP, A, AP>(
     handler: (log) => (call: ServerUnaryCall<Buffer, Buffer>, done: sendUnaryData<Buffer>) => {
       const { context, end } = contextOf(call)
       const work = async (): Promise<Buffer> =>
-        Buffer.from(answer.encode(await handle(decoded(request, call.request), context)).finish())
+        Buffer.from(answer.encode(await handle(decodeRequest(request, call.request), context)).finish())
       work()
         .then(
           (data) => done(null, data),
@@ -95,7 +95,7 @@ export function serverStream<Q, QP>(
       for (const [name, value] of Object.entries(headers())) sent.set(name, value)
       call.sendMetadata(sent)
       const work = async (): Promise<void> => {
-        for await (const data of handle(decoded(request, call.request), context)) {
+        for await (const data of handle(decodeRequest(request, call.request), context)) {
           context.signal.throwIfAborted()
           if (!call.write(Buffer.from(data))) await drained(call, context.signal)
         }
@@ -133,7 +133,7 @@ export function bytesStream(
       connection.on('error', () => undefined)
       call.on('data', (data: Buffer) => {
         try {
-          const bytes = decoded(message, data).data
+          const bytes = decodeRequest(message, data).data
           if (bytes.length > 0 && !connection.push(bytes)) call.pause()
         } catch (thrown) {
           connection.destroy(thrown as Error)
@@ -153,7 +153,7 @@ export function bytesStream(
   }
 }
 
-function decoded<T, P>(message: Message<T, P>, data: Buffer): T {
+function decodeRequest<T, P>(message: Message<T, P>, data: Buffer): T {
   try {
     return message.decode(data)
   } catch (cause) {

@@ -147,7 +147,7 @@ export class BuildHistory {
         if (isOver && activeOnly && !sentRecords.has(key)) continue
         sentRecords.set(key, record)
         const type = isOver ? Type.COMPLETE : Type.STARTED
-        yield BuildHistoryEvent.encode({ type, record: this.encoded(record) }).finish()
+        yield BuildHistoryEvent.encode({ type, record: this.toHistoryRecord(record) }).finish()
       }
       for (const key of sentRecords.keys()) {
         if (present.has(key)) continue
@@ -215,7 +215,7 @@ export class BuildHistory {
     this.listeners.clear()
   }
 
-  private encoded(record: BuildRecord): buildkit.control.IBuildHistoryRecord {
+  private toHistoryRecord(record: BuildRecord): buildkit.control.IBuildHistoryRecord {
     const { ref, frontend, attributes, exports, startedMs, endedMs, error, response, statements, pinned } = record
     const steps = this.running.get(ref)?.job.progress.counts ?? record.steps
     const results = new Map<string, buildkit.control.IDescriptor[]>()

@@ -77,7 +77,7 @@ export class Job {
   }
 
   /** The client's result. Rejects if the signal is aborted first. */
-  finished(signal: AbortSignal): Promise<Outcome> {
+  waitForOutcome(signal: AbortSignal): Promise<Outcome> {
     return unlessAborted(this.outcome, signal)
   }
 
@@ -165,7 +165,7 @@ export class Jobs {
   }
 
   /** A build of which somebody may still read the progress. */
-  unread(ref: string): Job | undefined {
+  findUnread(ref: string): Job | undefined {
     const job = this.running.get(ref) ?? this.past.get(ref)
     return job?.isRead === false ? job : undefined
   }

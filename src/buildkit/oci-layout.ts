@@ -20,7 +20,7 @@ interface Descriptor {
 }
 
 /** `{ os: 'linux', architecture: 'arm', variant: 'v7' }` as `linux/arm/v7`. */
-export function formatted({
+export function platformText({
   os,
   architecture,
   variant,
@@ -69,7 +69,7 @@ async function manifestOf(
 ): Promise<{ descriptor: Omit<Descriptor, 'platform'>; data: Buffer; document: Document }> {
   let wanted = digest
   for (let depth = 0; depth < indexesDeepMax; depth++) {
-    const data = await whole(read(wanted), wanted)
+    const data = await readWholeBlob(read(wanted), wanted)
     const document = recordOf(parse(data, wanted))
     const mediaType =
       typeof document['mediaType'] === 'string' ? document['mediaType'] : 'application/vnd.oci.image.manifest.v1+json'
@@ -92,7 +92,7 @@ async function manifestOf(
   throw invalid(`the index ${digest} leads to more than ${indexesDeepMax} others`)
 }
 
-async function whole(pieces: AsyncIterable<Uint8Array>, digest: string): Promise<Buffer> {
+async function readWholeBlob(pieces: AsyncIterable<Uint8Array>, digest: string): Promise<Buffer> {
   const found: Uint8Array[] = []
   let bytes = 0
   for await (const piece of pieces) {
@@ -120,7 +120,7 @@ function descriptorOf(value: unknown): Descriptor {
     mediaType: String(mediaType ?? ''),
     digest,
     size,
-    platform: known ? formatted({ os, architecture, ...(typeof variant === 'string' && { variant }) }) : undefined,
+    platform: known ? platformText({ os, architecture, ...(typeof variant === 'string' && { variant }) }) : undefined,
   }
 }
 

@@ -74,7 +74,7 @@ export async function recordBuild(
 /** The attributes with which a client of BuildKit asks for the same (see `readFrontend`). */
 function frontendAttributes(options: BuildOptions): Record<string, string> {
   const { dockerfile, remote, target, platform, noCache, pull, args, labels, namedContexts, additions } = options
-  const prefixed = (prefix: string, values: Readonly<Record<string, string | null>>): Record<string, string> =>
+  const prefixKeys = (prefix: string, values: Readonly<Record<string, string | null>>): Record<string, string> =>
     Object.fromEntries(
       Object.entries(values).flatMap(([key, value]) => (value === null ? [] : [[`${prefix}:${key}`, value]])),
     )
@@ -94,9 +94,9 @@ function frontendAttributes(options: BuildOptions): Record<string, string> {
     ...(platform !== undefined && { platform }),
     ...(noCache && { 'no-cache': '' }),
     ...(pull && { 'image-resolve-mode': 'pull' }),
-    ...prefixed('build-arg', args),
-    ...prefixed('label', labels),
-    ...prefixed('context', namedContexts),
-    ...prefixed('attest', Object.fromEntries(attestations) as Record<string, string>),
+    ...prefixKeys('build-arg', args),
+    ...prefixKeys('label', labels),
+    ...prefixKeys('context', namedContexts),
+    ...prefixKeys('attest', Object.fromEntries(attestations) as Record<string, string>),
   }
 }

@@ -15,7 +15,7 @@ import { FileSync } from './file-sync.js'
 import { dockerfileFrontend, readFrontend, type FrontendPlan } from './frontend.js'
 import { buildkit } from './gen/buildkit.js'
 import type { Job } from './job.js'
-import { formatted, layoutArchive } from './oci-layout.js'
+import { platformText, layoutArchive } from './oci-layout.js'
 import { dockerfileFor, filesOf, remoteFiles, type RemoteFiles } from './source-graph.js'
 
 /** A list in an attribute of a source, as JSON. Throws `invalid`. */
@@ -175,7 +175,7 @@ export class Solver {
       const store = attributes['oci.store'] ?? name.replace(/:.*$/, '')
       const session = await this.backend.findSession(attributes['oci.session'] ?? job.session, signal)
       const layout = { store, digest }
-      const archive = layoutArchive(session, layout, platform ?? formatted(this.backend.platform), signal)
+      const archive = layoutArchive(session, layout, platform ?? platformText(this.backend.platform), signal)
       return await this.backend.load(archive, platform, signal)
     }
     const files = filesOf({ identifier, attrs: { ...attributes } })
@@ -239,7 +239,7 @@ export class Solver {
           ErrorKind.unsupported,
           `the context ${name} is an OCI layout, from which a build for several platforms cannot take images: build for one --platform`,
         )
-      const archive = layoutArchive(session, layout, platform ?? formatted(this.backend.platform), signal)
+      const archive = layoutArchive(session, layout, platform ?? platformText(this.backend.platform), signal)
       found[name] = `docker-image://${await this.backend.load(archive, platform, signal)}`
     }
     return found

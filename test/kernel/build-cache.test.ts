@@ -312,8 +312,8 @@ describe('the images of build steps', () => {
     const below = await makeStep(host, base, 'RUN c', 'c')
     const result = await makeStep(host, below, 'RUN d', 'd')
     const all = [base, other, below, result].flatMap(({ id, parent }) => [id, parent ?? id])
-    steps.used(all)
-    steps.used([], result.id)
+    steps.markUsed(all)
+    steps.markUsed([], result.id)
     const shared = (await steps.parts()).filter(({ entry }) => entry.Shared).map(({ entry }) => entry.Description)
     assert.deepEqual(shared.sort(), ['COPY base', 'RUN c'])
     // Images do not share their layers with the build cache, which counts its own.

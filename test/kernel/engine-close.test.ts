@@ -180,7 +180,7 @@ describe('an engine that is closed', function () {
     )
     // The next engine still knows which runs the shutdown ended.
     assert.deepEqual(
-      [ended, deaf, byHand].map((id) => engineOf().find(id).notice().stoppedWithHost),
+      [ended, deaf, byHand].map((id) => engineOf().find(id).exitNotice().stoppedWithHost),
       [undefined, true, undefined],
     )
   })

@@ -148,7 +148,7 @@ describe('images after a crash of the host', () => {
     let image: ImageRecord | undefined
     for (let n = 0; n < 3; n++) {
       image = await makeStep(host, image, n)
-      steps.used([image.id])
+      steps.markUsed([image.id])
     }
     assert.deepEqual([crashing.states.length, crashing.syncs], [0, 0])
     await host.store.setName(parseReference('app:1'), image?.id ?? '')

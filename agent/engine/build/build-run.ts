@@ -102,12 +102,12 @@ export class BuildRun {
     const stage = options.target || dockerfile.stages.at(-1)?.name
     this.args = new BuildArgs(options.args, this.platform, stage)
     this.named = new NamedContexts(options.namedContexts)
-    const present = (names: readonly string[]): ImageRecord[] =>
+    const findLocalImages = (names: readonly string[]): ImageRecord[] =>
       names.flatMap((name) => deps.store.lookUp(name, formatPlatform(this.platform)) ?? deps.store.lookUp(name) ?? [])
     this.cache = new StepCache(
       deps.store,
-      options.cacheFrom.length === 0 ? undefined : present(options.cacheFrom),
-      present(options.cacheBesides ?? []),
+      options.cacheFrom.length === 0 ? undefined : findLocalImages(options.cacheFrom),
+      findLocalImages(options.cacheBesides ?? []),
       this.args,
       new RemoteCaches(deps.store, remoteCaches, (text) => emit({ stream: `[Warning] ${text}\n` })),
     )
@@ -180,7 +180,7 @@ export class BuildRun {
     }
     const runs = needed.flatMap((stage) => this.stages.get(stage) ?? [])
     const settled = await Promise.allSettled(runs.map(({ done }) => done))
-    await output?.flushed()
+    await output?.waitUntilFlushed()
     // The first failure, because of which the others were cancelled.
     if (settled.some(({ status }) => status === 'rejected')) throw this.firstFailure
     const lastRun = runs.at(-1)
@@ -190,7 +190,7 @@ export class BuildRun {
     this.fixedLayers = lastRun?.fixedLayers ?? 0
     if (!image) throw invalid('No image was generated. Is your Dockerfile empty?')
     if (this.options.squash) image = await squash(this.deps, image, lastRun?.base, this.args.epochMs, this.signal)
-    const unused = this.args.unused()
+    const unused = this.args.listUnused()
     if (unused.length > 0)
       await this.emit({ stream: `[Warning] One or more build-args [${unused.join(' ')}] were not consumed\n` })
     return image
@@ -253,7 +253,7 @@ export class BuildRun {
     run.fixedLayers = below ? (this.stages.get(below)?.fixedLayers ?? 0) : (base?.layers.length ?? 0)
     if (base) this.held.hold(base)
     await emit({ stream: ` ---> ${base ? shortId(base.id) : ''}\n` })
-    const builder = new StageBuilder(this.surroundings(stage, args, emit), base)
+    const builder = new StageBuilder(this.makeSurroundings(stage, args, emit), base)
     const reset = stage.from.flags.get('reset')
     if (reset !== undefined) await atLine(stage.from, () => builder.reset(reset))
     const triggers = builder.takeTriggers()
@@ -262,7 +262,7 @@ export class BuildRun {
     for (const trigger of triggers)
       await atLine(stage.from, async () => {
         const instruction = parseTrigger(trigger)
-        await emit(beginning(triggerName(instruction)))
+        await emit(startEvent(triggerName(instruction)))
         await builder.execute(instruction)
       })
     for (const instruction of stage.instructions) {
@@ -291,7 +291,7 @@ export class BuildRun {
     }
   }
 
-  private surroundings(stage: Stage, parentArgs: StageArgs | undefined, emit: Emit): StageSurroundings {
+  private makeSurroundings(stage: Stage, parentArgs: StageArgs | undefined, emit: Emit): StageSurroundings {
     const { deps, options, args, signal, dockerfile, platform, cache, shared } = this
     const { session, noCacheStages = [] } = options
     return {
@@ -327,12 +327,12 @@ export class BuildRun {
   /** Resolves `--from`: first named contexts, then stages, then images. */
   private async sourceOf(from: string | undefined, stage: Stage, emit: Emit): Promise<CopySource> {
     if (from === undefined || from === '')
-      return this.kept('', () => Promise.resolve(new ContextSource(this.context, this.signal)))
+      return this.getOrMakeSource('', () => Promise.resolve(new ContextSource(this.context, this.signal)))
     const named = this.named.find(from)
-    if (named) return this.kept(`named ${from}`, () => this.namedContext(named, emit))
+    if (named) return this.getOrMakeSource(`named ${from}`, () => this.namedContext(named, emit))
     const other = sourceStage(this.dockerfile.stages, from, stage)
     if (!other)
-      return this.kept(`image ${from}`, async () => {
+      return this.getOrMakeSource(`image ${from}`, async () => {
         try {
           return this.imageSource(await this.imageOf(from, this.options.platform, emit))
         } catch (thrown) {
@@ -341,12 +341,14 @@ export class BuildRun {
           })
         }
       })
-    return this.kept(`stage ${other.index}`, async () => this.imageSource((await this.stageDone(other, emit)).image))
+    return this.getOrMakeSource(`stage ${other.index}`, async () =>
+      this.imageSource((await this.stageDone(other, emit)).image),
+    )
   }
 
-  private kept(key: string, make: () => Promise<CopySource>): Promise<CopySource> {
-    const present = this.sources.get(key)
-    if (present) return present
+  private getOrMakeSource(key: string, make: () => Promise<CopySource>): Promise<CopySource> {
+    const findLocalImages = this.sources.get(key)
+    if (findLocalImages) return findLocalImages
     const made = make()
     this.sources.set(key, made)
     made.catch(() => this.sources.delete(key))
@@ -443,10 +445,10 @@ export class BuildRun {
   ): Promise<ImageRecord> {
     const { store } = this.deps
     const wanted = platform === undefined || platform === '' ? undefined : formatPlatform(parsePlatform(platform))
-    const present = store.lookUp(name, wanted)
-    if (present && (!this.options.pull || store.isIdReference(name))) {
+    const findLocalImages = store.lookUp(name, wanted)
+    if (findLocalImages && (!this.options.pull || store.isIdReference(name))) {
       if (isBase) await emit(stepEvent({ cached: true }))
-      return present
+      return findLocalImages
     }
     if (this.options.onlyCached) throw new NotCachedError()
     let pending: Promise<void> = Promise.resolve()
@@ -469,12 +471,12 @@ export class BuildRun {
 
   /** `name` is that of the step in BuildKit's format, if it has one there. */
   private announce(emit: Emit, step: number, line: string, name?: string): Promise<void> {
-    return emit({ stream: `Step ${step}/${Math.max(step, this.stepsTotal)} : ${line}\n`, ...beginning(name) })
+    return emit({ stream: `Step ${step}/${Math.max(step, this.stepsTotal)} : ${line}\n`, ...startEvent(name) })
   }
 }
 
 /** Ends the lane's step, and starts another one if there is a name. */
-function beginning(name: string | undefined): { step: StepEvent } {
+function startEvent(name: string | undefined): { step: StepEvent } {
   return stepEvent(name === undefined ? { ends: true } : { starts: name })
 }
 

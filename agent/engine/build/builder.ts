@@ -162,8 +162,8 @@ export class Builder implements Disposable {
     signal: AbortSignal,
   ): Promise<Record<string, string>> {
     await using folder = await this.newFolder()
-    const silent = (): Promise<void> => Promise.resolve()
-    const build = this.buildIn(folder.path, options, { pull: silent, caches: [] }, silent, signal)
+    const emitNothing = (): Promise<void> => Promise.resolve()
+    const build = this.buildIn(folder.path, options, { pull: emitNothing, caches: [] }, emitNothing, signal)
     const { store } = this.deps
     const answer = await build.answer(
       archive,
@@ -187,7 +187,7 @@ export class Builder implements Disposable {
     try {
       return (await run.image()).id
     } finally {
-      this.steps.used(run.held.steps)
+      this.steps.markUsed(run.held.steps)
       this.gc.schedule()
       await store.save()
     }
@@ -197,7 +197,7 @@ export class Builder implements Disposable {
   async importFiles(archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<string> {
     const image = { layer: archive, config: {}, platform: hostPlatform(), names: [], createdMs: 0 }
     const { id } = await makeImage(this.deps.store, image, signal)
-    this.steps.used([id])
+    this.steps.markUsed([id])
     return id
   }
 
@@ -240,7 +240,7 @@ export class Builder implements Disposable {
         deps: this.deps,
         contexts: this.contexts,
         ended: ({ held }) => {
-          this.steps.used(held.steps)
+          this.steps.markUsed(held.steps)
           this.gc.schedule()
         },
         keepFacts: (imageId, facts) => this.keepFacts(imageId, facts),
@@ -299,7 +299,7 @@ export class Builder implements Disposable {
     const parts: IndexPart[] = []
     for (const { image, platform } of built) {
       const record = store.find(await this.imageVariant(image.id, options, signal))
-      this.steps.used([], record.id)
+      this.steps.markUsed([], record.id)
       parts.push({ record, ...(platform !== undefined && { platform: parsePlatform(platform) }) })
     }
     const [only, ...others] = parts

@@ -121,7 +121,7 @@ export class DockerfileBuild {
     const own = join(folder, 'context')
     const archives = key === undefined || !known ? undefined : contexts.linkArchives(key, own)
     if (!known || !archives) return undefined
-    await using context = BuildContext.known(known, archives, own, deps.files, this.signal)
+    await using context = BuildContext.fromKnown(known, archives, own, deps.files, this.signal)
     const dockerfile = { path: options.dockerfile, text: known.dockerfile, ignored: known.ignored }
     return await this.run(context, dockerfile, options, this.emit)
   }

@@ -56,7 +56,7 @@ export async function runForPlatforms<T>(
     }
   })
   const ends = await Promise.allSettled(builds)
-  await output?.flushed()
+  await output?.waitUntilFlushed()
   if (failed.signal.aborted) throw failed.signal.reason
   return ends.flatMap((end) => (end.status === 'fulfilled' ? [end.value] : []))
 }

@@ -52,7 +52,8 @@ export class WarnedBuild {
    */
   async run<T>(build: () => Promise<T>): Promise<T> {
     const first = await this.check((name, platform) => this.store.lookUp(name, platform)?.config)
-    const final = first.isStrict && !first.isComplete ? await this.check((...image) => this.pulled(...image)) : first
+    const final =
+      first.isStrict && !first.isComplete ? await this.check((...image) => this.findOrPullConfig(...image)) : first
     if (final.isStrict || final.isComplete) {
       await this.emitWarnings(final)
       final.requireNone()
@@ -85,7 +86,7 @@ export class WarnedBuild {
     return check
   }
 
-  private async pulled(name: string, platform: string | undefined): Promise<ImageConfigFile | undefined> {
+  private async findOrPullConfig(name: string, platform: string | undefined): Promise<ImageConfigFile | undefined> {
     const present = this.store.lookUp(name, platform)
     // The build does not get as far as this image.
     if (!present && this.use.options.onlyCached) return undefined

@@ -22,7 +22,7 @@ export class Background {
   }
 
   /** Resolves when little work is left. Callers that create work wait here, so that it does not pile up. */
-  async room(): Promise<void> {
+  async waitForCapacity(): Promise<void> {
     if (this.running.size > runningMax) await new Promise<void>((resolve) => this.waiting.push(resolve))
   }
 

@@ -187,7 +187,7 @@ export class Engine implements AsyncDisposable {
       await recover(context)
       // Containers that ended between their adoption and now.
       context.exitWatch.reportAll()
-      context.logs.tidy(context.store.all())
+      context.logs.tidySegments(context.store.all())
       // Lines that remote targets do not have yet, also of ended containers.
       for (const container of context.store.all()) context.logs.ship(container)
       context.logs.begin(() => context.store.all())
@@ -230,7 +230,7 @@ export class Engine implements AsyncDisposable {
     exitWatch[Symbol.dispose]()
     for (const container of store.all()) container.restartTimer?.cancel()
     await Promise.all(store.all().map(async (container) => container.healthChecks?.end()))
-    await Promise.all(store.all().map((container) => container.settled()))
+    await Promise.all(store.all().map((container) => container.waitUntilIdle()))
     await Promise.all(store.all().map((container) => flushPendingSave(this.context, container)))
     await this.context.background.idle()
     await this.context.logs.close()
@@ -247,7 +247,10 @@ export class Engine implements AsyncDisposable {
     return this.context.events
   }
 
-  private async timed<T>(action: Parameters<EngineObserver['onAction']>[0], work: () => Promise<T>): Promise<T> {
+  private async measureAction<T>(
+    action: Parameters<EngineObserver['onAction']>[0],
+    work: () => Promise<T>,
+  ): Promise<T> {
     const startMs = this.context.clock.monotonicMs()
     const result = await work()
     this.context.observer.onAction(action, this.context.clock.monotonicMs() - startMs)
@@ -283,7 +286,7 @@ export class Engine implements AsyncDisposable {
     platform?: string,
     options: CreateOptions = {},
   ): Promise<ContainerCreateResponse> {
-    return this.timed('create', () =>
+    return this.measureAction('create', () =>
       createContainer(this.context, name, body, { ...options, ...(platform && { platform }) }),
     )
   }
@@ -293,7 +296,7 @@ export class Engine implements AsyncDisposable {
   }
 
   async start(ref: string): Promise<void> {
-    await this.timed('start', () => startContainer(this.context, this.find(ref)))
+    await this.measureAction('start', () => startContainer(this.context, this.find(ref)))
   }
 
   async stop(ref: string, options: StopOptions = {}): Promise<void> {
@@ -319,7 +322,7 @@ export class Engine implements AsyncDisposable {
 
   /** Undoes `retire`, and starts the container. */
   async revive(ref: string): Promise<void> {
-    await this.timed('start', () => reviveContainer(this.context, this.find(ref)))
+    await this.measureAction('start', () => reviveContainer(this.context, this.find(ref)))
   }
 
   private async stopAndStart(container: Container, options: StopOptions): Promise<void> {
@@ -410,7 +413,7 @@ export class Engine implements AsyncDisposable {
       return
     }
     const container = this.find(ref)
-    await container.settled()
+    await container.waitUntilIdle()
     if (container.isUp || container.status === 'restarting') {
       if (!options.force) {
         const state = container.status
@@ -420,14 +423,14 @@ export class Engine implements AsyncDisposable {
       }
       await killContainer(this.context, container, 'SIGKILL')
     }
-    await this.timed('delete', () =>
+    await this.measureAction('delete', () =>
       container.exclusive(async () => {
         // A container with `--rm` may already be removed.
         if (this.context.store.byExactId(container.id))
           await removeContainer(this.context, container, { volumes: options.volumes })
       }),
     )
-    await this.context.background.room()
+    await this.context.background.waitForCapacity()
   }
 
   prune(filters: ListFilters): Promise<{ ContainersDeleted: string[]; SpaceReclaimed: number }> {
@@ -489,7 +492,7 @@ export class Engine implements AsyncDisposable {
 
   async changes(ref: string): Promise<FilesystemChange[]> {
     const { id } = this.find(ref)
-    const changes = await this.timed('changes', () => changesOf(this.context.rootfs.view(id), mountPoints))
+    const changes = await this.measureAction('changes', () => changesOf(this.context.rootfs.view(id), mountPoints))
     return changes.map(({ path, kind }) => ({ Path: path, Kind: kind }))
   }
 
@@ -519,7 +522,7 @@ export class Engine implements AsyncDisposable {
   }
 
   async commit(ref: string, options: CommitOptions, signal: AbortSignal): Promise<string> {
-    return this.timed('commit', () => commitContainer(this.context, this.find(ref), options, signal))
+    return this.measureAction('commit', () => commitContainer(this.context, this.find(ref), options, signal))
   }
 
   /** Connects a container to another network, with immediate effect if it runs. */

@@ -40,7 +40,7 @@ export function checkUserNamespace(context: Pick<EngineContext, 'settings'>, hos
  * Throws `conflict` if all are taken.
  */
 export function takeOwnUsers({ settings, store }: EngineContext, hostConfig: HostConfig): IdMapping | undefined {
-  if (hostConfig.UsernsMode !== 'auto' || joined(hostConfig).length > 0) return undefined
+  if (hostConfig.UsernsMode !== 'auto' || listJoinedContainers(hostConfig).length > 0) return undefined
   const own = settings.ownIds?.()
   if (!own) throw invalid('--userns auto cannot be used without root: this daemon has no ids for it')
   const taken = store.all().flatMap(({ record }) => record.ownUsers ?? [])
@@ -82,7 +82,7 @@ export function plannedUsers(context: EngineContext, record: ContainerRecord): I
   for (let one: ContainerRecord | undefined = record; one && !seen.has(one); ) {
     if (one.ownUsers) return one.ownUsers
     seen.add(one)
-    const [ref]: (string | undefined)[] = joined(one.hostConfig)
+    const [ref]: (string | undefined)[] = listJoinedContainers(one.hostConfig)
     one = ref === undefined ? undefined : context.store.findIfThere(ref)?.record
   }
   return context.settings.idMapping
@@ -137,7 +137,7 @@ interface Donor {
 
 /** The running containers whose namespaces a container joins. Later steps report those that do not run. */
 function donorsOf({ store }: EngineContext, hostConfig: HostConfig): Donor[] {
-  return joined(hostConfig).flatMap((ref) => {
+  return listJoinedContainers(hostConfig).flatMap((ref) => {
     const found = store.findIfThere(ref)
     const { process, idMapping: mapping } = found?.record.state ?? {}
     return found?.isUp && process ? [{ name: found.name, pid: process.pid, mapping }] : []
@@ -145,6 +145,6 @@ function donorsOf({ store }: EngineContext, hostConfig: HostConfig): Donor[] {
 }
 
 /** The containers of `container:REF`. */
-function joined({ NetworkMode, PidMode, IpcMode }: HostConfig): string[] {
+function listJoinedContainers({ NetworkMode, PidMode, IpcMode }: HostConfig): string[] {
   return [NetworkMode, PidMode, IpcMode].flatMap((mode = '') => /^container:(.*)$/s.exec(mode)?.[1] ?? [])
 }

@@ -24,7 +24,7 @@ export async function* readFrames(pipe: Readable): AsyncGenerator<unknown, void,
     heldBytes += (piece as Buffer).length
     if (heldBytes < wantedBytes) continue
     let held = Buffer.concat(pieces)
-    for (wantedBytes = needed(held); held.length >= wantedBytes; wantedBytes = needed(held)) {
+    for (wantedBytes = frameBytes(held); held.length >= wantedBytes; wantedBytes = frameBytes(held)) {
       yield deserialize(held.subarray(headBytes, wantedBytes))
       held = held.subarray(wantedBytes)
     }
@@ -34,7 +34,7 @@ export async function* readFrames(pipe: Readable): AsyncGenerator<unknown, void,
 }
 
 /** The bytes up to the end of the first message, or of its length. */
-function needed(held: Buffer): number {
+function frameBytes(held: Buffer): number {
   return held.length < headBytes ? headBytes : headBytes + held.readUInt32LE(0)
 }
 

@@ -69,7 +69,7 @@ export class FileProcessPool implements AsyncDisposable {
   async *stream(work: Work, job: string, args: readonly unknown[]): AsyncGenerator<unknown, unknown, undefined> {
     for (;;) {
       const member = await this.take()
-      const { last, silent } = yield* this.carryOut(member, work, job, args)
+      const { last, silent } = yield* this.runJob(member, work, job, args)
       if (last.kind !== 'turned back') return resultOf(last)
       const other = silent.find(({ process }) => process.place === last.place)
       if (other?.isGivenUp) throw noAnswer(work.path, last.place)
@@ -87,7 +87,7 @@ export class FileProcessPool implements AsyncDisposable {
     try {
       return await act(async (work, job, args) => {
         isUsed = true
-        const { last } = await lastOf(this.carryOut(member, work, job, args))
+        const { last } = await lastOf(this.runJob(member, work, job, args))
         if (last.kind === 'turned back') throw noAnswer(work.path, last.place)
         return resultOf(last)
       })
@@ -98,7 +98,7 @@ export class FileProcessPool implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.closed = true
-    for (const given of this.waiting.splice(0)) given(stopping())
+    for (const given of this.waiting.splice(0)) given(stoppingError())
     for (const { process, idle } of this.members) {
       idle?.cancel()
       process.kill()
@@ -109,7 +109,7 @@ export class FileProcessPool implements AsyncDisposable {
   }
 
   /** Runs a job in a process and then releases it. `silent` are the places that other jobs wait for. */
-  private async *carryOut(
+  private async *runJob(
     member: Member,
     work: Work,
     job: string,
@@ -165,13 +165,13 @@ export class FileProcessPool implements AsyncDisposable {
         endQuiet(member)
         if (answer) resolve(answer)
         else if (signal?.aborted) reject(signal.reason as Error)
-        else reject(this.closed ? stopping() : internal(`work on ${path} ended early: ${process.lastWords}`))
+        else reject(this.closed ? stoppingError() : internal(`work on ${path} ended early: ${process.lastWords}`))
       })
     })
   }
 
   private take(): Promise<Member> {
-    if (this.closed) return Promise.reject(stopping())
+    if (this.closed) return Promise.reject(stoppingError())
     return new Promise((resolve, reject) => {
       this.waiting.push((given) => (given instanceof Error ? reject(given) : resolve(given)))
       this.next()
@@ -237,7 +237,7 @@ function resultOf(last: Extract<Answer, { kind: 'done' | 'failed' }>): unknown {
   return last.result
 }
 
-const stopping = (): Error => internal('the daemon is stopping')
+const stoppingError = (): Error => internal('the daemon is stopping')
 
 function noAnswer(path: string, place: string, silenceMs?: number): StatusError {
   const where = place === '' || place === path ? path : `${path}: ${place}`

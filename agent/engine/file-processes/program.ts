@@ -20,14 +20,14 @@ const output = openSync('/proc/self/fd/1', 'w')
 
 const sendAnswer = (answer: Answer): void => writeFrameSync(output, answer)
 
-async function carryOut({ job, args, silent }: Request): Promise<Answer> {
-  const approach = (place: string): void => {
+async function runJob({ job, args, silent }: Request): Promise<Answer> {
+  const announceMount = (place: string): void => {
     if (silent.includes(place)) throw new TurnBack(place)
     sendAnswer({ kind: 'at', place })
   }
   try {
     const perform = fileJobs[job as keyof typeof fileJobs] as (...given: unknown[]) => unknown
-    const result = await perform(approach, ...args)
+    const result = await perform(announceMount, ...args)
     if (!isStream(result)) return { kind: 'done', result }
     for await (const piece of result) sendAnswer({ kind: 'piece', piece })
     return { kind: 'done', result: undefined }
@@ -46,7 +46,7 @@ function isStream(result: unknown): result is AsyncIterable<unknown> {
 async function main(): Promise<void> {
   process.title = 'skepd: files'
   for (let request = readFrameSync(input); request; request = readFrameSync(input))
-    sendAnswer(await carryOut(request as Request))
+    sendAnswer(await runJob(request as Request))
 }
 
 // The pipe has no reader, so the daemon has ended.

@@ -18,7 +18,7 @@ export type FileJob =
 export type FileResult = AppliedLayer | Described | WrittenLayer | PackedArchive | PackedLayer | undefined | void
 
 /** Runs a job on the calling thread. `see` is called with the number of bytes that were read from a layer's archive. */
-export async function perform(
+export async function runFileJob(
   job: FileJob,
   onProgress: (bytes: number) => void,
   signal: AbortSignal,

@@ -1,7 +1,7 @@
 import { getPriority, setPriority } from 'node:os'
 import { isMainThread, parentPort, Worker, workerData, type WorkerOptions } from 'node:worker_threads'
 import { failureOf, type Failure } from './failure.js'
-import { perform, type FileJob, type FileResult } from './jobs.js'
+import { runFileJob, type FileJob, type FileResult } from './jobs.js'
 
 /** A message to a thread: a job, or a request to cancel the current one. A thread runs one job at a time. */
 export type ToThread = { kind: 'job'; job: FileJob } | { kind: 'abort' }
@@ -48,7 +48,7 @@ function serve(): void {
       return
     }
     controller = new AbortController()
-    perform(message.job, (bytes) => sendToPool({ kind: 'read', bytes }), controller.signal).then(
+    runFileJob(message.job, (bytes) => sendToPool({ kind: 'read', bytes }), controller.signal).then(
       (result) => sendToPool({ kind: 'done', result }),
       (thrown: unknown) => sendToPool({ kind: 'failed', failure: failureOf(thrown) }),
     )

@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { TarType, TarError } from '#base/tar/header.js'
 import { shown, TarReader, type TarLimits } from '#base/tar/reader.js'
-import { decompressedArchive } from './compression.js'
+import { decompressArchive } from './compression.js'
 import type { ContentStore, Ingested } from './content-store.js'
 import type { Digest } from './descriptor.js'
 
@@ -32,7 +32,7 @@ export class ArchiveFiles implements AsyncDisposable {
   ): Promise<ArchiveFiles> {
     const archive = new ArchiveFiles()
     try {
-      await archive.take(new TarReader(await decompressedArchive(source), archiveLimits), content, signal)
+      await archive.take(new TarReader(await decompressArchive(source), archiveLimits), content, signal)
       return archive
     } catch (thrown) {
       await archive[Symbol.asyncDispose]()

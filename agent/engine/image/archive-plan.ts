@@ -85,7 +85,7 @@ async function planDocker(
 ): Promise<PlannedImage[]> {
   const list = await readJson(archive, manifestFile)
   if (!Array.isArray(list)) throw invalid('the image archive is damaged: manifest.json is not a list of images')
-  const planned: PlannedImage[] = []
+  const planImage: PlannedImage[] = []
   for (const one of list as unknown[]) {
     const layerNames = isObject(one) ? (one['Layers'] ?? []) : undefined
     const configName = isObject(one) ? one['Config'] : undefined
@@ -100,31 +100,37 @@ async function planDocker(
     const names = tags.map((tag) => withDefaultTag(parseReference(tag)))
     // This file has only the image for the platform of the host that saved it.
     const entry = layout.find(({ images }) => images.some(({ manifest }) => describes(manifest, configFile, files)))
-    planned.push(
+    planImage.push(
       (entry && planEntry(archive, entry, names, wanted)) ??
-        plan(configFile, await readConfig(configFile, configName), files, names, await composed(configFile, files)),
+        plan(
+          configFile,
+          await readConfig(configFile, configName),
+          files,
+          names,
+          await composeFromFiles(configFile, files),
+        ),
     )
   }
-  return planned
+  return planImage
 }
 
 function planLayout(archive: ArchiveFiles, layout: readonly LayoutEntry[], wanted: WantedPlatforms): PlannedImage[] {
-  const planned: PlannedImage[] = []
+  const planImage: PlannedImage[] = []
   for (const entry of layout) {
     if (entry.images.length === 0 && entry.missing !== undefined) archive.blob(entry.missing)
     const image = planEntry(archive, entry, namesOf(entry.descriptor), wanted)
     if (!image) continue
-    const same = planned.find(
+    const same = planImage.find(
       ({ id, index }) => id === image.id && index?.descriptor.digest === image.index?.descriptor.digest,
     )
     if (same) same.names.push(...image.names)
-    else planned.push(image)
+    else planImage.push(image)
   }
   // Some tools write the images for all platforms side by side, without names.
   const runsHere = ({ config }: PlannedImage): boolean =>
     wanted.platforms.some((platform) => platformPreference(platform, config) > 0)
-  const unnamed = planned.filter(({ names }) => names.length === 0)
-  return unnamed.some(runsHere) ? planned.filter((image) => image.names.length > 0 || runsHere(image)) : planned
+  const unnamed = planImage.filter(({ names }) => names.length === 0)
+  return unnamed.some(runsHere) ? planImage.filter((image) => image.names.length > 0 || runsHere(image)) : planImage
 }
 
 /** Undefined if there is no image for the wanted platforms. */
@@ -134,11 +140,11 @@ function planEntry(
   names: Reference[],
   wanted: WantedPlatforms,
 ): PlannedImage | undefined {
-  const planned = (image: FoundImage): PlannedImage =>
+  const planImage = (image: FoundImage): PlannedImage =>
     plan(image.configFile, image.config, layersOf(archive, image.manifest), names, image)
   const [first, ...others] = chooseImages(images, wanted)
   if (!first) return undefined
-  if (!index) return planned(first)
+  if (!index) return planImage(first)
   const usable = others.filter(({ config }) => config.os === 'linux')
   const digests = new Set([first, ...others].map(({ descriptor }) => descriptor.digest))
   // Without those for other systems, the index could not be pushed or saved whole.
@@ -150,10 +156,10 @@ function planEntry(
       return { descriptor, manifest: archive.blob(descriptor.digest), descriptors, blobs }
     })
   return {
-    ...planned(first),
+    ...planImage(first),
     index: {
       ...index,
-      others: usable.map((image) => ({ ...planned(image), names: [] })),
+      others: usable.map((image) => ({ ...planImage(image), names: [] })),
       attachments: [...kept, ...index.attachments.filter(({ descriptor }) => belongsTo(descriptor, digests))],
     },
   }
@@ -168,17 +174,20 @@ function layersOf(archive: ArchiveFiles, { layers }: Manifest): Ingested[] {
  * the last of equal ones. The others are left out.
  */
 function withoutRivals(images: readonly PlannedImage[], platform: Platform): PlannedImage[] {
-  const fit = ({ config }: PlannedImage): number => platformPreference(platform, config)
+  const rankPlatform = ({ config }: PlannedImage): number => platformPreference(platform, config)
   const owners = new Map<string, PlannedImage>()
   for (const image of images) {
     for (const name of image.names.map(canonicalName)) {
       const owner = owners.get(name)
-      if (!owner || fit(image) >= fit(owner)) owners.set(name, image)
+      if (!owner || rankPlatform(image) >= rankPlatform(owner)) owners.set(name, image)
     }
   }
   const ownerOf = (name: Reference): PlannedImage => owners.get(canonicalName(name)) as PlannedImage
   return images
-    .filter((image) => image.names.length === 0 || image.names.some((name) => fit(ownerOf(name)) <= fit(image)))
+    .filter(
+      (image) =>
+        image.names.length === 0 || image.names.some((name) => rankPlatform(ownerOf(name)) <= rankPlatform(image)),
+    )
     .map((image) => ({ ...image, names: image.names.filter((name) => ownerOf(name) === image) }))
 }
 
@@ -224,7 +233,7 @@ function plan(
 }
 
 /** Creates a manifest for an image whose archive has none. */
-async function composed(config: Ingested, files: Ingested[]): Promise<FoundManifest> {
+async function composeFromFiles(config: Ingested, files: Ingested[]): Promise<FoundManifest> {
   const layers = await Promise.all(
     files.map(
       async (file): Promise<Descriptor> => ({

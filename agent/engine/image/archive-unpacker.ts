@@ -8,7 +8,7 @@ import { TarType, type TarEntry } from '#base/tar/header.js'
 import { layerLimits, TarReader } from '#base/tar/reader.js'
 import { SharedTree } from '../snapshot/tree-paths.js'
 import { isRootEntry, TreeWriter, WhiteoutMode } from '../snapshot/tree-writer.js'
-import { decompressedArchive } from './compression.js'
+import { decompressArchive } from './compression.js'
 
 const readBytes = 256 * 1024
 
@@ -35,8 +35,8 @@ export async function unpackArchive(
   signal: AbortSignal,
 ): Promise<void> {
   const source: AsyncIterable<Uint8Array> =
-    typeof archive === 'string' ? createReadStream(archive, { highWaterMark: readBytes }) : single(archive)
-  const reader = new TarReader(await decompressedArchive(source), layerLimits)
+    typeof archive === 'string' ? createReadStream(archive, { highWaterMark: readBytes }) : streamOf(archive)
+  const reader = new TarReader(await decompressArchive(source), layerLimits)
   // A volume may be other containers' too, which go on.
   using paths = new SharedTree(folder)
   const writer = new TreeWriter(paths, WhiteoutMode.plain, users && rootOwner(users))
@@ -51,7 +51,7 @@ export async function unpackArchive(
   try {
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
       signal.throwIfAborted()
-      if (keepKinds) refuseOtherKind(writer.present(entry.name), entry)
+      if (keepKinds) refuseOtherKind(writer.statIfPresent(entry.name), entry)
       // As in Docker, the entry `./` leaves the directory's owner and mode alone.
       if (isRootEntry(entry)) continue
       if (owner) Object.assign(entry, owner)
@@ -76,6 +76,6 @@ function refuseOtherKind(present: Stats | undefined, entry: TarEntry): void {
   )
 }
 
-async function* single(data: Uint8Array): AsyncGenerator<Uint8Array, void, undefined> {
+async function* streamOf(data: Uint8Array): AsyncGenerator<Uint8Array, void, undefined> {
   yield await Promise.resolve(data)
 }

@@ -43,23 +43,23 @@ const programs: Record<'bzip2' | 'xz', Filter> = {
 export async function decompressed(
   source: AsyncIterable<Uint8Array>,
 ): Promise<{ compression: Compression; data: AsyncIterable<Uint8Array> }> {
-  const { compression, whole, close } = await peeked(source)
+  const { compression, whole, close } = await peekCompression(source)
   if (compression === Compression.bzip2 || compression === Compression.xz) {
     await close()
     throw new TarError(
       `the archive is compressed with ${compression}, which a layer cannot be: pack it with gzip or zstd`,
     )
   }
-  return { compression, data: plain(compression, whole) }
+  return { compression, data: decompressAs(compression, whole) }
 }
 
 /**
  * Decompresses a user's archive with any compression that `tar` knows. Throws `TarError` for damaged data, and
  * `unsupported` if the host lacks the program.
  */
-export async function decompressedArchive(source: AsyncIterable<Uint8Array>): Promise<AsyncIterable<Uint8Array>> {
-  const { compression, whole } = await peeked(source)
-  return plain(compression, whole)
+export async function decompressArchive(source: AsyncIterable<Uint8Array>): Promise<AsyncIterable<Uint8Array>> {
+  const { compression, whole } = await peekCompression(source)
+  return decompressAs(compression, whole)
 }
 
 /**
@@ -71,9 +71,9 @@ export async function asLayer(
   source: AsyncIterable<Uint8Array>,
   freeBytes: () => Promise<number>,
 ): Promise<AsyncIterable<Uint8Array>> {
-  const { compression, whole } = await peeked(source)
+  const { compression, whole } = await peekCompression(source)
   return compression === Compression.bzip2 || compression === Compression.xz
-    ? roomFor(plain(compression, whole), compression, freeBytes)
+    ? roomFor(decompressAs(compression, whole), compression, freeBytes)
     : whole
 }
 
@@ -100,12 +100,12 @@ async function* roomFor(
   }
 }
 
-function plain(compression: Compression, whole: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+function decompressAs(compression: Compression, whole: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   switch (compression) {
     case Compression.none:
       return whole
     case Compression.gzip:
-      return gunzipped(whole)
+      return gunzipStream(whole)
     case Compression.zstd:
       return decompressZstd(whole)
     case Compression.bzip2:
@@ -132,7 +132,7 @@ async function* byProgram(
 }
 
 /** The first bytes of a stream, and the whole stream. `close` ends an unused one. */
-async function peeked(
+async function peekCompression(
   source: AsyncIterable<Uint8Array>,
 ): Promise<{ compression: Compression; whole: AsyncIterable<Uint8Array>; close: () => Promise<unknown> }> {
   const iterator = source[Symbol.asyncIterator]()
@@ -145,12 +145,12 @@ async function peeked(
   }
   return {
     compression: detectCompression(head),
-    whole: resumed(head, ended, iterator),
+    whole: prependHead(head, ended, iterator),
     close: async () => iterator.return?.(),
   }
 }
 
-async function* resumed(
+async function* prependHead(
   head: Uint8Array,
   ended: boolean,
   iterator: AsyncIterator<Uint8Array>,
@@ -167,7 +167,7 @@ async function* resumed(
   }
 }
 
-async function* gunzipped(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
+async function* gunzipStream(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   const gunzip = createGunzip({ chunkSize: pieceBytes })
   // The loop below reports the failure. Without a callback, the pipeline would throw it as unhandled.
   pipeline(Readable.from(source, { objectMode: false, highWaterMark: pieceBytes }), gunzip, () => undefined)

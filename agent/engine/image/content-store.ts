@@ -146,13 +146,13 @@ export class ContentStore {
   }
 
   /** The blob that a thread has written to `path`, with its computed digest. */
-  written(path: string, digest: Digest, size: number): Ingested {
+  toIngested(path: string, digest: Digest, size: number): Ingested {
     return new IngestedFile(this, path, digest, size)
   }
 
   /** Stores a small blob. */
   async write(data: Uint8Array): Promise<Digest> {
-    const ingested = await this.ingest(single(data))
+    const ingested = await this.ingest(streamOf(data))
     await ingested.commit()
     return ingested.digest
   }
@@ -248,6 +248,6 @@ async function writeHashed(
   return { digest: `sha256:${hash.digest('hex')}`, size }
 }
 
-async function* single(data: Uint8Array): AsyncGenerator<Uint8Array, void, undefined> {
+async function* streamOf(data: Uint8Array): AsyncGenerator<Uint8Array, void, undefined> {
   yield await Promise.resolve(data)
 }

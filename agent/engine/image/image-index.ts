@@ -142,12 +142,12 @@ export class ImageIndexes {
   }
 
   /** Whether one of them has this image. */
-  contain(id: Digest): boolean {
+  containsImage(id: Digest): boolean {
     return this.list().some(({ manifests }) => manifests.some(({ image }) => image === id))
   }
 
   /** Indexes that users see as this image. */
-  shownAs(id: Digest): IndexRecord[] {
+  listPreferring(id: Digest): IndexRecord[] {
     return this.list().filter(({ descriptor }) => this.preferredImage(descriptor.digest)?.id === id)
   }
 }

@@ -96,7 +96,7 @@ async function deleteLeftPlatforms(
   others: readonly ImageRecord[],
   removed: ImageDeleteResponseItem[],
 ): Promise<void> {
-  const left = others.filter(({ id }) => !store.indexes.contain(id) && users.usersOf(id).length === 0)
+  const left = others.filter(({ id }) => !store.indexes.containsImage(id) && users.usersOf(id).length === 0)
   for (const record of left) {
     if (store.childrenOf(record.id).length > 0) continue
     await deleteRecord(store, record, removed)
@@ -130,7 +130,7 @@ export async function deleteAncestors(
   for (let parent = parentOf(store, record); parent; parent = parentOf(store, parent)) {
     const inTheWay = conflictOf(store, users, parent, { soft: true, ownNamesGo: false })
     // The base of a build for another platform may be one of the images of a named index.
-    if (inTheWay !== undefined || store.namesOf(parent.id).length > 0 || store.indexes.contain(parent.id)) return
+    if (inTheWay !== undefined || store.namesOf(parent.id).length > 0 || store.indexes.containsImage(parent.id)) return
     await deleteRecord(store, parent, removed)
   }
 }

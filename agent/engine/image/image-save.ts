@@ -36,7 +36,7 @@ export function saveImages(
   signal: AbortSignal,
 ): AsyncIterable<Uint8Array> {
   const chosen = new Map<Digest, { ref: string; names: Map<string, Reference> }>()
-  for (const { ref, name } of refs.flatMap((ref) => chosenBy(store, ref))) {
+  for (const { ref, name } of refs.flatMap((ref) => selectImages(store, ref))) {
     const target = store.target(ref)
     const one = chosen.get(target) ?? { ref, names: new Map<string, Reference>() }
     chosen.set(target, one)
@@ -64,7 +64,7 @@ export function saveImageAs(
   return archiveOf(store, [savedImage(store, target, references, [], target)], signal, compatible)
 }
 
-function chosenBy(store: ImageStore, ref: string): { ref: string; name?: Reference }[] {
+function selectImages(store: ImageStore, ref: string): { ref: string; name?: Reference }[] {
   if (store.isIdReference(ref)) return [{ ref }]
   const asked = parseReference(ref)
   if (asked.digest !== undefined) return [{ ref }]
@@ -143,13 +143,13 @@ async function* archiveOf(
     mediaType: MediaType.ociIndex,
     manifests: saved.flatMap((one) => indexEntries(one, indexes.get(one)?.descriptor)),
   })
-  if (compatible) yield* document('manifest.json', saved.map(savedAs))
+  if (compatible) yield* document('manifest.json', saved.map(toManifestEntry))
   yield* document('oci-layout', { imageLayoutVersion: '1.0.0' })
   yield endOfArchive()
 }
 
 /** An image in the format of older engines. */
-function savedAs({ images: [{ id, layers }], names }: SavedImage): object {
+function toManifestEntry({ images: [{ id, layers }], names }: SavedImage): object {
   return {
     Config: `blobs/sha256/${hexOf(id)}`,
     RepoTags: names.length === 0 ? null : names.map(familiarName),

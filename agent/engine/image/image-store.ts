@@ -98,7 +98,7 @@ export class ImageStore {
   /** The image for a platform, of what `target` returned. Throws `notFound`, with the name as the user wrote it. */
   imageFor(target: Digest, platform: string, ref: string): ImageRecord {
     const wanted = parsePlatform(platform)
-    const fitting = this.fitting(target, wanted)
+    const fitting = this.findForPlatform(target, wanted)
     if (fitting) return fitting
     const single = this.records.get(target)
     const offered = single ? `its platform (${formatPlatform(single.config)}) does not match` : 'does not provide'
@@ -113,10 +113,10 @@ export class ImageStore {
     if (byId && platform === undefined) return byId
     const target = byId ? this.target(ref) : this.targetOfName(ref)
     if (target === undefined) return undefined
-    return platform === undefined ? this.imageAt(target) : this.fitting(target, parsePlatform(platform))
+    return platform === undefined ? this.imageAt(target) : this.findForPlatform(target, parsePlatform(platform))
   }
 
-  private fitting(target: Digest, wanted: Platform): ImageRecord | undefined {
+  private findForPlatform(target: Digest, wanted: Platform): ImageRecord | undefined {
     const single = this.records.get(target)
     if (single && platformFit(wanted, single.config) > 0) return single
     return fittingImage(this.indexes.images(target), wanted)?.record
@@ -127,7 +127,7 @@ export class ImageStore {
     if (this.indexes.get(ref)) return ref
     const id = this.byIdPrefix(ref)?.id
     if (id === undefined) return this.targetOfName(ref) ?? this.find(ref).id
-    const shown = this.indexes.shownAs(id)
+    const shown = this.indexes.listPreferring(id)
     // An image without an index may have names of its own.
     const named = shown.find(({ descriptor }) => this.isNamed(descriptor.digest))
     return (named ?? (this.isNamed(id) ? undefined : shown[0]))?.descriptor.digest ?? id
@@ -136,7 +136,7 @@ export class ImageStore {
   private targetOfName(ref: string): Digest | undefined {
     // Skip the names if it can only be an id.
     if (isDigest(ref) || /^[0-9a-f]{64}$/.test(ref)) return undefined
-    const name = normalized(ref)
+    const name = normalizeReference(ref)
     return this.names.get(canonicalName(name)) ?? this.targetByDigest(name)
   }
 
@@ -187,10 +187,10 @@ export class ImageStore {
 
   /** The names by which an image can be run on any platform, sorted: its own and those of all indexes that have it. */
   namesLeadingTo(id: Digest): Reference[] {
-    const leadsThere = (target: Digest): boolean =>
+    const leadsToImage = (target: Digest): boolean =>
       target === id || this.indexes.images(target).some(({ record }) => record.id === id)
     return [...this.names]
-      .flatMap(([name, target]) => (leadsThere(target) ? [name] : []))
+      .flatMap(([name, target]) => (leadsToImage(target) ? [name] : []))
       .sort()
       .map(parseReference)
   }
@@ -225,7 +225,7 @@ export class ImageStore {
    */
   otherPlatforms(id: Digest): ImageRecord[] {
     const found = new Map<Digest, ImageRecord>()
-    for (const { descriptor } of this.indexes.shownAs(id))
+    for (const { descriptor } of this.indexes.listPreferring(id))
       for (const { record } of this.indexes.images(descriptor.digest)) found.set(record.id, record)
     found.delete(id)
     return [...found.values()].filter((record) => {
@@ -475,7 +475,7 @@ export function topChain(record: ImageRecord): string | undefined {
 }
 
 /** In `a:tag@sha256:...`, the digest counts. */
-function normalized(ref: string): Reference {
+function normalizeReference(ref: string): Reference {
   const parsed = withDefaultTag(parseReference(ref))
   if (parsed.digest === undefined) return parsed
   return { domain: parsed.domain, path: parsed.path, digest: parsed.digest }
@@ -483,7 +483,7 @@ function normalized(ref: string): Reference {
 
 function nameOrEmpty(ref: string): string {
   try {
-    return canonicalName(normalized(ref))
+    return canonicalName(normalizeReference(ref))
   } catch {
     return ''
   }
@@ -491,5 +491,5 @@ function nameOrEmpty(ref: string): string {
 
 function missingName(ref: string): string {
   if (ref.startsWith('sha256:') || /^[0-9a-f]{64}$/.test(ref)) return ref
-  return familiarName(normalized(ref))
+  return familiarName(normalizeReference(ref))
 }

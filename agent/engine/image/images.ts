@@ -81,7 +81,7 @@ export class Images {
     digests: boolean
     manifests?: boolean
   }): Promise<ImageSummary[]> {
-    return later(() => listImages(this.store, this.users, options))
+    return runAsync(() => listImages(this.store, this.users, options))
   }
 
   async inspect(
@@ -93,7 +93,7 @@ export class Images {
   }
 
   history(ref: string, platform?: string): Promise<ImageHistoryResponseItem[]> {
-    return later(() => imageHistory(this.store, ref, platform))
+    return runAsync(() => imageHistory(this.store, ref, platform))
   }
 
   async tag(ref: string, repo: string, tag: string): Promise<void> {
@@ -188,7 +188,7 @@ export class Images {
   }
 
   save(refs: string[], signal: AbortSignal, platforms: readonly string[] = []): Promise<AsyncIterable<Uint8Array>> {
-    return later(() => saveImages(this.store, refs, platforms, signal))
+    return runAsync(() => saveImages(this.store, refs, platforms, signal))
   }
 
   /**
@@ -201,11 +201,11 @@ export class Images {
     compatible: boolean,
     signal: AbortSignal,
   ): Promise<AsyncIterable<Uint8Array>> {
-    return later(() => saveImageAs(this.store, id, names, compatible, signal))
+    return runAsync(() => saveImageAs(this.store, id, names, compatible, signal))
   }
 }
 
 /** Turns thrown errors into rejections, as callers of a promise expect. */
-async function later<T>(act: () => T): Promise<T> {
+async function runAsync<T>(act: () => T): Promise<T> {
   return await Promise.resolve().then(act)
 }

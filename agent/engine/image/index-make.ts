@@ -24,12 +24,16 @@ export async function makeIndex(
 ): Promise<IndexRecord> {
   const manifests: IndexEntry[] = [
     ...parts.map(({ record: { id, manifest, config }, platform = config }) => ({
-      descriptor: { ...plain(manifest), platform: usualPlatform(platform) },
+      descriptor: { ...toBareDescriptor(manifest), platform: usualPlatform(platform) },
       image: id,
     })),
     ...parts.flatMap(({ record, attestations = [] }) =>
       attestations.map(({ manifest, blobs }) => ({
-        descriptor: { ...plain(manifest), platform: unknownPlatform, annotations: attestingOf(record.manifest.digest) },
+        descriptor: {
+          ...toBareDescriptor(manifest),
+          platform: unknownPlatform,
+          annotations: attestingOf(record.manifest.digest),
+        },
         blobs,
       })),
     ),
@@ -57,6 +61,6 @@ function attestingOf(image: Digest): Record<string, string> {
   return { [attestedAnnotation]: image, [attestationMark]: 'attestation-manifest' }
 }
 
-function plain({ mediaType, digest, size }: Descriptor): Descriptor {
+function toBareDescriptor({ mediaType, digest, size }: Descriptor): Descriptor {
   return { mediaType, digest, size }
 }

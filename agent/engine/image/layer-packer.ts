@@ -40,7 +40,7 @@ export async function packChanges(
   const archivePath = content.newPath()
   try {
     const { archive, packed } = await layerWork.packLayer({ ...changes, archivePath }, signal)
-    return { layer: content.written(archivePath, archive.digest, archive.size), packed }
+    return { layer: content.toIngested(archivePath, archive.digest, archive.size), packed }
   } catch (thrown) {
     await rm(archivePath, { force: true })
     throw thrown

@@ -31,7 +31,7 @@ export interface LayerUnpacker {
 /** Unpacks on the calling thread, in slices of time. */
 export const unpackHere: LayerUnpacker = {
   unpack: ({ path, folder, diffId, verified }, onProgress, signal) =>
-    applyLayer(counted(path, onProgress), folder, {
+    applyLayer(readWithProgress(path, onProgress), folder, {
       signal,
       ...(diffId !== undefined && { diffId }),
       ...(verified !== undefined && { verified }),
@@ -39,7 +39,7 @@ export const unpackHere: LayerUnpacker = {
 }
 
 /** Reads synchronously, because handing each piece to the thread pool takes longer than reading it. */
-async function* counted(
+async function* readWithProgress(
   path: string,
   onProgress: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {

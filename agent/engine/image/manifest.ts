@@ -162,12 +162,13 @@ export function parseImageConfig(data: Uint8Array, what: string): ImageConfigFil
 
 function parseRunConfig(given: Json, what: string): ImageConfig {
   const config: Json = {}
-  const wrong = (key: string): Error => invalid(`${what} is damaged: its field config.${key} is of the wrong type`)
+  const wrongTypeError = (key: string): Error =>
+    invalid(`${what} is damaged: its field config.${key} is of the wrong type`)
   const take = (keys: readonly string[], fits: (value: unknown) => boolean): void => {
     for (const key of keys) {
       const value = given[key]
       if (value === undefined || value === null) continue
-      if (!fits(value)) throw wrong(key)
+      if (!fits(value)) throw wrongTypeError(key)
       config[key] = value
     }
   }

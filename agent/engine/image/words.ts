@@ -13,7 +13,7 @@ export class ExpansionBudget {
   private left = insertedCharactersMax
 
   /** Throws `invalid` once the limit is passed. */
-  spend(name: string, characters: number): void {
+  chargeExpansion(name: string, characters: number): void {
     this.left -= characters
     if (this.left < 0)
       throw invalid(
@@ -72,8 +72,8 @@ class WordReader {
       const char = this.text.charAt(this.at++)
       if (char === end && !double) return out
       if (char === '"') double = !double
-      else if (char === "'" && !double) out += this.single()
-      else if (char === this.escape) out += this.escaped(double)
+      else if (char === "'" && !double) out += this.readSingleQuoted()
+      else if (char === this.escape) out += this.readEscaped(double)
       else if (char === '$') out += this.variable()
       else out += char
     }
@@ -82,7 +82,7 @@ class WordReader {
     return out
   }
 
-  private single(): string {
+  private readSingleQuoted(): string {
     const close = this.text.indexOf("'", this.at)
     if (close < 0) throw invalid(`unexpected end of statement while looking for matching single-quote in ${this.text}`)
     const out = this.text.slice(this.at, close)
@@ -90,7 +90,7 @@ class WordReader {
     return out
   }
 
-  private escaped(double: boolean): string {
+  private readEscaped(double: boolean): string {
     if (this.at >= this.text.length) return this.escape
     const next = this.text.charAt(this.at++)
     // In double quotes, only these characters can be escaped.
@@ -105,18 +105,18 @@ class WordReader {
       return this.valueOf(name) ?? ''
     }
     if (++this.depth > depthMax) throw invalid(`more than ${depthMax} variables within one another`)
-    const value = this.braced()
+    const value = this.readBraced()
     this.depth--
     return value
   }
 
   private valueOf(name: string): string | undefined {
     const value = this.lookUp(name)
-    this.budget.spend(name, value?.length ?? 0)
+    this.budget.chargeExpansion(name, value?.length ?? 0)
     return value
   }
 
-  private braced(): string {
+  private readBraced(): string {
     this.at++
     const name = /^[A-Za-z_][A-Za-z0-9_]*/.exec(this.text.slice(this.at))?.[0]
     if (name === undefined) throw invalid(`syntax error: bad substitution in ${this.text}`)
@@ -155,7 +155,7 @@ class WordReader {
       const pattern = shellPattern(this.pattern('/'), true)
       const replacement = this.read('}')
       return value.replace(new RegExp(pattern, doubled ? 'gs' : 's'), () => {
-        this.budget.spend(name, replacement.length)
+        this.budget.chargeExpansion(name, replacement.length)
         return replacement
       })
     }
@@ -195,10 +195,10 @@ const patternValueCharactersMax = 4096
 
 /** Converts a shell pattern with `*` and `?` to a regular expression. */
 function shellPattern(pattern: string, greedy: boolean): string {
-  return pattern.replace(/\\(.)|([*?])|([^\\*?]+)/gs, (_, escaped?: string, wild?: string, plain?: string) => {
+  return pattern.replace(/\\(.)|([*?])|([^\\*?]+)/gs, (_, readEscaped?: string, wild?: string, plain?: string) => {
     if (wild === '*') return greedy ? '.*' : '.*?'
     if (wild === '?') return '.'
-    return (escaped ?? plain ?? '').replace(/[.*+?^${}()|[\]\\/-]/g, '\\$&')
+    return (readEscaped ?? plain ?? '').replace(/[.*+?^${}()|[\]\\/-]/g, '\\$&')
   })
 }
 

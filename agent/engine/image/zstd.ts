@@ -44,7 +44,7 @@ export async function* decompressZstd(
         const parts = frameParts(magic, input)
         yield* create ? byLength(parts, create) : decodeHere(parts)
       } else {
-        throw damaged('a frame does not start with its mark')
+        throw damagedError('a frame does not start with its mark')
       }
     }
   } finally {
@@ -60,15 +60,15 @@ async function* byLength(parts: AsyncGenerator<FramePart>, create: CreateDecoder
     start.push(value)
   }
   if (start.at(-1)?.last) return yield* decodeHere(start)
-  async function* whole(): AsyncGenerator<Buffer> {
+  async function* replayFrame(): AsyncGenerator<Buffer> {
     for (const { data } of start) yield data
     for await (const { data } of parts) yield data
   }
   try {
-    yield* Readable.from(whole(), { objectMode: false }).compose(create({ chunkSize: pieceBytes }))
+    yield* Readable.from(replayFrame(), { objectMode: false }).compose(create({ chunkSize: pieceBytes }))
   } catch (thrown) {
     const code = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : ''
-    if (code.startsWith('ZSTD_') || code.startsWith('Z_')) throw damaged((thrown as Error).message)
+    if (code.startsWith('ZSTD_') || code.startsWith('Z_')) throw damagedError((thrown as Error).message)
     throw thrown
   }
 }
@@ -80,7 +80,7 @@ async function* decodeHere(parts: AsyncIterable<FramePart> | Iterable<FramePart>
     try {
       decoder.push(data, last)
     } catch (thrown) {
-      throw damaged(thrown instanceof Error ? thrown.message : String(thrown))
+      throw damagedError(thrown instanceof Error ? thrown.message : String(thrown))
     }
     // The decoder still uses its last output as a window, until the next chunk.
     for (const piece of out.splice(0)) yield Uint8Array.from(piece)
@@ -96,7 +96,7 @@ async function* frameParts(magic: Buffer, input: ByteQueue): AsyncGenerator<Fram
   const dictionaryIdBytes = [0, 1, 2, 4][flags & 3] as number
   const rest = await input.must((singleSegment ? 0 : 1) + dictionaryIdBytes + contentSizeBytes)
   if (windowBytes(rest, singleSegment, dictionaryIdBytes, contentSizeBytes) > BigInt(zstdWindowBytesMax)) {
-    throw damaged(`a window of more than ${zstdWindowBytesMax} bytes`)
+    throw damagedError(`a window of more than ${zstdWindowBytesMax} bytes`)
   }
   yield { data: Buffer.concat([magic, descriptor, rest]), last: false }
   for (let last = false; !last; ) {
@@ -104,7 +104,7 @@ async function* frameParts(magic: Buffer, input: ByteQueue): AsyncGenerator<Fram
     const bits = header.readUIntLE(0, 3)
     last = (bits & 1) === 1
     const size = bits >> 3
-    if (size > blockBytesMax) throw damaged('a block is too large')
+    if (size > blockBytesMax) throw damagedError('a block is too large')
     const body = await input.must(((bits >> 1) & 3) === 1 ? 1 : size)
     const checksum = last && (flags & 4) !== 0 ? await input.must(4) : Buffer.alloc(0)
     yield { data: Buffer.concat([header, body, checksum]), last }
@@ -126,7 +126,7 @@ function windowBytes(
   return BigInt(rest.readUIntLE(dictionaryIdBytes, contentSizeBytes))
 }
 
-function damaged(why: string): TarError {
+function damagedError(why: string): TarError {
   return new TarError(`the zstd data is damaged (${why})`)
 }
 

@@ -43,7 +43,7 @@ export class MountNamespace implements Disposable {
     const targets = [...new Set(['/', ...listMounts().map(({ target }) => target)])]
       .filter((target) => target === '/' || wanted.some((path) => `${path}/`.startsWith(`${target}/`)))
       .sort((a, b) => a.length - b.length)
-    return comingBack(() => {
+    return runAndRestore(() => {
       unshare(mountNamespace)
       // First of all, or the host would lose the mounts that are removed here.
       makePrivate('/')
@@ -76,7 +76,7 @@ export class MountNamespace implements Disposable {
 
   /** Runs `act` at the root of the namespace. It must be synchronous. */
   run<T>(act: () => T): T {
-    return comingBack(() => {
+    return runAndRestore(() => {
       setns(this.fd, mountNamespace)
       return act()
     })
@@ -116,7 +116,7 @@ function fileAt(path: string): string | undefined {
 }
 
 /** Runs `act`, and then gives this thread its namespace, root and working folder again. */
-function comingBack<T>(act: () => T): T {
+function runAndRestore<T>(act: () => T): T {
   const opened: number[] = []
   const open = (path: string, how: number): number => {
     const fd = openSync(path, how)
@@ -129,27 +129,27 @@ function comingBack<T>(act: () => T): T {
     const home = open(ownNamespace, constants.O_RDONLY)
     // For this thread alone: the kernel lets nobody into a mount namespace who shares root and working folder with others.
     unshare(rootAndWorkingFolder)
-    const goHome = (): void => {
+    const restoreNamespace = (): void => {
       setns(home, mountNamespace)
       fchdir(root)
       chroot('.')
       fchdir(folder)
     }
     // A process without the rights to come back must not leave.
-    goHome()
+    restoreNamespace()
     try {
       return act()
     } finally {
-      orAbort(goHome)
+      orAbort(restoreNamespace)
     }
   } finally {
     for (const fd of opened) closeSync(fd)
   }
 }
 
-function orAbort(goHome: () => void): void {
+function orAbort(restoreNamespace: () => void): void {
   try {
-    goHome()
+    restoreNamespace()
   } catch (thrown) {
     // All later mounts would be made in the wrong namespace. Containers keep running without the daemon.
     process.stderr.write(`cannot leave a mount namespace: ${String(thrown)}\n`)

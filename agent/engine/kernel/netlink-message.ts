@@ -54,18 +54,18 @@ export class NetlinkWriter {
   }
 
   u8(value: number): this {
-    this.room(1)
+    this.ensureCapacity(1)
     this.view.setUint8(this.length++, value)
     return this
   }
   u16(value: number): this {
-    this.room(2)
+    this.ensureCapacity(2)
     this.view.setUint16(this.length, value, little)
     this.length += 2
     return this
   }
   u32(value: number): this {
-    this.room(4)
+    this.ensureCapacity(4)
     this.view.setUint32(this.length, value >>> 0, little)
     this.length += 4
     return this
@@ -91,7 +91,7 @@ export class NetlinkWriter {
 
   attribute(type: number, value: Uint8Array): this {
     this.u16(4 + value.length).u16(type)
-    this.room(value.length)
+    this.ensureCapacity(value.length)
     this.bytes.set(value, this.length)
     this.length += value.length
     return this.pad()
@@ -124,7 +124,7 @@ export class NetlinkWriter {
     return this
   }
 
-  private room(more: number): void {
+  private ensureCapacity(more: number): void {
     if (this.length + more <= this.bytes.length) return
     const grown = new Uint8Array(Math.max(this.bytes.length * 2, this.length + more))
     grown.set(this.bytes)

@@ -185,12 +185,12 @@ export class NetlinkSocket implements Disposable {
   async dumpElsewhere(request: NetlinkRequest): Promise<NetlinkMessage[]> {
     const sequence = this.sequence++
     const bytes = this.write(request, MessageFlag.request | MessageFlag.dump, sequence)
-    const failed = (): NetlinkError => new NetlinkError(request.what, ioError, 'the kernel did not answer')
-    if ((await sendElsewhere(this.fd, bytes, bytes.length, 0)) !== bytes.length) throw failed()
+    const noAnswerError = (): NetlinkError => new NetlinkError(request.what, ioError, 'the kernel did not answer')
+    if ((await sendElsewhere(this.fd, bytes, bytes.length, 0)) !== bytes.length) throw noAnswerError()
     const messages: NetlinkMessage[] = []
     for (;;) {
       const length = await receiveElsewhere(this.fd, this.buffer, this.buffer.length, 0)
-      if (length < 0) throw failed()
+      if (length < 0) throw noAnswerError()
       for (const message of decodeMessages(this.buffer.subarray(0, length))) {
         if (message.sequence !== sequence) continue
         if (message.type === ControlType.done) return messages

@@ -78,7 +78,7 @@ export function inNetns<T>(netns: Netns | string, act: () => T): T {
       if (result instanceof Promise) throw new TypeError('work inside a network namespace must be synchronous')
       return result
     } finally {
-      goHome(home)
+      restoreNetns(home)
     }
   } finally {
     closeSync(home)
@@ -104,7 +104,7 @@ export function createNetns(path: string, made?: string): void {
       loopbackUp()
       withDetail(path, () => mount(ownNamespace, path, null, mountBind, null))
     } finally {
-      goHome(home)
+      restoreNetns(home)
     }
   } catch (thrown) {
     rmSync(path, { force: true })
@@ -163,7 +163,7 @@ export function netnsIdentity(netns: Netns): string {
   return `${dev}:${ino}`
 }
 
-function goHome(home: number): void {
+function restoreNetns(home: number): void {
   try {
     setns(home, cloneNewnet)
   } catch (thrown) {

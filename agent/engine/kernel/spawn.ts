@@ -114,7 +114,9 @@ class Child implements SpawnedProcess {
     this.running = false
     // Other descriptors may be used by processes that it left behind.
     const standard = [...this.streams].filter(([descriptor]) => descriptor <= 2)
-    await Promise.all(standard.map(([descriptor, stream]) => closed(stream, this.uses[descriptor] === 'input')))
+    await Promise.all(
+      standard.map(([descriptor, stream]) => waitUntilClosed(stream, this.uses[descriptor] === 'input')),
+    )
     if ('exitCode' in status) return { code: status.exitCode, signal: null }
     return { code: null, signal: signalName(status.signal) }
   }
@@ -147,7 +149,7 @@ function reapChildren(): void {
 }
 
 /** Resolves when our end of a pipe is closed after the process has ended. */
-function closed(stream: Socket, writes: boolean): Promise<void> {
+function waitUntilClosed(stream: Socket, writes: boolean): Promise<void> {
   return new Promise((resolve) => {
     if (stream.closed) {
       resolve()

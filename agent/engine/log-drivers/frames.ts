@@ -64,8 +64,8 @@ export class LogFramer {
     const left = given.subarray(stop)
     this.rest = left.length > entryBytesMax ? Buffer.alloc(0) : Buffer.from(left)
     return this.details.length === 0
-      ? this.inPlace(given, 0, stop)
-      : this.inPlace(...this.withRoom(given.subarray(0, stop)))
+      ? this.frameInPlace(given, 0, stop)
+      : this.frameInPlace(...this.withRoom(given.subarray(0, stop)))
   }
 
   /** Writes the entries to new memory with room for their prefixes. */
@@ -79,7 +79,7 @@ export class LogFramer {
   }
 
   /** An entry loses its head and gains less than that, so the output never overtakes the input. */
-  private inPlace(memory: Buffer, first: number, stop: number): Buffer {
+  private frameInPlace(memory: Buffer, first: number, stop: number): Buffer {
     const { tty, timestamps, joinLines, stdout: wantsOutput, stderr: wantsErrors } = this.options
     const { selects, details, inLine } = this
     let to = 0

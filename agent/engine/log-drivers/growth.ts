@@ -6,15 +6,15 @@ import { watch } from 'node:fs'
  */
 export function onGrowth(path: string, callback: () => void): Disposable | undefined {
   try {
-    const grown = (): void => {
+    const onChange = (): void => {
       // Several events may arrive at once.
       watcher.removeAllListeners('change')
       watcher.close()
       callback()
     }
-    const watcher = watch(path, { persistent: false }, grown)
+    const watcher = watch(path, { persistent: false }, onChange)
     // Treat a later failure as growth, so that the file is checked.
-    watcher.on('error', grown)
+    watcher.on('error', onChange)
     return { [Symbol.dispose]: () => watcher.close() }
   } catch {
     return undefined

@@ -74,7 +74,7 @@ export async function* readPluginLog(
       yield Buffer.concat(lines)
       wait(true)
     }
-    if (rest.length > 0) throw nonsense(client)
+    if (rest.length > 0) throw badAnswerError(client)
   } catch (thrown) {
     if (signal.aborted || (stop.signal.aborted && followUntil)) return
     if (!stop.signal.aborted) throw thrown
@@ -84,14 +84,14 @@ export async function* readPluginLog(
   }
 }
 
-const nonsense = ({ name }: PluginClient, cause?: unknown): Error =>
+const badAnswerError = ({ name }: PluginClient, cause?: unknown): Error =>
   internal(`plugin ${name} answered /LogDriver.ReadLogs with something that is not a log`, cause)
 
 /** Each entry follows its length in four bytes. Undefined while it is not complete. */
 function firstEntry(data: Buffer, client: PluginClient): Buffer | undefined {
   if (data.length < 4) return undefined
   const length = data.readUInt32BE(0)
-  if (length > entryBytesMax) throw nonsense(client)
+  if (length > entryBytesMax) throw badAnswerError(client)
   return data.length < 4 + length ? undefined : data.subarray(4, 4 + length)
 }
 
@@ -111,7 +111,7 @@ function linesOf(entry: Buffer, client: PluginClient): Buffer {
       else reader.skipType(tag & 7)
     }
   } catch (thrown) {
-    throw nonsense(client, thrown)
+    throw badAnswerError(client, thrown)
   }
   const seconds = new Date(Number(nanoseconds / 1_000_000n)).toISOString().slice(0, 19)
   const start = `${seconds}.${String(nanoseconds % 1_000_000_000n).padStart(9, '0')}+00:00 ${stream}`

@@ -157,7 +157,7 @@ export async function* readRaw(
         continue
       }
       if (ended) return
-      await follower.changed()
+      await follower.waitForChange()
     }
   } finally {
     advance(undefined)
@@ -300,7 +300,7 @@ class Follower implements Disposable {
     this.aborted = onAbort(signal, () => this.notify())
   }
 
-  async changed(): Promise<void> {
+  async waitForChange(): Promise<void> {
     if (!this.pending && !this.signal.aborted) await new Promise<void>((resolve) => (this.wake = resolve))
     this.pending = false
   }

@@ -74,7 +74,7 @@ export class LogShipper {
   }
 
   /** Resolves when everything was sent after the writer's end, or it was stopped. */
-  finished(): Promise<void> {
+  waitUntilDone(): Promise<void> {
     return this.done
   }
 
@@ -121,7 +121,7 @@ export class LogShipper {
         lastTime = lines.at(-1)?.time ?? lastTime
         // Record only positions where an entry starts, because the decoder's content will be read again.
         if (lines.length > 0)
-          this.note({
+          this.recordPositionLater({
             ...piece.position,
             atBytes: piece.position.atBytes - decoder.heldBytes,
             ...(lastTime !== undefined && { lastTime }),
@@ -137,7 +137,7 @@ export class LogShipper {
   }
 
   /** Records a position soon, but not for every line. */
-  private note(position: SentPosition): void {
+  private recordPositionLater(position: SentPosition): void {
     this.unrecorded = position
     this.recordTimer ??= this.deps.clock.setTimer(recordDelayMs, () => {
       this.recordTimer = undefined

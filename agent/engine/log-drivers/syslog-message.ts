@@ -71,8 +71,8 @@ export function syslogMessage(format: SyslogFormat, fields: SyslogFields): strin
   }
 }
 
-const two = (value: number): string => String(value).padStart(2, '0')
-const clockTime = (at: Date): string => [at.getHours(), at.getMinutes(), at.getSeconds()].map(two).join(':')
+const twoDigits = (value: number): string => String(value).padStart(2, '0')
+const clockTime = (at: Date): string => [at.getHours(), at.getMinutes(), at.getSeconds()].map(twoDigits).join(':')
 
 /** `Nov 22 02:10:27`, local time: RFC 3164, section 4.1.2. */
 function bsdTime(timeMs: number): string {
@@ -87,7 +87,7 @@ function bsdTime(timeMs: number): string {
 function rfc3339(timeMs: number, fraction = ''): string {
   const at = new Date(timeMs)
   const minutes = -at.getTimezoneOffset()
-  const offset = `${minutes < 0 ? '-' : '+'}${two(Math.floor(Math.abs(minutes) / 60))}:${two(Math.abs(minutes) % 60)}`
-  const day = [at.getFullYear(), two(at.getMonth() + 1), two(at.getDate())].join('-')
+  const offset = `${minutes < 0 ? '-' : '+'}${twoDigits(Math.floor(Math.abs(minutes) / 60))}:${twoDigits(Math.abs(minutes) % 60)}`
+  const day = [at.getFullYear(), twoDigits(at.getMonth() + 1), twoDigits(at.getDate())].join('-')
   return `${day}T${clockTime(at)}${fraction}${minutes === 0 ? 'Z' : offset}`
 }

@@ -93,13 +93,13 @@ export function requireTag(context: LogContext, driver: string, options: LogOpti
 
 /** The attributes that `labels`, `labels-regex`, `env` and `env-regex` select. Later sources have priority. */
 export function extraAttributes({ labels, env }: LogContext, options: LogOptions): Record<string, string> {
-  const wanted = (list: string | undefined, pattern: string | undefined): ((name: string) => boolean) => {
+  const makeNameFilter = (list: string | undefined, pattern: string | undefined): ((name: string) => boolean) => {
     const names = new Set((list ?? '').split(',').filter((name) => name !== ''))
     const expression = pattern === undefined ? undefined : goPattern(pattern)
     return (name) => names.has(name) || (expression?.test(name) ?? false)
   }
-  const label = wanted(options['labels'], options['labels-regex'])
-  const variable = wanted(options['env'], options['env-regex'])
+  const label = makeNameFilter(options['labels'], options['labels-regex'])
+  const variable = makeNameFilter(options['env'], options['env-regex'])
   const picked: [string, string][] = Object.entries(labels).filter(([name]) => label(name))
   for (const pair of env) {
     const at = pair.indexOf('=')

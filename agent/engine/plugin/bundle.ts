@@ -61,7 +61,7 @@ export function pluginBundle({ id, config, settings }: PluginRecord, places: Plu
     shm: 'own',
     mounts: [],
     devices: hostDevices({
-      Devices: settings.Devices.map(({ Path, Name }) => ({ PathOnHost: given(Path, `device ${Name}`) })),
+      Devices: settings.Devices.map(({ Path, Name }) => ({ PathOnHost: requireValue(Path, `device ${Name}`) })),
     }),
     initProgram: undefined,
     host: places.host,
@@ -76,8 +76,8 @@ export function pluginBundle({ id, config, settings }: PluginRecord, places: Plu
   const added: OciMount[] = [
     ...(PropagatedMount === '' ? [] : [bind(places.propagated, PropagatedMount, 'rw', 'rshared')]),
     ...settings.Mounts.map(({ Name, Source, Destination, Type, Options }) => ({
-      destination: given(Destination, `mount ${Name}: the destination`),
-      source: given(Source, `mount ${Name}: the source`),
+      destination: requireValue(Destination, `mount ${Name}: the destination`),
+      source: requireValue(Source, `mount ${Name}: the source`),
       ...(Type !== '' && { type: Type }),
       options: Options,
     })),
@@ -101,7 +101,7 @@ export function pluginBundle({ id, config, settings }: PluginRecord, places: Plu
 
 const isLogDriver = (type: string): boolean => interfaceType(type).capability.toLowerCase() === 'logdriver'
 
-function given(value: string | undefined, what: string): string {
+function requireValue(value: string | undefined, what: string): string {
   if (value === undefined || value === '') throw invalid(`${what} of the plugin is not set: set it by "plugin set"`)
   return value
 }

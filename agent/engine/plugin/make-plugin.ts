@@ -1,7 +1,7 @@
 import { piecesUnlessAborted } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
 import type { PluginConfig } from '#model/engine-api/plugin.js'
-import { decompressedArchive } from '../image/compression.js'
+import { decompressArchive } from '../image/compression.js'
 import { MediaType } from '../image/descriptor.js'
 import { digestOf } from '#sys/digest.js'
 import { addLayer } from '../image/image-make.js'
@@ -32,7 +32,7 @@ export async function makePlugin(
   const pins: Disposable[] = []
   const pin = { [Symbol.dispose]: () => pins.splice(0).forEach((one) => one[Symbol.dispose]()) }
   try {
-    const parts = splitPluginArchive(piecesUnlessAborted(await decompressedArchive(archive), signal))
+    const parts = splitPluginArchive(piecesUnlessAborted(await decompressArchive(archive), signal))
     const blob = await store.content.ingest(packed(parts.layer))
     try {
       const given = parsePluginConfig(parts.config())

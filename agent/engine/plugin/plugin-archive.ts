@@ -27,7 +27,7 @@ export function splitPluginArchive(archive: AsyncIterable<Uint8Array>): PluginAr
         if (parts.length === 1 && parts[0] === configName) config = await reader.readAll(documentBytesMax, configName)
         if (parts[0] !== rootfsName) continue
         hasRootfs = true
-        yield* moved(reader, entry, parts.slice(1).join('/'))
+        yield* renameEntry(reader, entry, parts.slice(1).join('/'))
       }
     } finally {
       await reader.close()
@@ -45,7 +45,11 @@ export function splitPluginArchive(archive: AsyncIterable<Uint8Array>): PluginAr
 }
 
 /** The entry with its content, under its name in the folder. */
-async function* moved(reader: TarReader, entry: TarEntry, name: string): AsyncGenerator<Uint8Array, void, undefined> {
+async function* renameEntry(
+  reader: TarReader,
+  entry: TarEntry,
+  name: string,
+): AsyncGenerator<Uint8Array, void, undefined> {
   // Hard links contain their target's name in the archive. Targets elsewhere are refused when it is unpacked.
   const linkName = entry.type === TarType.link ? entry.linkName.replace(/^(\.?\/)*rootfs\//, '') : entry.linkName
   yield encodeHeader({ ...entry, name: name === '' ? './' : name, linkName, type: entry.type })

@@ -59,27 +59,29 @@ export function parsePluginConfig(data: Uint8Array): PluginConfig {
     Linux: {
       Capabilities: linux.texts('Capabilities'),
       AllowAllDevices: linux.flag('AllowAllDevices'),
-      Devices: linux.objects('Devices').map((one): PluginDevice => ({ ...described(one), ...one.optional('Path') })),
+      Devices: linux
+        .objects('Devices')
+        .map((one): PluginDevice => ({ ...parseSettable(one), ...one.optional('Path') })),
     },
     PropagatedMount: propagated,
     IpcHost: top.flag('IpcHost'),
     PidHost: top.flag('PidHost'),
     Mounts: top.objects('Mounts').map(
       (one): PluginMount => ({
-        ...described(one),
+        ...parseSettable(one),
         ...one.optional('Source'),
         Destination: one.text('Destination'),
         Type: one.text('Type'),
         Options: one.texts('Options'),
       }),
     ),
-    Env: top.objects('Env').map((one): PluginEnv => ({ ...described(one), ...one.optional('Value') })),
-    Args: { ...described(args), Value: args.texts('Value') },
+    Env: top.objects('Env').map((one): PluginEnv => ({ ...parseSettable(one), ...one.optional('Value') })),
+    Args: { ...parseSettable(args), Value: args.texts('Value') },
     ...(rootfs && { rootfs: { type: rootfs.text('type'), diff_ids: rootfs.texts('diff_ids') } }),
   }
 }
 
-function described(one: Fields): { Name: string; Description: string; Settable: string[] } {
+function parseSettable(one: Fields): { Name: string; Description: string; Settable: string[] } {
   return { Name: one.text('Name'), Description: one.text('Description'), Settable: one.texts('Settable') }
 }
 
@@ -115,7 +117,7 @@ class Fields {
   text(name: string): string {
     const value = this.get(name)
     if (value === undefined) return ''
-    if (typeof value !== 'string' || value.includes('\0')) throw this.wrong(name, 'a string')
+    if (typeof value !== 'string' || value.includes('\0')) throw this.wrongTypeError(name, 'a string')
     return value
   }
 
@@ -126,7 +128,7 @@ class Fields {
 
   flag(name: string): boolean {
     const value = this.get(name)
-    if (value !== undefined && typeof value !== 'boolean') throw this.wrong(name, 'true or false')
+    if (value !== undefined && typeof value !== 'boolean') throw this.wrongTypeError(name, 'true or false')
     return value ?? false
   }
 
@@ -134,13 +136,13 @@ class Fields {
     const value = this.get(name)
     if (value === undefined || value === 0) return {}
     if (typeof value !== 'number' || !Number.isInteger(value) || value < 0 || value > 0xffff_ffff)
-      throw this.wrong(name, 'a number from 0')
+      throw this.wrongTypeError(name, 'a number from 0')
     return { [name]: value } as { [key in K]?: number }
   }
 
   texts(name: string): string[] {
     return this.list(name).map((one) => {
-      if (typeof one !== 'string' || one.includes('\0')) throw this.wrong(name, 'a list of strings')
+      if (typeof one !== 'string' || one.includes('\0')) throw this.wrongTypeError(name, 'a list of strings')
       return one
     })
   }
@@ -156,7 +158,7 @@ class Fields {
   private list(name: string): unknown[] {
     const value = this.get(name)
     if (value === undefined) return []
-    if (!Array.isArray(value)) throw this.wrong(name, 'a list')
+    if (!Array.isArray(value)) throw this.wrongTypeError(name, 'a list')
     if (value.length > entriesMax)
       throw invalid(`the plugin configuration is wrong: ${this.at(name)} has more than ${entriesMax} entries`)
     return value
@@ -170,7 +172,7 @@ class Fields {
     return this.path === '' ? name : `${this.path}.${name}`
   }
 
-  private wrong(name: string, expected: string): Error {
+  private wrongTypeError(name: string, expected: string): Error {
     return invalid(`the plugin configuration is wrong: ${this.at(name)} must be ${expected}`)
   }
 }
@@ -181,19 +183,20 @@ const harmlessNetworks = ['', 'null', 'none', 'bridge']
 /** The privileges of a plugin beyond an ordinary container, with Docker's names, which its user has to grant. */
 export function privilegesOf({ Network, IpcHost, PidHost, Mounts, Linux }: PluginConfig): PluginPrivilege[] {
   const found: PluginPrivilege[] = []
-  const need = (Name: string, Description: string, Value: string[]): void =>
+  const addPrivilege = (Name: string, Description: string, Value: string[]): void =>
     void found.push({ Name, Description, Value })
-  if (!harmlessNetworks.includes(Network.Type)) need('network', 'permissions to access a network', [Network.Type])
-  if (IpcHost) need('host ipc namespace', 'allow access to host ipc namespace', ['true'])
-  if (PidHost) need('host pid namespace', 'allow access to host pid namespace', ['true'])
+  if (!harmlessNetworks.includes(Network.Type))
+    addPrivilege('network', 'permissions to access a network', [Network.Type])
+  if (IpcHost) addPrivilege('host ipc namespace', 'allow access to host ipc namespace', ['true'])
+  if (PidHost) addPrivilege('host pid namespace', 'allow access to host pid namespace', ['true'])
   // Include options with values, because those of overlays contain folders of the host.
   for (const { Source, Options } of Mounts)
     if (Source !== undefined)
-      need('mount', 'host path to mount', [Source, ...Options.filter((one) => one.includes('='))])
-  for (const { Path } of Linux.Devices) if (Path !== undefined) need('device', 'host device to access', [Path])
-  if (Linux.AllowAllDevices) need('allow-all-devices', "allow 'rwm' access to all devices", ['true'])
+      addPrivilege('mount', 'host path to mount', [Source, ...Options.filter((one) => one.includes('='))])
+  for (const { Path } of Linux.Devices) if (Path !== undefined) addPrivilege('device', 'host device to access', [Path])
+  if (Linux.AllowAllDevices) addPrivilege('allow-all-devices', "allow 'rwm' access to all devices", ['true'])
   if (Linux.Capabilities.length > 0)
-    need('capabilities', 'list of additional capabilities required', Linux.Capabilities)
+    addPrivilege('capabilities', 'list of additional capabilities required', Linux.Capabilities)
   return found
 }
 
@@ -202,7 +205,7 @@ export function refusalOf(
   needed: readonly PluginPrivilege[],
   granted: readonly PluginPrivilege[],
 ): StatusError | undefined {
-  const normal = (list: readonly PluginPrivilege[]): string =>
+  const toComparable = (list: readonly PluginPrivilege[]): string =>
     JSON.stringify(list.map(({ Name = '', Value }) => JSON.stringify([Name, [...(Value ?? [])].sort()])).sort())
-  return normal(needed) === normal(granted) ? undefined : invalid('incorrect privileges')
+  return toComparable(needed) === toComparable(granted) ? undefined : invalid('incorrect privileges')
 }

@@ -90,7 +90,7 @@ export class PluginRun {
       const run = new PluginRun(deps, record, process, conmon, clock.monotonicMs())
       await run.follow()
       await deps.runtime.start(id)
-      await run.listens()
+      await run.waitUntilListening()
       await run.notifyIfCollector('StartMetrics')
       return run
     } catch (thrown) {
@@ -108,7 +108,7 @@ export class PluginRun {
       sendSignal(found.conmon, signalNumber('CONT'))
       const run = new PluginRun(deps, record, found.process, found.conmon, clock.monotonicMs())
       // It may have been starting, and may never listen.
-      await run.listens()
+      await run.waitUntilListening()
       await run.follow()
       return run
     } catch (err) {
@@ -146,9 +146,9 @@ export class PluginRun {
     if (!this.hasEnded) {
       await this.notifyIfCollector('StopMetrics')
       sendSignal(this.process, signalNumber('TERM'))
-      if (!(await this.within(stopTimeoutMs))) {
+      if (!(await this.exitsWithin(stopTimeoutMs))) {
         sendSignal(this.process, signalNumber('KILL'))
-        await this.within(stopTimeoutMs)
+        await this.exitsWithin(stopTimeoutMs)
       }
     }
     this.letGo()
@@ -167,7 +167,7 @@ export class PluginRun {
     this.output = undefined
   }
 
-  private async within(timeoutMs: number): Promise<boolean> {
+  private async exitsWithin(timeoutMs: number): Promise<boolean> {
     const { clock, exitWatch } = this.deps
     const endMs = clock.monotonicMs() + timeoutMs
     while (!this.hasEnded && clock.monotonicMs() < endMs) {
@@ -190,17 +190,17 @@ export class PluginRun {
       if (stream === 'stderr') log.warn(line)
       else log.info(line)
     })
-    const closed = (): void => {
+    const onClose = (): void => {
       lines.end()
       limit.end()
     }
     this.output = await attachTo(this.deps.paths.bundle(this.record.id), {
       output: (stream, data) => lines.add(stream, data),
-      closed,
+      closed: onClose,
     })
   }
 
-  private async listens(): Promise<void> {
+  private async waitUntilListening(): Promise<void> {
     const { clock, exitWatch } = this.deps
     const endMs = clock.monotonicMs() + listenTimeoutMs
     for (;;) {

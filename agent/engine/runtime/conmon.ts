@@ -7,7 +7,7 @@ import { internal, messageOf } from '#base/errors.js'
 import { connectSeqpacket, type SeqpacketConnection } from '../kernel/seqpacket.js'
 import { spawnWithFds } from '../kernel/spawn.js'
 import { runtimeEnv, type OciRuntime } from './oci-runtime.js'
-import { execFailure, failureLogArgs, lastWords, runtimeError } from './runtime-error.js'
+import { execFailure, failureLogArgs, tailOfOutput, runtimeError } from './runtime-error.js'
 import type { StartNamespace } from './start-namespaces.js'
 
 /**
@@ -91,10 +91,10 @@ export class Conmon {
     ]
     const spawn = (): Spawned => this.spawn(args, start.bundle)
     const { messages, ended, saidBeforeItsEnd } = start.namespace ? start.namespace.run(spawn) : spawn()
-    const created = await first(messages)
+    const created = await firstOf(messages)
     if (!created)
       throw internal(
-        `conmon ended before it created container ${start.id}: ${(await saidBeforeItsEnd()) || (await whySilent(start.runtime))}`,
+        `conmon ended before it created container ${start.id}: ${(await saidBeforeItsEnd()) || (await explainSilence(start.runtime))}`,
       )
     if (created.data < 0) throw runtimeError(created.message ?? 'no message', start.program)
     const pidFile = join(start.bundle, 'conmon.pid')
@@ -122,7 +122,7 @@ export class Conmon {
     ]
     const spawned = this.spawn(args, start.folder, true)
     // conmon reports that its socket listens, and waits for a byte before it starts the process.
-    if (!(await first(spawned.attached))) {
+    if (!(await firstOf(spawned.attached))) {
       spawned.release()
       throw internal(
         `conmon ended before it ran ${start.program} in container ${start.containerId}: ${(await spawned.saidBeforeItsEnd()) || 'it does not say why'}`,
@@ -169,12 +169,12 @@ export class Conmon {
       child.reader(2).on('data', (data: Buffer) => (said = `${said}${data.toString('utf8')}`.slice(-saidCharactersMax)))
       return {
         messages: lines(child.reader(3)),
-        attached: attach ? lines(child.reader(5)) : none(),
+        attached: attach ? lines(child.reader(5)) : noMessages(),
         release: () => void child.writer(4).end('\0'),
         ended: child.ended,
         saidBeforeItsEnd: async () => {
           await child.ended
-          return lastWords(said.replaceAll('[conmon:e]: ', ''))
+          return tailOfOutput(said.replaceAll('[conmon:e]: ', ''))
         },
       }
     } catch (thrown) {
@@ -204,7 +204,7 @@ const versionTimeoutMs = 5000
  * The likely reason why a runtime created nothing and reported no error. Its supervisor does not report that it could
  * not execute the runtime, so this tries it again.
  */
-async function whySilent(runtime: OciRuntime): Promise<string> {
+async function explainSilence(runtime: OciRuntime): Promise<string> {
   const command = `${runtime.program} --version`
   try {
     const child = spawnWithFds(runtime.program, ['--version'], {
@@ -216,7 +216,7 @@ async function whySilent(runtime: OciRuntime): Promise<string> {
     using _limit = onAbort(AbortSignal.timeout(versionTimeoutMs), () => child.kill('SIGKILL'))
     const { code, signal } = await child.ended
     if (code !== 0)
-      return `${command}: ${signal === null ? `exit code ${String(code)}` : `ended by ${signal}`}${said === '' ? '' : `: ${lastWords(said)}`}`
+      return `${command}: ${signal === null ? `exit code ${String(code)}` : `ended by ${signal}`}${said === '' ? '' : `: ${tailOfOutput(said)}`}`
     return `${runtime.program} ended without a word; the kernel may have ended it (see: dmesg)`
   } catch (thrown) {
     return `cannot run ${runtime.program}: ${messageOf(thrown)}`
@@ -269,15 +269,15 @@ export function attachTo(folder: string, handlers: AttachHandlers): Promise<Seqp
 
 /** Sets the terminal's size. Throws if the supervisor has ended. */
 export function resizeTerminal(folder: string, size: { rows: number; columns: number }): Promise<void> {
-  return control(folder, `1 ${size.rows} ${size.columns}\n`)
+  return writeControlLine(folder, `1 ${size.rows} ${size.columns}\n`)
 }
 
 /** Makes conmon reopen its log file after the old one was renamed. */
 export function reopenLog(folder: string): Promise<void> {
-  return control(folder, '2 0 0\n')
+  return writeControlLine(folder, '2 0 0\n')
 }
 
-async function control(folder: string, line: string): Promise<void> {
+async function writeControlLine(folder: string, line: string): Promise<void> {
   const fifo = await open(join(folder, 'ctl'), constants.O_WRONLY | constants.O_NONBLOCK)
   try {
     await fifo.write(line)
@@ -286,7 +286,7 @@ async function control(folder: string, line: string): Promise<void> {
   }
 }
 
-async function first<T>(items: AsyncIterable<T>): Promise<T | undefined> {
+async function firstOf<T>(items: AsyncIterable<T>): Promise<T | undefined> {
   for await (const item of items) return item
   return undefined
 }
@@ -303,4 +303,4 @@ async function* lines(stream: Readable): AsyncGenerator<SyncMessage, void, undef
   }
 }
 
-async function* none(): AsyncGenerator<SyncMessage, void, undefined> {}
+async function* noMessages(): AsyncGenerator<SyncMessage, void, undefined> {}

@@ -78,7 +78,7 @@ export function toStatusError(thrown: unknown): unknown {
  */
 export function execFailure(folder: string, program?: string, said = ''): RuntimeError {
   return runtimeError(
-    readFailure(join(folder, failureLog)) ?? (lastWords(said) || 'the runtime does not say why'),
+    readFailure(join(folder, failureLog)) ?? (tailOfOutput(said) || 'the runtime does not say why'),
     program,
     'exec',
   )
@@ -87,7 +87,7 @@ export function execFailure(folder: string, program?: string, said = ''): Runtim
 const wordsCharactersMax = 500
 
 /** The end of a program's output, as one short line for a message. */
-export function lastWords(text: string): string {
+export function tailOfOutput(text: string): string {
   const line = text.replace(/\s+/g, ' ').trim()
   return line.length > wordsCharactersMax ? `…${line.slice(-wordsCharactersMax)}` : line
 }

@@ -87,21 +87,23 @@ export function ecosystemPackages(one: FoundPackage, distribution?: Distribution
     case 'rpm': {
       const ecosystem = distribution && distributionKey(distribution)
       if (ecosystem === undefined) return []
-      const source = { ecosystem, ...(one.source ?? named(one)) }
-      return one.type !== 'rpm' || source.name === one.name ? [source] : [source, { ecosystem, ...named(one) }]
+      const source = { ecosystem, ...(one.source ?? toNameAndVersion(one)) }
+      return one.type !== 'rpm' || source.name === one.name
+        ? [source]
+        : [source, { ecosystem, ...toNameAndVersion(one) }]
     }
     case 'npm':
-      return [{ ecosystem: 'npm', ...named(one) }]
+      return [{ ecosystem: 'npm', ...toNameAndVersion(one) }]
     case 'pypi':
-      return [{ ecosystem: 'PyPI', ...named(one) }]
+      return [{ ecosystem: 'PyPI', ...toNameAndVersion(one) }]
     case 'golang':
-      return [{ ecosystem: 'Go', ...named(one) }]
+      return [{ ecosystem: 'Go', ...toNameAndVersion(one) }]
     case 'maven':
-      return [{ ecosystem: 'Maven', ...named(one) }]
+      return [{ ecosystem: 'Maven', ...toNameAndVersion(one) }]
   }
 }
 
-const named = ({ name, version }: FoundPackage): { name: string; version: string } => ({ name, version })
+const toNameAndVersion = ({ name, version }: FoundPackage): { name: string; version: string } => ({ name, version })
 
 function distributionKey({ id, version, pack }: Distribution): string | undefined {
   const [major = '', minor = ''] = version.split('.')

@@ -77,7 +77,7 @@ export class ImageScans {
   /** Throws `notFound` for the image. */
   async packages(ref: string, platform: string | undefined, signal: AbortSignal): Promise<PackageList> {
     const image = this.deps.store.find(ref, platform)
-    return (await this.atOnce.run(() => this.perform(image, {}, () => undefined, signal), signal)).list
+    return (await this.atOnce.run(() => this.runScan(image, {}, () => undefined, signal), signal)).list
   }
 
   /**
@@ -178,7 +178,7 @@ export class ImageScans {
     signal: AbortSignal,
   ): Promise<Findings> {
     const work = { database: { path, index: join(this.deps.folder, 'advisories') } }
-    return await this.perform(image, work, onProgress, signal)
+    return await this.runScan(image, work, onProgress, signal)
   }
 
   /** The image's packages are listed here too, because scanners pass over a list of packages that is damaged. */
@@ -197,7 +197,7 @@ export class ImageScans {
       () => onProgress(`Importing the database of ${name}`),
       signal,
     )
-    const result = await this.perform(image, { scanned: { name, paths: run.paths } }, onProgress, signal)
+    const result = await this.runScan(image, { scanned: { name, paths: run.paths } }, onProgress, signal)
     return {
       ...result,
       Scanner: name,
@@ -206,7 +206,7 @@ export class ImageScans {
     }
   }
 
-  private async perform(
+  private async runScan(
     image: ImageRecord,
     work: Omit<ScanWork, 'root'>,
     onProgress: OnProgress,

@@ -88,7 +88,7 @@ class DividedLines {
   }
 
   /** The lines of each file, sorted by hash. */
-  *sorted(): Generator<string[], void, undefined> {
+  *readSortedParts(): Generator<string[], void, undefined> {
     for (let part = 0; part < parts; part++) {
       this.flush(part)
       yield readFileSync(this.pathOf(part), 'utf8').split('\n').slice(0, -1).sort()
@@ -115,14 +115,14 @@ function writeIndex(lines: DividedLines, path: string, about: Omit<IndexDescript
   try {
     let offset = 0
     const table: Buffer[] = []
-    for (const sorted of lines.sorted()) {
+    for (const readSortedParts of lines.readSortedParts()) {
       const groups: Buffer[] = []
-      for (let at = 0; at < sorted.length; ) {
-        const hash = sorted[at]?.slice(0, 2 * hashBytes) ?? ''
+      for (let at = 0; at < readSortedParts.length; ) {
+        const hash = readSortedParts[at]?.slice(0, 2 * hashBytes) ?? ''
         const first = at
-        while (sorted[at]?.startsWith(hash)) at++
+        while (readSortedParts[at]?.startsWith(hash)) at++
         // The same record may be in several files of the database.
-        const unique = [...new Set(sorted.slice(first, at))]
+        const unique = [...new Set(readSortedParts.slice(first, at))]
         const group = Buffer.from(unique.map((line) => `${line.slice(2 * hashBytes)}\n`).join(''))
         groups.push(group)
         table.push(tableEntry(hash, offset, group.length))

@@ -51,13 +51,14 @@ export async function runScanner(
   outer: AbortSignal,
 ): Promise<ScannerRun> {
   const command = await commandOf(name, path, environment)
-  const late = (): Error => unavailable(`${name} did not finish within ${minutesMax} minutes with the database ${path}`)
-  using limit = new TimeLimit(clock, minutesMax * 60_000, late, outer)
+  const timeoutError = (): Error =>
+    unavailable(`${name} did not finish within ${minutesMax} minutes with the database ${path}`)
+  using limit = new TimeLimit(clock, minutesMax * 60_000, timeoutError, outer)
   const { signal } = limit
   const work = join(folder, 'work')
   const paths = { cache: join(folder, 'scanner'), image: join(work, 'image.tar'), report: join(work, 'report.json') }
   const run = runner(command, work, signal)
-  const failing = (kind: typeof invalid, what: string) => (thrown: unknown) => {
+  const rethrowAs = (kind: typeof invalid, what: string) => (thrown: unknown) => {
     signal.throwIfAborted()
     throw kind(`${what}: ${messageOf(thrown)}`, thrown)
   }
@@ -69,7 +70,7 @@ export async function runScanner(
       await emptyFolder(paths.cache)
       await scanners[name]
         .importDatabase(files, paths.cache, run, signal)
-        .catch(failing(invalid, `the vulnerability database ${path} cannot be read as one of ${name}`))
+        .catch(rethrowAs(invalid, `the vulnerability database ${path} cannot be read as one of ${name}`))
       await syncFileSystem(paths.cache)
       await writeFileAtomic(sourceFile, source)
     }
@@ -80,7 +81,7 @@ export async function runScanner(
         throw new Error(`its report has over ${reportBytesMax} bytes`)
       return [...new Set(warnings)].map((text) => text.slice(0, messageLengthMax))
     }
-    const warnings = await scan().catch(failing(internal, `${name} cannot scan the image with the database ${path}`))
+    const warnings = await scan().catch(rethrowAs(internal, `${name} cannot scan the image with the database ${path}`))
     const unchecked = warnings.filter((text) => scanners[name].uncheckedWarning.test(text)).slice(0, warningsMax)
     return { paths, warnings: warnings.slice(0, warningsMax), unchecked, [Symbol.asyncDispose]: () => removeTree(work) }
   } catch (thrown) {

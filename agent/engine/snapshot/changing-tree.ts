@@ -1,5 +1,5 @@
 import { lstatSync, readdirSync, type BigIntStats } from 'node:fs'
-import { vanishing } from './pack-file.js'
+import { ignoreVanished } from './pack-file.js'
 import { byteString, osPath, type ByteString } from './paths.js'
 import { TarError } from '#base/tar/header.js'
 import { SharedTree } from './tree-paths.js'
@@ -18,12 +18,12 @@ export class ChangingTree implements Disposable {
 
   /** A path for calls that do not follow links. Valid until the next call. */
   place(path: ByteString): ByteString | undefined {
-    return present(() => this.paths.of(path))
+    return readIfPresent(() => this.paths.of(path))
   }
 
   /** The path of a folder, to append names to. Valid until the next call. */
   folder(path: ByteString): ByteString | undefined {
-    return present(() => this.paths.folder(path))
+    return readIfPresent(() => this.paths.folder(path))
   }
 
   stat(path: ByteString): BigIntStats | undefined {
@@ -34,7 +34,7 @@ export class ChangingTree implements Disposable {
   /** Empty if it is not a folder. */
   names(path: ByteString): ByteString[] {
     const folder = this.folder(path)
-    const names = folder === undefined ? undefined : vanishing(() => readdirSync(osPath(folder), 'buffer'))
+    const names = folder === undefined ? undefined : ignoreVanished(() => readdirSync(osPath(folder), 'buffer'))
     return names?.map((name) => name.toString('latin1')) ?? []
   }
 
@@ -43,9 +43,9 @@ export class ChangingTree implements Disposable {
   }
 }
 
-function present(read: () => string | Buffer): ByteString | undefined {
+function readIfPresent(read: () => string | Buffer): ByteString | undefined {
   try {
-    const path = vanishing(read)
+    const path = ignoreVanished(read)
     return typeof path === 'string' ? path : path?.toString('latin1')
   } catch (thrown) {
     // A link or file has replaced the folder.

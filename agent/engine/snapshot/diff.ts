@@ -3,7 +3,7 @@ import { errnoOf } from '#base/errors.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
 import { hasWhiteoutFile, hidesLower, isOpaque, isWhiteout, markedByFile } from './overlay-marks.js'
-import { vanishing } from './pack-file.js'
+import { ignoreVanished } from './pack-file.js'
 import { byteString, osPath, textOf, type ByteString } from './paths.js'
 import type { LayerView } from './snapshotter.js'
 
@@ -38,7 +38,7 @@ export async function changesOf(view: LayerView, mountPoints: ReadonlySet<ByteSt
   const todo: Place[] = [{ path: '', lowers: view.lowers.map(byteString) }]
   for (let place = todo.pop(); place; place = todo.pop()) {
     const folder = place.path === '' ? undefined : upper.place(place.path)
-    const opaque = folder !== undefined && vanishing(() => hidesLower(folder))
+    const opaque = folder !== undefined && ignoreVanished(() => hidesLower(folder))
     const names = upper.names(place.path)
     const pathOf = (name: ByteString): ByteString => (place.path === '' ? name : `${place.path}/${name}`)
     if (opaque) {
@@ -88,7 +88,7 @@ export function isMountPoint(
   if (stat.isDirectory()) return tree.names(path).length === 0
   if (!stat.isSymbolicLink()) return stat.isFile() && stat.size === 0n
   const place = tree.place(path)
-  return place !== undefined && vanishing(() => readlinkSync(osPath(place), 'latin1')) === mountTable
+  return place !== undefined && ignoreVanished(() => readlinkSync(osPath(place), 'latin1')) === mountTable
 }
 
 /**
@@ -104,7 +104,7 @@ export function holdsMountPointsOnly(
 ): boolean {
   if (path.includes('/') || mountPoints.size === 0) return false
   const place = tree.place(path)
-  if (place === undefined || vanishing(() => isOpaque(place))) return false
+  if (place === undefined || ignoreVanished(() => isOpaque(place))) return false
   const isPlace = (name: ByteString): boolean => {
     const inside = tree.stat(`${path}/${name}`)
     return inside !== undefined && isMountPoint(tree, `${path}/${name}`, inside, mountPoints)

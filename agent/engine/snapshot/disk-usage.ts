@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs'
 import { TimeSlice } from '#sys/time-slice.js'
 import { ChangingTree } from './changing-tree.js'
-import { vanishing } from './pack-file.js'
+import { ignoreVanished } from './pack-file.js'
 import { osPath, type ByteString } from './paths.js'
 
 /**
@@ -9,7 +9,7 @@ import { osPath, type ByteString } from './paths.js'
  * what disappears is not counted.
  */
 export async function diskUsage(folder: string): Promise<number> {
-  using tree = vanishing(() => new ChangingTree(folder))
+  using tree = ignoreVanished(() => new ChangingTree(folder))
   if (!tree) return 0
   const slice = new TimeSlice()
   const seen = new Set<bigint>()

@@ -36,11 +36,11 @@ export class FuseOverlay {
 
   private async run(root: string, { lowers, upper, work, merged }: OverlayFolders, isVolatile: boolean): Promise<void> {
     // Relative paths, because it has no way to escape a colon in the root.
-    const short = (folder: string): string => relative(root, folder)
+    const toRelativePath = (folder: string): string => relative(root, folder)
     const options = [
-      `lowerdir=${lowers.map(short).join(':')}`,
-      `upperdir=${short(upper)}`,
-      `workdir=${short(work)}`,
+      `lowerdir=${lowers.map(toRelativePath).join(':')}`,
+      `upperdir=${toRelativePath(upper)}`,
+      `workdir=${toRelativePath(work)}`,
       ...(isVolatile ? ['fsync=0'] : []),
     ]
     // The program leaves a process in the background, and ends once the mount is there.

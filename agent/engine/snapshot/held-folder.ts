@@ -94,7 +94,7 @@ export function findPlace(tree: Tree, path: ByteString, follow: boolean): Place 
       const full = cover === undefined ? here.child(part) : Buffer.from(cover).toString('latin1')
       tree.approach?.(textOf(at))
       const stat = statOf(full)
-      if (!stat) throw missing(path)
+      if (!stat) throw notFoundError(path)
       if (stat.isSymbolicLink() && (follow || pending.length > 0)) {
         if (++links > linksMax) throw invalid(`too many symbolic links in ${textOf(path)}`)
         const target = readlinkSync(osPath(full), 'buffer').toString('latin1')
@@ -106,7 +106,7 @@ export function findPlace(tree: Tree, path: ByteString, follow: boolean): Place 
         continue
       }
       if (!stat.isDirectory()) {
-        if (pending.some((more) => more !== '' && more !== '.')) throw missing(path)
+        if (pending.some((more) => more !== '' && more !== '.')) throw notFoundError(path)
         return { path: at, stat, leaf: full, [Symbol.dispose]: release }
       }
       if (held.length >= foldersDeepMax) throw invalid(`${textOf(path)} is more than ${foldersDeepMax} folders deep`)
@@ -119,7 +119,7 @@ export function findPlace(tree: Tree, path: ByteString, follow: boolean): Place 
     release()
     const code = errnoOf(thrown)
     // A process changed it during the lookup.
-    if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ELOOP') throw missing(path)
+    if (code === 'ENOENT' || code === 'ENOTDIR' || code === 'ELOOP') throw notFoundError(path)
     throw thrown
   }
 }
@@ -140,7 +140,7 @@ export function placeBelow(root: string, path: string, part = ''): Place {
   try {
     const base = hold(findPlace({ root: hold(HeldFolder.open(root)), covers: new Map() }, byteString(path), true))
     if (part === '') return { ...base, [Symbol.dispose]: release }
-    if (!base.folder) throw missing(byteString(part))
+    if (!base.folder) throw notFoundError(byteString(part))
     const refuseEscape = (): never => {
       const shown = resolve(root, `.${textOf(base.path)}`)
       throw invalid(`path concatenation escapes the base directory, base: ${shown}, subpath: ${part}`)
@@ -175,7 +175,7 @@ export function pathOf({ folder, leaf }: Place): ByteString {
   return folder?.child('.') ?? must(leaf, 'a place is a folder or in one')
 }
 
-const missing = (path: ByteString) => notFound(`no such file or directory: ${textOf(path)}`)
+const notFoundError = (path: ByteString) => notFound(`no such file or directory: ${textOf(path)}`)
 
 function statOf(path: ByteString): BigIntStats | undefined {
   return lstatSync(osPath(path), { bigint: true, throwIfNoEntry: false })

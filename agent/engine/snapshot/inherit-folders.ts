@@ -26,13 +26,13 @@ export async function inheritFolders(
   const slice = new TimeSlice()
 
   /** The folders of lower layers that are visible at `path`, topmost first. */
-  const below = (path: ByteString): readonly Found[] => {
+  const findInLowers = (path: ByteString): readonly Found[] => {
     const known = merged.get(path)
     if (known) return known
     const slash = path.lastIndexOf('/')
     const above = path.slice(0, Math.max(0, slash))
     const visible: Found[] = []
-    for (const parent of hidesLower(above === '' ? own : `${own}/${above}`) ? [] : below(above)) {
+    for (const parent of hidesLower(above === '' ? own : `${own}/${above}`) ? [] : findInLowers(above)) {
       const here = found(`${parent.path}/${path.slice(slash + 1)}`)
       // A file, link or whiteout hides what is below it.
       if (here ? !here.stat.isDirectory() : hasWhiteoutFile(parent.path, path.slice(slash + 1))) break
@@ -44,7 +44,7 @@ export async function inheritFolders(
   }
 
   for (const path of unlisted) {
-    const [from] = below(path)
+    const [from] = findInLowers(path)
     if (from) copyAttributes(from, path === '' ? own : `${own}/${path}`)
     const pause = slice.pause()
     if (pause) await pause

@@ -5,7 +5,7 @@ import { ChangingTree } from './changing-tree.js'
 import { holdsMountPointsOnly, isMountPoint, noPaths } from './diff.js'
 import type { HashedFile } from './hashed-file.js'
 import { isOpaque, isWhiteout } from './overlay-marks.js'
-import { entryOf, openEntry, packEntry, vanishing, type OpenedEntry } from './pack-file.js'
+import { entryOf, openEntry, packEntry, ignoreVanished, type OpenedEntry } from './pack-file.js'
 import { setTime } from './pack.js'
 import type { ByteString } from './paths.js'
 import { endOfArchive, paddingBytes, tarEntry } from '#base/tar/writer.js'
@@ -128,9 +128,9 @@ function* layerItems(
       omit(path)
       continue
     }
-    const entry = vanishing(() => entryOf(path, place, stat))
+    const entry = ignoreVanished(() => entryOf(path, place, stat))
     if (!entry) continue
-    const opaque = vanishing(() => isOpaque(place))
+    const opaque = ignoreVanished(() => isOpaque(place))
     yield { entry }
     if (opaque) yield { entry: tarEntry({ name: `${path}/${opaqueMark}`, mode: 0o600 }) }
     for (const name of namesIn(path)) todo.push(`${path}/${name}`)

@@ -465,10 +465,10 @@ export class OverlaySnapshotter implements Snapshotter {
 
   /** Removes records without a folder, which was never created or was deleted by hand. */
   private async dropIncompleteRecords(): Promise<void> {
-    const there = (id: string): boolean =>
+    const hasDiffFolder = (id: string): boolean =>
       lstatSync(join(this.root, id, 'diff'), { throwIfNoEntry: false }) !== undefined
     for (const [key, record] of [...this.writablesByKey]) {
-      if (there(record.id)) {
+      if (hasDiffFolder(record.id)) {
         await mkdir(join(this.root, record.id, 'work'), { recursive: true, mode: 0o700 })
         await mkdir(join(this.root, record.id, 'merged'), { recursive: true, mode: 0o700 })
         continue
@@ -477,7 +477,7 @@ export class OverlaySnapshotter implements Snapshotter {
       await this.writableBucket.delete(key)
     }
     for (const [chainId, record] of [...this.layersByChain]) {
-      if (there(record.id)) continue
+      if (hasDiffFolder(record.id)) continue
       this.log.warn('the files of a layer are gone; images that use it have to be loaded again', { layer: chainId })
       this.layersByChain.delete(chainId)
       await this.layerBucket.delete(chainId)

@@ -38,7 +38,7 @@ export function openEntry(
 ): OpenedEntry | undefined {
   const key = stat.nlink > 1n ? `${stat.dev}:${stat.ino}` : undefined
   const first = key === undefined ? undefined : linked.get(key)
-  const entry = vanishing(() => entryOf(name, full, stat, users))
+  const entry = ignoreVanished(() => entryOf(name, full, stat, users))
   if (!entry) return undefined
   if (first !== undefined)
     return { entry: { ...entry, type: TarType.link, linkName: first, size: 0, xattrs: new Map() } }
@@ -49,7 +49,9 @@ export function openEntry(
 
 function withContent(entry: TarEntry, full: ByteString): OpenedEntry | undefined {
   // Without blocking, because it may have become a FIFO.
-  const fd = vanishing(() => openSync(osPath(full), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK))
+  const fd = ignoreVanished(() =>
+    openSync(osPath(full), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK),
+  )
   if (fd === undefined) return undefined
   let opened: OpenedEntry | undefined
   try {
@@ -98,7 +100,7 @@ export async function* packEntry(opened: OpenedEntry | undefined): AsyncGenerato
 }
 
 /** Undefined if it disappeared or changed its type since it was listed. */
-export function vanishing<T>(read: () => T): T | undefined {
+export function ignoreVanished<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch (thrown) {

@@ -2,7 +2,7 @@ import { lstatSync, type BigIntStats } from 'node:fs'
 import { invalid } from '#base/errors.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { HeldFolder, type Place, type Tree } from './held-folder.js'
-import { entryOf, openEntry, packEntry, vanishing } from './pack-file.js'
+import { entryOf, openEntry, packEntry, ignoreVanished } from './pack-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'
 import { encodeHeader, endOfArchive } from '#base/tar/writer.js'
 
@@ -89,7 +89,7 @@ async function* pieces(
         continue
       }
       if (levels.length >= foldersDeepMax) throw invalid(`${textOf(path)} is more than ${foldersDeepMax} folders deep`)
-      const folder = vanishing(() => (cover === undefined ? at.folder.folder(next) : HeldFolder.open(cover)))
+      const folder = ignoreVanished(() => (cover === undefined ? at.folder.folder(next) : HeldFolder.open(cover)))
       if (!folder) continue
       levels.push(level(folder, path, entryName))
       const folderStat = lstatSync(folder.child('.'), { bigint: true })

@@ -97,7 +97,7 @@ export class TreeWriter {
   }
 
   /** From now on, `add` throws `internal` for an entry that would use up the reserve. */
-  keeping(reserve: DiskReserve): this {
+  withReserve(reserve: DiskReserve): this {
     this.reserve = reserve
     return this
   }
@@ -137,7 +137,7 @@ export class TreeWriter {
    * The existing file for an entry of this name, found as in `add`. Undefined if there is none. Throws `TarError`
    * likewise.
    */
-  present(name: ByteString): Stats | undefined {
+  statIfPresent(name: ByteString): Stats | undefined {
     const parts = components(name)
     const base = parts.pop()
     if (base === undefined) return this.lstat('')
@@ -167,7 +167,7 @@ export class TreeWriter {
         return this.makeFolder(path, entry)
       case TarType.symlink: {
         const target = osPath(entry.linkName)
-        await this.replacing(path, () => symlinkSync(target, this.os(path)))
+        await this.createOrReplace(path, () => symlinkSync(target, this.os(path)))
         lchownSync(this.os(path), entry.uid, entry.gid)
         setXattrs(this.os(path), entry)
         lutimesSync(this.os(path), entry.mtimeSeconds, entry.mtimeSeconds)
@@ -176,7 +176,7 @@ export class TreeWriter {
       case TarType.link: {
         const target = this.linkTarget(entry)
         if (target === path) return
-        await this.replacing(path, () => linkSync(this.os(target), this.os(path)))
+        await this.createOrReplace(path, () => linkSync(this.os(target), this.os(path)))
         return
       }
       case TarType.character:
@@ -190,7 +190,7 @@ export class TreeWriter {
               : NodeKind.character
         // Containers get the usual devices from the host, so Docker leaves them out there too.
         if (kind !== NodeKind.fifo && isInUserNamespace()) return
-        await this.replacing(path, () => makeNode(this.os(path), kind, 0o600, entry.device))
+        await this.createOrReplace(path, () => makeNode(this.os(path), kind, 0o600, entry.device))
         lchownSync(this.os(path), entry.uid, entry.gid)
         chmodLeaf(this.os(path), entry.mode)
         setXattrs(this.os(path), entry)
@@ -200,7 +200,7 @@ export class TreeWriter {
   }
 
   private async makeFile(path: ByteString, entry: TarEntry, content: () => Promise<Buffer | undefined>): Promise<void> {
-    const fd = await this.replacing(path, () => openSync(this.os(path), createExclusive, 0o600))
+    const fd = await this.createOrReplace(path, () => openSync(this.os(path), createExclusive, 0o600))
     try {
       let position = 0
       for (let chunk = await content(); chunk; position += chunk.length, chunk = await content()) {
@@ -227,7 +227,7 @@ export class TreeWriter {
   private async makeFolder(path: ByteString, entry: TarEntry): Promise<void> {
     if (!this.isFolder(path)) {
       const hidesLower = this.whiteouts.has(path)
-      await this.replacing(path, () => mkdirSync(this.os(path), 0o755))
+      await this.createOrReplace(path, () => mkdirSync(this.os(path), 0o755))
       this.folders.add(path)
       // It was removed and created again in this archive, so lower layers' files with this name must stay hidden.
       if (hidesLower) this.makeOpaque(path)
@@ -255,11 +255,11 @@ export class TreeWriter {
     if (hidden === '' || hidden === '.' || hidden === '..')
       throw new TarError(`${shown(name)} is a whiteout of nothing`)
     const path = parent === '' ? hidden : `${parent}/${hidden}`
-    const present = this.lstat(path)
-    if (present === undefined) {
+    const statIfPresent = this.lstat(path)
+    if (statIfPresent === undefined) {
       this.mark(whiteoutFile(path), () => makeNode(this.os(path), NodeKind.character, 0, { major: 0, minor: 0 }))
       this.whiteouts.add(path)
-    } else if (present.isDirectory()) {
+    } else if (statIfPresent.isDirectory()) {
       // A whiteout concerns only lower layers. This layer's own files stay.
       this.makeOpaque(path)
       this.unlisted.delete(path)
@@ -295,8 +295,8 @@ export class TreeWriter {
     const base = parts.pop()
     const parent = base === undefined ? undefined : this.existingFolder(parts, entry.name)
     const path = parent === '' ? base : `${parent}/${base}`
-    const present = base === undefined || parent === undefined ? undefined : this.lstat(path as ByteString)
-    if (!present || present.isDirectory() || this.whiteouts.has(path as ByteString)) {
+    const statIfPresent = base === undefined || parent === undefined ? undefined : this.lstat(path as ByteString)
+    if (!statIfPresent || statIfPresent.isDirectory() || this.whiteouts.has(path as ByteString)) {
       throw new TarError(
         `the hard link ${shown(entry.name)} points to ${shown(entry.linkName)}, which this layer does not have`,
       )
@@ -305,7 +305,7 @@ export class TreeWriter {
   }
 
   /** Runs `act`. If something is in the way, removes that and repeats it. */
-  private async replacing<T>(path: ByteString, act: () => T): Promise<T> {
+  private async createOrReplace<T>(path: ByteString, act: () => T): Promise<T> {
     try {
       const result = creatingFor(this.creator, act)
       this.forgetWhiteout(path)
@@ -359,7 +359,7 @@ export class TreeWriter {
     for (let part = todo.pop(); part !== undefined; part = todo.pop()) {
       if (part === '' || part === '.') continue
       if (part === '..') {
-        if (at === '') throw outside(name)
+        if (at === '') throw outsideRootError(name)
         at = at.slice(0, Math.max(0, at.lastIndexOf('/')))
         continue
       }
@@ -422,11 +422,11 @@ function components(path: ByteString, owner = path): ByteString[] {
   for (const part of path.split('/')) {
     if (part === '' || part === '.') continue
     if (part !== '..') parts.push(part)
-    else if (parts.pop() === undefined) throw outside(owner)
+    else if (parts.pop() === undefined) throw outsideRootError(owner)
   }
   return parts
 }
 
-function outside(name: ByteString): TarError {
+function outsideRootError(name: ByteString): TarError {
   return new TarError(`${shown(name)} leads outside of the root filesystem`)
 }

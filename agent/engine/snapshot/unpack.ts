@@ -31,7 +31,7 @@ export async function unpackTar(
   options: UnpackOptions,
 ): Promise<UnpackResult> {
   const reader = new TarReader(source, options.limits ?? layerLimits)
-  const writer = new TreeWriter(byteString(folder), options.whiteouts).keeping(new DiskReserve(folder))
+  const writer = new TreeWriter(byteString(folder), options.whiteouts).withReserve(new DiskReserve(folder))
   const slice = new TimeSlice()
   let entries = 0
   let bytes = 0

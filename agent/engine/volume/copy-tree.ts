@@ -19,7 +19,7 @@ import { errnoOf } from '#base/errors.js'
 import { makeNode, NodeKind, unpackDevice } from '../kernel/mknod.js'
 import { openPathOnly } from '../kernel/files.js'
 import { getXattr, listXattrs, overlayXattrPrefix, setXattr } from '../kernel/xattr.js'
-import { below, inFolder, inside } from './folder-bytes.js'
+import { below, inFolder, pathInFolder } from './folder-bytes.js'
 
 const slash = Buffer.from('/')
 
@@ -55,7 +55,7 @@ export async function copyIntoEmpty(source: string, folder: string, part: string
       names.map((name) => Buffer.from(name)),
       (path) =>
         inFolder(path, async (target) => {
-          const place = inside(target, Buffer.from('.')).toString()
+          const place = pathInFolder(target, Buffer.from('.')).toString()
           if ((await readdir(place)).length === 0) await copyTree(source, place)
         }),
     )
@@ -105,19 +105,19 @@ async function copyFolder(
 ): Promise<void> {
   for (const name of await readdir(source, 'buffer')) {
     const from = Buffer.concat([source, slash, name])
-    const to = inside(target, name)
+    const to = pathInFolder(target, name)
     const entry = await lstat(from, { bigint: true })
-    await unlessThere(async () => {
+    await createIfMissing(async () => {
       if (!entry.isDirectory()) return copyEntry(copy, from, to, [...at, name], entry)
       await mkdir(to)
       await inFolder(to, async (folder) => {
-        note(copy, [...at, name], await folder.stat({ bigint: true }))
+        recordCreated(copy, [...at, name], await folder.stat({ bigint: true }))
         await copyFolder(copy, from, folder, [...at, name], entry)
       })
     })
   }
   await takeAttributes(target, stat)
-  copyXattrs(source, inside(target, Buffer.from('.')))
+  copyXattrs(source, pathInFolder(target, Buffer.from('.')))
 }
 
 async function copyEntry(
@@ -131,18 +131,18 @@ async function copyEntry(
   const first = stat.nlink > 1n ? copy.linked.get(inode) : undefined
   if (first) {
     await below(copy.root, first, (present) => link(present, to))
-    note(copy, at, await lstat(to, { bigint: true })).modifiedNs = stat.mtimeNs
+    recordCreated(copy, at, await lstat(to, { bigint: true })).modifiedNs = stat.mtimeNs
     return
   }
   if (stat.isFile()) await copyContent(copy, from, to, at, stat)
   else if (stat.isSymbolicLink()) {
     await symlink(await readlink(from, 'buffer'), to)
-    note(copy, at, await lstat(to, { bigint: true }))
+    recordCreated(copy, at, await lstat(to, { bigint: true }))
     await takeOwner(to, stat)
   } else if (stat.isFIFO() || stat.isCharacterDevice() || stat.isBlockDevice()) {
     const kind = stat.isFIFO() ? NodeKind.fifo : stat.isBlockDevice() ? NodeKind.block : NodeKind.character
     makeNode(to, kind, 0o600, unpackDevice(Number(stat.rdev)))
-    note(copy, at, await lstat(to, { bigint: true }))
+    recordCreated(copy, at, await lstat(to, { bigint: true }))
     await takeOwner(to, stat)
     await chmodNode(to, modeOf(stat))
   } else return
@@ -159,7 +159,7 @@ async function copyContent(
 ): Promise<void> {
   const file = await open(to, 'wx', 0o600)
   try {
-    const made = note(copy, at, await file.stat({ bigint: true }))
+    const made = recordCreated(copy, at, await file.stat({ bigint: true }))
     await copyFile(from, `/proc/self/fd/${file.fd}`, constants.COPYFILE_FICLONE)
     await takeAttributes(file, stat)
     made.modifiedNs = stat.mtimeNs
@@ -168,7 +168,7 @@ async function copyContent(
   }
 }
 
-function note(copy: Copy, at: readonly Buffer[], { ino }: BigIntStats): Made {
+function recordCreated(copy: Copy, at: readonly Buffer[], { ino }: BigIntStats): Made {
   const made: Made = { at, inode: ino }
   copy.made.push(made)
   return made
@@ -203,7 +203,7 @@ function copyXattrs(from: Buffer, to: Buffer): void {
   }
 }
 
-async function unlessThere(make: () => Promise<void>): Promise<void> {
+async function createIfMissing(make: () => Promise<void>): Promise<void> {
   try {
     await make()
   } catch (thrown) {

@@ -3,7 +3,7 @@ import { lstat, open, readdir, type FileHandle } from 'node:fs/promises'
 import { errnoOf } from '#base/errors.js'
 
 /** The path of something in an open folder. */
-export function inside(folder: FileHandle, name: Buffer): Buffer {
+export function pathInFolder(folder: FileHandle, name: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`/proc/self/fd/${folder.fd}/`), name])
 }
 
@@ -23,7 +23,7 @@ export function below<T>(
   [name = Buffer.from('.'), ...rest]: readonly Buffer[],
   act: (path: Buffer) => Promise<T>,
 ): Promise<T> {
-  const path = inside(folder, name)
+  const path = pathInFolder(folder, name)
   return rest.length === 0 ? act(path) : inFolder(path, (next) => below(next, rest, act))
 }
 
@@ -35,7 +35,7 @@ const levelsMax = 256
  * and files that disappear are not counted, like those below the 256th level.
  */
 export async function folderBytes(folder: string): Promise<number> {
-  const root = await unlessGone(open(folder, constants.O_RDONLY | constants.O_DIRECTORY), undefined)
+  const root = await ignoreVanished(open(folder, constants.O_RDONLY | constants.O_DIRECTORY), undefined)
   if (!root) return 0
   try {
     return await bytesIn(root, new Set(), levelsMax)
@@ -46,11 +46,11 @@ export async function folderBytes(folder: string): Promise<number> {
 
 async function bytesIn(folder: FileHandle, seen: Set<string>, levels: number): Promise<number> {
   let total = 0
-  for (const name of await unlessGone(readdir(inside(folder, Buffer.from('.')), 'buffer'), [])) {
-    const path = inside(folder, name)
-    const stat = await unlessGone(lstat(path), undefined)
+  for (const name of await ignoreVanished(readdir(pathInFolder(folder, Buffer.from('.')), 'buffer'), [])) {
+    const path = pathInFolder(folder, name)
+    const stat = await ignoreVanished(lstat(path), undefined)
     if (stat?.isDirectory() && levels > 0)
-      total += await unlessGone(
+      total += await ignoreVanished(
         inFolder(path, (below) => bytesIn(below, seen, levels - 1)),
         0,
       )
@@ -63,7 +63,7 @@ async function bytesIn(folder: FileHandle, seen: Set<string>, levels: number): P
   return total
 }
 
-async function unlessGone<T, U>(work: Promise<T>, otherwise: U): Promise<T | U> {
+async function ignoreVanished<T, U>(work: Promise<T>, otherwise: U): Promise<T | U> {
   try {
     return await work
   } catch (thrown) {

@@ -31,7 +31,7 @@ export const lookupHost = async (host: string): Promise<string> => (await lookup
  */
 export async function mountVolume(wanted: VolumeMount, folder: string, system: MountSystem): Promise<void> {
   try {
-    const { device, data } = await resolved(wanted, system)
+    const { device, data } = await resolveAddress(wanted, system)
     const { type, flags, propagation } = wanted
     const request: MountRequest = { source: device, target: folder, type, flags, ...(data !== '' && { data }) }
     try {
@@ -60,7 +60,7 @@ export async function mountVolume(wanted: VolumeMount, folder: string, system: M
 }
 
 /** Replaces names with addresses in the device and options. */
-async function resolved(
+async function resolveAddress(
   { type, device, data }: VolumeMount,
   system: MountSystem,
 ): Promise<{ device: string; data: string }> {

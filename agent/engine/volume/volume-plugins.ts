@@ -102,14 +102,14 @@ export class VolumePlugin {
     if (typeof Name !== 'string' || Name === '') return undefined
     return {
       name: Name,
-      mountpoint: this.shownPath(typeof Mountpoint === 'string' ? Mountpoint : ''),
+      mountpoint: this.toHostPath(typeof Mountpoint === 'string' ? Mountpoint : ''),
       createdAt: typeof CreatedAt === 'string' ? CreatedAt : '',
       status: typeof Status === 'object' && Status !== null ? (Status as Record<string, unknown>) : {},
     }
   }
 
   /** Our own drivers have separate file systems. */
-  private shownPath(path: string): string {
+  private toHostPath(path: string): string {
     if (path === '' || !this.managed) return path
     const place = this.managed.onHost(path)
     return join(place.root, place.path)
@@ -154,7 +154,7 @@ export class VolumePlugins {
   }
 
   /** Like `all`, but leaves out a plugin whose activation takes long: see `Plugins.listed`. */
-  async listed(): Promise<VolumePlugin[]> {
+  async listResponding(): Promise<VolumePlugin[]> {
     return (await this.plugins.listed(interfaceName)).map((found) => this.driverOf(found))
   }
 

@@ -87,7 +87,7 @@ export class VolumeStore {
   }
 
   /** Reports that unused volumes of this size were removed. */
-  pruned(bytes: number): void {
+  reportPrune(bytes: number): void {
     this.listener({ action: 'prune', name: '', attributes: { reclaimed: String(bytes) } })
   }
 
@@ -148,12 +148,12 @@ export class VolumeStore {
       ...(options.Labels && { labels: options.Labels }),
     })
     const record = this.record(name)
-    return (await this.described(name, record)) ?? this.shown(name, record)
+    return (await this.describeVolume(name, record)) ?? this.toApiVolume(name, record)
   }
 
   /** Throws `notFound`, also if the plugin does not have the volume any more. */
   async inspect(name: string): Promise<Volume> {
-    const volume = await this.described(name, await this.lookUp(name))
+    const volume = await this.describeVolume(name, await this.lookUp(name))
     if (!volume) throw noVolume(name)
     return volume
   }
@@ -166,7 +166,7 @@ export class VolumeStore {
     for (const name of names) {
       const record = this.records.get(name)
       if (!record) continue
-      const shown = this.shown(name, record)
+      const shown = this.toApiVolume(name, record)
       if (options.usage && record.driver !== localDriver)
         shown.UsageData = { Size: -1, RefCount: users.get(name)?.length ?? 0 }
       else if (options.usage)
@@ -222,7 +222,7 @@ export class VolumeStore {
 
   /** Available drivers, including those of plugins that answer. `own` adds the plugins that this daemon runs. */
   async driverNames({ own }: { own: boolean }): Promise<string[]> {
-    const plugins = await this.plugins.listed()
+    const plugins = await this.plugins.listResponding()
     return [localDriver, ...plugins.filter((plugin) => own || !plugin.isOwn).map(({ name }) => name)]
   }
 
@@ -325,7 +325,7 @@ export class VolumeStore {
       // Save the user before the mount, so that a crash leaves no forgotten mount.
       if (isNew && needsMount(record)) await this.saveHolders(name)
       try {
-        return { folder: await this.mounted(name, record, containerId), isNew, driver: record.driver }
+        return { folder: await this.ensureMounted(name, record, containerId), isNew, driver: record.driver }
       } catch (thrown) {
         if (isNew) {
           holders.delete(containerId)
@@ -346,7 +346,7 @@ export class VolumeStore {
       if (record && record.driver !== localDriver) {
         // A volume that was removed by force is already unmounted.
         await (
-          await this.pluginOf(record.driver, `unmount ${name}`).catch((thrown: unknown) => ifGone(thrown, true))
+          await this.pluginOf(record.driver, `unmount ${name}`).catch((thrown: unknown) => ignoreIfGone(thrown, true))
         )?.unmount(name, containerId)
       } else if (record && holders.size === 1 && needsMount(record)) await this.unmount(name)
       holders.delete(containerId)
@@ -368,7 +368,7 @@ export class VolumeStore {
     // Remove the record last, because no one would find a folder without one.
     if (record.driver !== localDriver)
       await (
-        await this.pluginOf(record.driver, `remove ${name}`).catch((thrown: unknown) => ifGone(thrown, force))
+        await this.pluginOf(record.driver, `remove ${name}`).catch((thrown: unknown) => ignoreIfGone(thrown, force))
       )?.remove(name)
     else {
       await this.unmount(name)
@@ -390,7 +390,7 @@ export class VolumeStore {
     return record
   }
 
-  private shown(name: string, record: VolumeRecord): Volume {
+  private toApiVolume(name: string, record: VolumeRecord): Volume {
     return {
       Name: name,
       Driver: record.driver,
@@ -402,7 +402,7 @@ export class VolumeStore {
     }
   }
 
-  private async mounted(name: string, record: VolumeRecord, containerId: string): Promise<VolumeFolder> {
+  private async ensureMounted(name: string, record: VolumeRecord, containerId: string): Promise<VolumeFolder> {
     if (record.driver !== localDriver)
       return (await this.pluginOf(record.driver, `mount ${name}`)).mount(name, containerId)
     const folder = this.folder(name)
@@ -506,8 +506,8 @@ export class VolumeStore {
   }
 
   /** The volume with the plugin's data if it answers. Undefined if the plugin does not have the volume. */
-  private async described(name: string, record: VolumeRecord): Promise<Volume | undefined> {
-    const shown = this.shown(name, record)
+  private async describeVolume(name: string, record: VolumeRecord): Promise<Volume | undefined> {
+    const shown = this.toApiVolume(name, record)
     if (record.driver === localDriver) return shown
     const plugin = await this.plugins.find(record.driver).catch(() => undefined)
     if (!plugin) return shown
@@ -530,7 +530,7 @@ export class VolumeStore {
   private async addFromPlugins(volumes: Volume[]): Promise<void> {
     const byName = new Map(volumes.map((volume) => [volume.Name, volume]))
     const listed = await Promise.all(
-      (await this.plugins.listed()).map(async (plugin) => {
+      (await this.plugins.listResponding()).map(async (plugin) => {
         // A missing plugin must not prevent the list of the others.
         const [scope, list] = await Promise.all([plugin.scopeOf(), plugin.list()]).catch(() => ['local', []] as const)
         return list.map((one) => ({ ...one, scope, driver: plugin.name }))
@@ -556,7 +556,7 @@ export class VolumeStore {
 const noVolume = (name: string): StatusError => notFound(`get ${name}: no such volume`)
 
 /** Ignores the error of a missing or disabled driver if `force` allows it, else throws it again. */
-function ifGone(thrown: unknown, borne: boolean): undefined {
+function ignoreIfGone(thrown: unknown, borne: boolean): undefined {
   if (!borne || !['notFound', 'conflict'].includes(kindOf(thrown))) throw thrown
   return undefined
 }

@@ -91,14 +91,14 @@ async function fixManifest(
   const isAnnotated = Object.keys(annotations).length > 0
   const { type, level, force = false } = compression
   const { compress, mediaTypes } = compressions[type]
-  const stays = (layer: ImageLayer): boolean =>
+  const keepsCompression = (layer: ImageLayer): boolean =>
     !isPlain(layer) && (!force || (mediaTypes as readonly string[]).includes(layer.mediaType))
-  if (!isAnnotated && record.layers.every(stays)) return record
+  if (!isAnnotated && record.layers.every(keepsCompression)) return record
   const layers: ImageLayer[] = []
   const pins: Disposable[] = []
   try {
     for (const layer of record.layers) {
-      if (stays(layer)) {
+      if (keepsCompression(layer)) {
         layers.push(layer)
         continue
       }

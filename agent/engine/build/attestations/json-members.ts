@@ -16,7 +16,7 @@ const depthMax = 10_000
  * damaged JSON. `what` names the document.
  */
 export async function membersOf(data: Buffer, what: string): Promise<Map<string, Buffer>> {
-  const damaged = (at: number): Error => invalid(`${what} is damaged: it is not a JSON object (at byte ${at})`)
+  const damagedError = (at: number): Error => invalid(`${what} is damaged: it is not a JSON object (at byte ${at})`)
   const slice = new TimeSlice()
   const members = new Map<string, Buffer>()
   const around: (number | undefined)[] = []
@@ -24,7 +24,7 @@ export async function membersOf(data: Buffer, what: string): Promise<Map<string,
   let name = ''
   let start = 0
   let at = skipSpace(data, 0)
-  if (data[at] !== open) throw damaged(at)
+  if (data[at] !== open) throw damagedError(at)
   for (; at < data.length; at = skipSpace(data, at)) {
     const pause = slice.pause()
     if (pause) await pause
@@ -35,30 +35,30 @@ export async function membersOf(data: Buffer, what: string): Promise<Map<string,
       at++
       if (around.length === 0) {
         at = skipSpace(data, at)
-        if (at < data.length) throw damaged(at)
+        if (at < data.length) throw damagedError(at)
         return members
       }
       state = State.next
     } else if (state === State.next) {
-      if (byte !== comma) throw damaged(at)
+      if (byte !== comma) throw damagedError(at)
       at++
       state = around.at(-1) === open ? State.key : State.value
       continue
     } else if (state === State.colon) {
-      if (byte !== colon) throw damaged(at)
+      if (byte !== colon) throw damagedError(at)
       at = skipSpace(data, at + 1)
       if (around.length === 1) start = at
       state = State.value
       continue
     } else if (state === State.key || state === State.firstKey) {
       const end = byte === quote ? endOfString(data, at) : -1
-      if (end < 0) throw damaged(at)
+      if (end < 0) throw damagedError(at)
       if (around.length === 1) name = JSON.parse(data.toString('utf8', at, end)) as string
       at = end
       state = State.colon
       continue
     } else if (byte === open || byte === openList) {
-      if (around.push(byte) > depthMax) throw damaged(at)
+      if (around.push(byte) > depthMax) throw damagedError(at)
       at++
       state = byte === open ? State.firstKey : State.firstItem
       continue
@@ -66,14 +66,14 @@ export async function membersOf(data: Buffer, what: string): Promise<Map<string,
       const length =
         scalar.exec(data.toString('latin1', at, Math.min(at + scalarLengthMax, data.length)))?.[0].length ?? 0
       const end = byte === quote ? endOfString(data, at) : length > 0 ? at + length : -1
-      if (end < 0) throw damaged(at)
+      if (end < 0) throw damagedError(at)
       at = end
       state = State.next
     }
     // A value has ended.
     if (around.length === 1) members.set(name, data.subarray(start, at))
   }
-  throw damaged(at)
+  throw damagedError(at)
 }
 
 function skipSpace(data: Buffer, from: number): number {

@@ -59,9 +59,9 @@ export function provenance(
   { mode, version, builder }: { mode: 'min' | 'max'; version: 'v0.2' | 'v1'; builder: string },
 ): Predicate {
   const isMax = mode === 'max'
-  const prefixed = (prefix: string, values: Readonly<Record<string, string | null>>): [string, string][] =>
+  const prefixKeys = (prefix: string, values: Readonly<Record<string, string | null>>): [string, string][] =>
     Object.entries(values).map(([name, value]) => [`${prefix}:${name}`, value ?? ''])
-  const hidden = [...prefixed('build-arg', origin.args), ...prefixed('label', origin.labels)]
+  const hidden = [...prefixKeys('build-arg', origin.args), ...prefixKeys('label', origin.labels)]
   const args = Object.fromEntries([
     ...(origin.target === undefined ? [] : [['target', origin.target]]),
     ...(isMax ? hidden : []),

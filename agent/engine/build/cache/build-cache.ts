@@ -188,7 +188,7 @@ export class BuildCache {
   private async remove(id: string): Promise<boolean> {
     if (!this.records.has(id) || this.users.has(id)) return false
     // Remove the record before any await, so that later steps create a new folder.
-    const leaving = this.temporary()
+    const leaving = this.newTemporaryPath()
     if (existsSync(join(this.folder, id))) renameSync(join(this.folder, id), leaving)
     await this.forget(id)
     await removeTree(leaving)
@@ -251,7 +251,7 @@ export class BuildCache {
   }
 
   /** A temporary name beside the cached files. The next start removes what remains. */
-  temporary(): string {
+  newTemporaryPath(): string {
     return join(this.folder, `moving-${this.ids.hexId().slice(0, 16)}`)
   }
 }

@@ -61,7 +61,7 @@ export function composeCache(
       path += `${diffId} `
       const known = places.get(path)
       if (known === undefined) {
-        layers.push({ blob: sentAs(sent, diffId).digest, parent })
+        layers.push({ blob: findSentLayer(sent, diffId).digest, parent })
         places.set(path, layers.length - 1)
       }
       parent = known ?? layers.length - 1
@@ -76,8 +76,8 @@ export function composeCache(
   const config = documentOf(cacheConfigType, { layers, records })
   const blobs = [...new Map(steps.flatMap((step) => step.layers.map(({ diffId }) => [diffId, diffId])))].map(
     ([diffId]) => ({
-      ...sentAs(sent, diffId),
-      mediaType: layerType(sentAs(sent, diffId).mediaType, ociMediaTypes),
+      ...findSentLayer(sent, diffId),
+      mediaType: layerType(findSentLayer(sent, diffId).mediaType, ociMediaTypes),
       annotations: { [uncompressedMark]: diffId },
     }),
   )
@@ -173,7 +173,7 @@ function documentOf(mediaType: string, content: object): CacheDocument {
   return { data, descriptor: { mediaType, digest: digestOf(data), size: data.length } }
 }
 
-function sentAs(sent: ReadonlyMap<Digest, Descriptor>, diffId: Digest): Descriptor {
+function findSentLayer(sent: ReadonlyMap<Digest, Descriptor>, diffId: Digest): Descriptor {
   const found = sent.get(diffId)
   if (!found) throw invalid(`the layer ${diffId} was not written`)
   const { mediaType, digest, size } = found

@@ -68,7 +68,7 @@ export function writeCache(
   steps: readonly CachedStep[],
   options: CacheOptions,
 ): Promise<Descriptor> {
-  const document = ({ data }: CacheDocument): Promise<unknown> => write(single(data))
+  const document = ({ data }: CacheDocument): Promise<unknown> => write(streamOf(data))
   return writeTo(
     {
       layer: async (layer) => {
@@ -102,6 +102,6 @@ async function writeTo(
   return manifest.descriptor
 }
 
-async function* single(data: Uint8Array): AsyncGenerator<Uint8Array, void, undefined> {
+async function* streamOf(data: Uint8Array): AsyncGenerator<Uint8Array, void, undefined> {
   yield await Promise.resolve(data)
 }

@@ -61,12 +61,12 @@ export async function openBlobCache(
   digest: Digest,
   read: ReadBlob,
 ): Promise<RemoteCache> {
-  const document = parseObject(await whole(read, digest), `the manifest ${digest}`)
+  const document = parseObject(await readWholeBlob(read, digest), `the manifest ${digest}`)
   const manifest = parseCacheManifest(document)
   if (!manifest) throw invalid(`${digest} is the manifest of an image, not of a cache`)
   return {
     name,
-    find: parseCacheConfig(await whole(read, manifest.config.digest), manifest.layers),
+    find: parseCacheConfig(await readWholeBlob(read, manifest.config.digest), manifest.layers),
     downloadLayer: async (layer: Descriptor) => {
       if (store.content.has(layer.digest)) return
       const ingested = await store.content.ingest(read(layer.digest), { digest: layer.digest, size: layer.size })
@@ -76,7 +76,7 @@ export async function openBlobCache(
 }
 
 /** The content of a small blob, verified. */
-async function whole(read: ReadBlob, digest: Digest): Promise<Buffer> {
+async function readWholeBlob(read: ReadBlob, digest: Digest): Promise<Buffer> {
   const pieces: Uint8Array[] = []
   let bytes = 0
   for await (const piece of read(digest)) {

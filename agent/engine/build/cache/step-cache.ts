@@ -33,13 +33,13 @@ export class StepCache {
 
   /** The result of the step. Undefined if it is not cached. */
   async find(step: Step, signal: AbortSignal): Promise<ImageRecord | undefined> {
-    if (this.sources) return this.restored(step, this.sources, signal)
-    const present = this.local(step)
+    if (this.sources) return this.restoreStep(step, this.sources, signal)
+    const present = this.findLocalMatches(step)
     const [newest] = present
     if (!newest)
       return (
-        (await this.restored(step, [...this.besides, ...this.inOtherWords(step)], signal)) ??
-        this.downloaded(step, signal)
+        (await this.restoreStep(step, [...this.besides, ...this.findMatchesByKey(step)], signal)) ??
+        this.downloadStep(step, signal)
       )
     const empty = newest.config.history?.at(-1)?.empty_layer
     return present.find((one) => this.hasTime(one)) ?? this.make(step, empty ? undefined : newest.layers.at(-1), signal)
@@ -55,14 +55,14 @@ export class StepCache {
   }
 
   /** Newest first. */
-  private local(step: Step): ImageRecord[] {
+  private findLocalMatches(step: Step): ImageRecord[] {
     const { parent, config, author } = step
     const { store } = this
     const depth = (parent?.config.history?.length ?? 0) + 1
     const candidates = parent
       ? store.childrenOf(parent.id)
       : store.list().filter((record) => record.parent === undefined)
-    const wanted = plain(config)
+    const wanted = toPlainJson(config)
     const { created_by: words, comment, 'skep.step': key } = historyEntry(step)
     return candidates
       .filter((one) => {
@@ -77,7 +77,7 @@ export class StepCache {
         )
       })
       .filter(({ packedFrom }) => packedFrom === undefined || !this.isContinued(packedFrom, parent))
-      .filter((one) => isDeepStrictEqual(plain(one.config.config ?? {}), wanted))
+      .filter((one) => isDeepStrictEqual(toPlainJson(one.config.config ?? {}), wanted))
       .filter((one) => one.layers.length === 0 || store.snapshots.has(topChain(one) ?? ''))
       .sort((a, b) => b.addedAtMs - a.addedAtMs)
   }
@@ -89,7 +89,7 @@ export class StepCache {
   }
 
   /** Images of the same step whose history has the words of the other builder. */
-  private inOtherWords(step: Step): ImageRecord[] {
+  private findMatchesByKey(step: Step): ImageRecord[] {
     const { parent, buildKit } = step
     const key = stepKey(step)
     const depth = (parent?.config.history?.length ?? 0) + 1
@@ -101,7 +101,7 @@ export class StepCache {
   }
 
   /** Uses the layer that a given image has at the same position of its history. */
-  private async restored(
+  private async restoreStep(
     step: Step,
     sources: readonly ImageRecord[],
     signal: AbortSignal,
@@ -121,7 +121,7 @@ export class StepCache {
       if (below.length + layersFromHere !== source.layers.length) continue
       const layer = line.empty_layer ? undefined : source.layers[below.length]
       const layers = below.length + (layer ? 1 : 0)
-      const present = this.local(step).find(
+      const present = this.findLocalMatches(step).find(
         (one) =>
           this.hasTime(one) &&
           one.layers.length === layers &&
@@ -133,7 +133,7 @@ export class StepCache {
     return undefined
   }
 
-  private async downloaded(step: Step, signal: AbortSignal): Promise<ImageRecord | undefined> {
+  private async downloadStep(step: Step, signal: AbortSignal): Promise<ImageRecord | undefined> {
     const { parent } = step
     using found = await this.remote?.restore(parent, () => recordKey(parent, stepKey(step)), signal)
     return found && this.make(step, found.layer, signal)
@@ -163,6 +163,6 @@ function sameStep(a: HistoryEntry, b: HistoryEntry | undefined): boolean {
 }
 
 /** As it is after storing it. */
-function plain(config: ImageConfig): unknown {
+function toPlainJson(config: ImageConfig): unknown {
   return JSON.parse(JSON.stringify(config))
 }

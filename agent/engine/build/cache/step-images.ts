@@ -34,7 +34,7 @@ export class StepImages {
    * Records that a build used these steps. `result` is the image that the build resulted in. The records are durable after
    * `ImageStore.save`.
    */
-  used(ids: Iterable<string>, result?: string): void {
+  markUsed(ids: Iterable<string>, result?: string): void {
     const nowMs = this.store.clock.nowMs()
     for (const id of new Set([...ids, ...(result === undefined ? [] : [result])])) {
       const known = this.records.get(id)

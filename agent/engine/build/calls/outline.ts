@@ -1,7 +1,7 @@
 import type { DockerfileSource } from '#model/dockerfile-error.js'
 import type { Dockerfile, Stage } from '../dockerfile/dockerfile.js'
 import type { CheckedStage } from '../dockerfile/lint/check-dockerfile.js'
-import { described } from '../dockerfile/lint/instruction-rules.js'
+import { findDescription } from '../dockerfile/lint/instruction-rules.js'
 import type { StageNeed } from '../dockerfile/lint/stage-scope.js'
 import { rangeOf } from '../dockerfile/lint/text-rules.js'
 import { argWords, type BuildArgs } from '../dockerfile/build-args.js'
@@ -41,14 +41,14 @@ export function outline(
     for (const kind of ['secrets', 'agents'] as const)
       for (const [name, need] of scope?.[kind] ?? []) if (!found[kind].has(name)) found[kind].set(name, need)
   }
-  const [ownArgs, secrets, agents] = [found.args, found.secrets, found.agents].map(sorted) as [Needs, Needs, Needs]
+  const [ownArgs, secrets, agents] = [found.args, found.secrets, found.agents].map(sortByLine) as [Needs, Needs, Needs]
   const { name = '', from } = last?.stage ?? {}
-  const { description } = described(from?.comments ?? [], name)
+  const { description } = findDescription(from?.comments ?? [], name)
   const head = [
     ['TARGET:', name === '' ? '(default)' : name],
     ...(description === undefined ? [] : [['DESCRIPTION:', description]]),
   ]
-  const required = ([id, need]: Needs[number]): string[] => [id, need.required ? 'true' : '']
+  const toRequiredRow = ([id, need]: Needs[number]): string[] => [id, need.required ? 'true' : '']
   const tables = [
     name === '' ? '' : alignedRows(head, 1),
     table(['BUILD ARG', 'VALUE', 'DESCRIPTION'], ownArgs, ([id, need]) => [
@@ -56,8 +56,8 @@ export function outline(
       need.value ?? '',
       need.description ?? '',
     ]),
-    table(['SECRET', 'REQUIRED'], secrets, required),
-    table(['SSH', 'REQUIRED'], agents, required),
+    table(['SECRET', 'REQUIRED'], secrets, toRequiredRow),
+    table(['SSH', 'REQUIRED'], agents, toRequiredRow),
   ]
   return {
     version: '1.0.0',
@@ -82,7 +82,7 @@ function globalArgs({ globals, escape }: Dockerfile, args: BuildArgs): Map<strin
       found.set(name, {
         lines: rangeOf(instruction),
         ...(given !== undefined && { value: given }),
-        ...described(instruction.comments, name),
+        ...findDescription(instruction.comments, name),
         uses,
       })
     }
@@ -102,7 +102,7 @@ function belowFirst(first: CheckedStage, all: readonly CheckedStage[], { stages 
   return found
 }
 
-function sorted(needs: ReadonlyMap<string, StageNeed>): Needs {
+function sortByLine(needs: ReadonlyMap<string, StageNeed>): Needs {
   return [...needs].sort(([, a], [, b]) => a.lines.first - b.lines.first)
 }
 
@@ -110,12 +110,12 @@ function table(head: string[], needs: Needs, row: (need: Needs[number]) => strin
   return needs.length === 0 ? '' : alignedRows([head, ...needs.map(row)], 3)
 }
 
-function jsonOf([name, { lines, value, description, required }]: Needs[number]): unknown {
+function jsonOf([name, { lines, value, description, required: toRequiredRow }]: Needs[number]): unknown {
   return {
     name,
     ...(description !== undefined && { description }),
     ...(value !== undefined && value !== '' && { value }),
-    ...(required === true && { required }),
+    ...(toRequiredRow === true && { required: toRequiredRow }),
     location: locationOf(lines),
   }
 }

@@ -1,6 +1,6 @@
 import type { DockerfileSource } from '#model/dockerfile-error.js'
 import type { Dockerfile } from '../dockerfile/dockerfile.js'
-import { described } from '../dockerfile/lint/instruction-rules.js'
+import { findDescription } from '../dockerfile/lint/instruction-rules.js'
 import { rangeOf } from '../dockerfile/lint/text-rules.js'
 import { alignedRows, locationOf, type CallAnswer } from './answer.js'
 
@@ -9,7 +9,7 @@ export function targets({ stages }: Dockerfile, { text }: DockerfileSource): Cal
   const found = stages.map(({ name = '', base, platform, from }, n) => ({
     ...(name !== '' && { name }),
     ...(n === stages.length - 1 && { default: true }),
-    ...described(from.comments, name),
+    ...findDescription(from.comments, name),
     base,
     ...(platform !== undefined && { platform }),
     location: locationOf(rangeOf(from)),

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { invalid, notFound } from '#base/errors.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { readInRoot } from '../../containers/files/rootfs-path.js'
-import { decompressedArchive } from '../../image/compression.js'
+import { decompressArchive } from '../../image/compression.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { HeldFolder, type Tree } from '../../snapshot/held-folder.js'
 import { byteString, type ByteString } from '../../snapshot/paths.js'
@@ -72,8 +72,8 @@ export class BuildContext implements AsyncDisposable {
     for (const path of base?.archives ?? []) earlierBytes += (await stat(path)).size
     const spool = await open(join(folder, archiveName), 'wx', 0o600)
     try {
-      const data = withinReserve(await decompressedArchive(archive), new DiskReserve(folder), 'build context')
-      const reader = new TarReader(spooled(data, spool), contextLimits)
+      const data = withinReserve(await decompressArchive(archive), new DiskReserve(folder), 'build context')
+      const reader = new TarReader(spoolToFile(data, spool), contextLimits)
       let keptBytes = 0
       for (let entry = await reader.next(); entry; entry = await reader.next()) {
         signal.throwIfAborted()
@@ -125,7 +125,7 @@ export class BuildContext implements AsyncDisposable {
   }
 
   /** A known context, whose archives are in `folder` already. */
-  static known(
+  static fromKnown(
     { index, named, removed }: ContextContents,
     archives: readonly string[],
     folder: string,
@@ -233,7 +233,7 @@ function isFile(index: ContextIndex, name: string): boolean {
 }
 
 /** Writes passing data to a file, in large chunks. */
-async function* spooled(
+async function* spoolToFile(
   data: AsyncIterable<Uint8Array>,
   file: FileHandle,
 ): AsyncGenerator<Uint8Array, void, undefined> {

@@ -36,7 +36,7 @@ export async function remoteContext(
   const git = gitAddress(remote)
   if (git) {
     const { place } = await fetchGit(git, options.keepGitDir, folder, options, signal)
-    return { archive: packed(place), dockerfile }
+    return { archive: packFolder(place), dockerfile }
   }
   if (!/^https?:\/\//.test(remote))
     throw invalid(
@@ -45,21 +45,27 @@ export async function remoteContext(
   await mkdir(folder, { recursive: true, mode: 0o700 })
   const path = join(folder, 'download')
   // Only now, so that a refusal of the server is an answer with a status, not the last line of a build.
-  const begun = (): Promise<void> => emit({ stream: `Downloading build context from remote url: ${remote}\n` })
-  await fetchToFile(remote, path, { bytesMax: downloadBytesMax, proxies: options.proxies, begun, signal })
+  const announceDownload = (): Promise<void> =>
+    emit({ stream: `Downloading build context from remote url: ${remote}\n` })
+  await fetchToFile(remote, path, {
+    bytesMax: downloadBytesMax,
+    proxies: options.proxies,
+    begun: announceDownload,
+    signal,
+  })
   if (await isArchive(path)) return { archive: createReadStream(path, { highWaterMark: 1024 * 1024 }), dockerfile }
   const { size } = await stat(path)
   if (size > dockerfileBytesMax) throw invalid(`${remote} is neither an archive nor a Dockerfile: it has ${size} bytes`)
-  return { archive: single('Dockerfile', await readFile(path)), dockerfile: 'Dockerfile' }
+  return { archive: packSingleFile('Dockerfile', await readFile(path)), dockerfile: 'Dockerfile' }
 }
 
-async function* packed(folder: string): AsyncGenerator<Uint8Array, void, undefined> {
+async function* packFolder(folder: string): AsyncGenerator<Uint8Array, void, undefined> {
   using root = HeldFolder.open(folder)
   using place = findPlace({ root, covers: new Map() }, byteString('/'), true)
   yield* packPlace({ root, covers: new Map() }, place, '')
 }
 
-async function* single(name: string, content: Buffer): AsyncGenerator<Uint8Array, void, undefined> {
+async function* packSingleFile(name: string, content: Buffer): AsyncGenerator<Uint8Array, void, undefined> {
   yield await Promise.resolve(encodeHeader(tarEntry({ name, size: content.length, mode: 0o644 })))
   yield content
   yield paddingFor(content.length)

@@ -34,7 +34,7 @@ export async function fetchUrl(
     throw invalid(`invalid checksum ${JSON.stringify(checksum)}: sha256: and 64 hexadecimal digits are expected`)
   using _held = cache.hold(url)
   const known = cache.download(url)
-  const incoming = cache.temporary()
+  const incoming = cache.newTemporaryPath()
   const validators = known && (known.etag !== undefined || known.lastModified !== undefined) ? known : undefined
   try {
     const same = known !== undefined && wanted !== undefined && known.digest === wanted

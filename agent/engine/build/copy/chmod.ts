@@ -19,7 +19,7 @@ export function parseChmod(text: string): ModeChange {
   if (octal !== undefined) return () => octal
   const changes = text.split(',').flatMap((part) => {
     const [, who = '', actions = ''] = clause.exec(part) ?? []
-    if (actions === '') throw wrong(text)
+    if (actions === '') throw invalidModeError(text)
     const bits = [...who].reduce((all, one) => all | (classBits[one] ?? 0), 0)
     return [...actions.matchAll(/([-+=])([^-+=]*)/g)].map(([, operator = '', permissions = '']) =>
       change(bits, operator, permissions),
@@ -32,7 +32,7 @@ export function parseChmod(text: string): ModeChange {
 export function octalMode(text: string): number | undefined {
   if (!/^\d/.test(text)) return undefined
   const mode = /^[0-7]{1,16}$/.test(text) ? parseInt(text, 8) : Infinity
-  if (mode > modeMax) throw wrong(text)
+  if (mode > modeMax) throw invalidModeError(text)
   return mode
 }
 
@@ -57,7 +57,7 @@ function change(who: number, operator: string, permissions: string): (mode: numb
   }
 }
 
-function wrong(text: string): Error {
+function invalidModeError(text: string): Error {
   return invalid(
     `invalid chmod parameter: '${text}'. it should be octal string and between 0 and 07777, or a change such as u=rwX,go=rX`,
   )

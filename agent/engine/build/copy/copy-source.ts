@@ -8,7 +8,7 @@ import type { BuildContext } from '../context/build-context.js'
 import type { ContextIndex } from '../context/context-index.js'
 import type { LayerSources, ListedSource } from './layer-copy.js'
 import { parentsOf } from './sources.js'
-import { keyed, skipOf, wordsOf, type BuildFiles, type Described } from './file-work.js'
+import { digestWithWords, skipOf, wordsOf, type BuildFiles, type Described } from './file-work.js'
 
 export interface DescribeOptions {
   /** Patterns of `--exclude`. */
@@ -75,7 +75,10 @@ export class ContextSource implements CopySource {
     return {
       kind,
       matches: paths.length,
-      digest: keyed(digest, [...wordsOf(excludes), ...(keepParents ? [...patterns, ...paths.map(textOf), above] : [])]),
+      digest: digestWithWords(digest, [
+        ...wordsOf(excludes),
+        ...(keepParents ? [...patterns, ...paths.map(textOf), above] : []),
+      ]),
     }
   }
 
@@ -197,7 +200,7 @@ export class FolderSource implements CopySource {
     return {
       matches: 1,
       kind: 'dir',
-      digest: keyed(this.digest, [JSON.stringify({ patterns, excludes, keepParents })]),
+      digest: digestWithWords(this.digest, [JSON.stringify({ patterns, excludes, keepParents })]),
     }
   }
 

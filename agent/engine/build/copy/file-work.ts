@@ -123,7 +123,7 @@ export const filesHere: BuildFiles = {
       return {
         kind,
         matches: sources.length,
-        digest: keyed(
+        digest: digestWithWords(
           await hashSources(sources, { skip: skipOf(excludes), owners: keepOwners }, signal),
           wordsOf(excludes),
         ),
@@ -139,7 +139,7 @@ export const filesHere: BuildFiles = {
 }
 
 /** Combines a digest with words that affect the result. Without words, it stays unchanged. */
-export function keyed(digest: string, words: readonly string[]): string {
+export function digestWithWords(digest: string, words: readonly string[]): string {
   if (words.length === 0) return digest
   return createHash('sha256')
     .update(JSON.stringify([digest, words]))

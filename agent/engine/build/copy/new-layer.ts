@@ -51,7 +51,7 @@ export class NewLayer {
     let at = ''
     for (const part of partsOf(path)) {
       at = `${at}/${part}`
-      const next = node.children?.get(part) ?? this.folderBelow(node, part, at) ?? this.created()
+      const next = node.children?.get(part) ?? this.folderBelow(node, part, at) ?? this.newFolderNode()
       if (!next.children) throw noFolder(at)
       node.children?.set(part, next)
       node = next
@@ -80,7 +80,7 @@ export class NewLayer {
     }
   }
 
-  private created(): LayerNode {
+  private newFolderNode(): LayerNode {
     return { entry: tarEntry({ name: '', type: TarType.directory, ...this.newFolder }), children: new Map() }
   }
 

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { invalid } from '#base/errors.js'
-import { decompressedArchive } from '../../image/compression.js'
+import { decompressArchive } from '../../image/compression.js'
 import { HeldFolder, type Place, type Tree } from '../../snapshot/held-folder.js'
 import { packPlace } from '../../snapshot/pack.js'
 import { byteString, osPath, textOf, type ByteString } from '../../snapshot/paths.js'
@@ -70,10 +70,10 @@ export function findSources(tree: Tree, patterns: readonly string[], keepParents
   const found: Source[] = []
   try {
     for (const pattern of patterns) {
-      const paths = isPattern(pattern) ? matching(tree, byteString(pattern)) : [byteString(pattern)]
+      const paths = isPattern(pattern) ? findMatches(tree, byteString(pattern)) : [byteString(pattern)]
       for (const path of paths) {
         const place = lookUp(tree, path)
-        if (!place) throw missing(textOf(path))
+        if (!place) throw notFoundError(textOf(path))
         const parts = path.split('/').filter((part) => part !== '' && part !== '.')
         found.push({
           tree,
@@ -88,7 +88,7 @@ export function findSources(tree: Tree, patterns: readonly string[], keepParents
           }),
         })
       }
-      if (paths.length === 0 && !mayMatchNothing(pattern)) throw missing(pattern)
+      if (paths.length === 0 && !mayMatchNothing(pattern)) throw notFoundError(pattern)
     }
     return found
   } catch (thrown) {
@@ -97,7 +97,7 @@ export function findSources(tree: Tree, patterns: readonly string[], keepParents
   }
 }
 
-function missing(path: string): Error {
+function notFoundError(path: string): Error {
   const shown = path.replace(/^(\.?\/)+/, '')
   return invalid(`file not found in build context or excluded by .dockerignore: stat ${shown}: file does not exist`)
 }
@@ -167,7 +167,7 @@ export async function copySources(
     options,
   )
   using shared = options.shared && new SharedTree(root.child('.'))
-  const writer = new TreeWriter(shared ?? root.child('.'), WhiteoutMode.plain).keeping(new DiskReserve(rootFolder))
+  const writer = new TreeWriter(shared ?? root.child('.'), WhiteoutMode.plain).withReserve(new DiskReserve(rootFolder))
   const slice = new TimeSlice()
   const { owner, skip } = options
   const folderMode = parentMode(options.chmod)
@@ -217,11 +217,11 @@ export async function copySources(
       }
       await makeFolder(into, parents && name !== '' ? keptFolder(into, own) : undefined)
       const reader = new TarReader(packPlace(source.tree, place, '', skip))
-      const merged = (entry: TarEntry): TarEntry => {
+      const mergeEntry = (entry: TarEntry): TarEntry => {
         if (!isNew) requireSameKind(writer, entry)
         return copied(entry)
       }
-      await addAll(writer, reader, into, await reader.next(), merged, slice, signal)
+      await addAll(writer, reader, into, await reader.next(), mergeEntry, slice, signal)
     } else {
       if (skip?.(name)) continue
       const into = wantsFolder ? folder : parentOf(target)
@@ -240,7 +240,7 @@ export async function copySources(
  * image has there: a `bin/` over the link `/bin` would take the shell away.
  */
 function requireSameKind(writer: TreeWriter, { name, type }: TarEntry): void {
-  const present = writer.present(name)
+  const present = writer.statIfPresent(name)
   if (!present) return
   if (type === TarType.directory && !present.isDirectory())
     throw invalid(`cannot copy to non-directory: /${textOf(name)}`)
@@ -295,7 +295,7 @@ async function openArchive(path: ByteString): Promise<{ reader: TarReader; first
   const file = createReadStream(osPath(path), { highWaterMark: 256 * 1024 })
   let reader: TarReader | undefined
   try {
-    reader = new TarReader(await decompressedArchive(file))
+    reader = new TarReader(await decompressArchive(file))
     const first = await reader.next()
     if (first) return { reader, first }
   } catch (thrown) {
@@ -307,7 +307,7 @@ async function openArchive(path: ByteString): Promise<{ reader: TarReader; first
   return undefined
 }
 
-function matching(tree: Tree, pattern: ByteString): ByteString[] {
+function findMatches(tree: Tree, pattern: ByteString): ByteString[] {
   const names = (folder: ByteString): ByteString[] | undefined => {
     using place = lookUp(tree, folder)
     return place?.folder?.names()

@@ -87,7 +87,7 @@ export class BuildArgs {
   }
 
   /** Given ARGs that nothing uses. */
-  unused(): string[] {
+  listUnused(): string[] {
     return Object.keys(this.given)
       .filter((name) => !this.used.has(name) && !proxies.has(name) && !name.startsWith('BUILDKIT_'))
       .sort()

@@ -81,8 +81,9 @@ export function logicalLines(text: string, escape: string, directives = 0): Logi
     const heredocs: Heredoc[] = []
     for (const { name, tabs, expand } of marksOf(whole, escape)) {
       const content: string[] = []
-      const plain = (one: string): string => (tabs ? one.replace(/^\t+/, '') : one)
-      while (at < physical.length && plain(plainLine(at)) !== name) content.push(plain(physical[at++] as string))
+      const stripTabs = (one: string): string => (tabs ? one.replace(/^\t+/, '') : one)
+      while (at < physical.length && stripTabs(plainLine(at)) !== name)
+        content.push(stripTabs(physical[at++] as string))
       if (at >= physical.length) throw parseError(line, `unterminated heredoc: ${name}`)
       at++
       heredocs.push({ name, content: content.map((one) => `${one}\n`).join(''), expand })

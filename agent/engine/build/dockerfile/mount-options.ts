@@ -57,7 +57,7 @@ export function parseRunMount(text: string, expand: (value: string) => string, w
     return given === undefined ? undefined : expand(given)
   }
   // As in BuildKit, files are mounted in the working folder if no place is given.
-  const target = absolute(value('target') ?? (type === 'bind' ? '.' : ''), workingFolder)
+  const target = toAbsolutePath(value('target') ?? (type === 'bind' ? '.' : ''), workingFolder)
   const from = value('from')
   const size = value('size')
   const env = value('env')
@@ -83,8 +83,8 @@ export function parseRunMount(text: string, expand: (value: string) => string, w
     target: target === '' && type === 'secret' && env === undefined ? `${secretsFolder}/${id}` : target,
     readOnly:
       type === 'bind' ? readOnly : type === 'cache' ? fields.has('readonly') && flag(fields, 'readonly') : false,
-    uid: whole(value('uid'), 'uid'),
-    gid: whole(value('gid'), 'gid'),
+    uid: parseWholeNumber(value('uid'), 'uid'),
+    gid: parseWholeNumber(value('gid'), 'gid'),
     required: fields.has('required') && flag(fields, 'required'),
     ...(from !== undefined && { from }),
     ...(mode !== undefined && { mode: parseInt(mode, 8) }),
@@ -120,11 +120,11 @@ function flag(fields: ReadonlyMap<string, string>, key: string): boolean {
   return given
 }
 
-function absolute(path: string, workingFolder: string): string {
+function toAbsolutePath(path: string, workingFolder: string): string {
   return path === '' ? '' : posix.resolve('/', workingFolder, path)
 }
 
-function whole(text: string | undefined, key: string): number {
+function parseWholeNumber(text: string | undefined, key: string): number {
   if (text === undefined) return 0
   if (!/^\d{1,10}$/.test(text)) throw invalid(`invalid value '${text}' for ${key}: a number expected`)
   return Number(text)

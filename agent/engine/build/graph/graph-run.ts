@@ -81,7 +81,7 @@ export class GraphRun {
     const emit = laneOutput(this.emit, `${this.depth} ${index}`)
     await emit(stepEvent({ starts: step.name }))
     try {
-      const results = await this.carryOut(step, inputs, emit)
+      const results = await this.executeStep(step, inputs, emit)
       await emit(stepEvent({ ends: true }))
       return results
     } catch (thrown) {
@@ -91,7 +91,7 @@ export class GraphRun {
     }
   }
 
-  private async carryOut(step: GraphStep, inputs: readonly Files[], emit: Emit): Promise<Files[]> {
+  private async executeStep(step: GraphStep, inputs: readonly Files[], emit: Emit): Promise<Files[]> {
     const { operation } = step
     const { store } = this.deps
     const line = this.lineOf(step, inputs)
@@ -101,14 +101,14 @@ export class GraphRun {
         // An image that is given by its name has passed the gate in the FROM that fetched it.
         const isById = operation.identifier.endsWith(`@${image.id}`) || operation.identifier.startsWith('oci-layout:')
         if (isById) await this.deps.gate.admit({ ref: image.id, id: image.id }, this.signal)
-        return [await this.bare(image)]
+        return [await this.stripConfig(image)]
       }
       case 'passthrough':
         return operation.outputs.map((input) => inputs[input])
       case 'merge': {
         const [first, ...others] = operation.inputs.map((input) => inputs[input])
         let merged = first
-        for (const one of others) merged = await this.stacked(merged, one, 0, line)
+        for (const one of others) merged = await this.stackLayers(merged, one, 0, line)
         return [merged]
       }
       case 'diff': {
@@ -119,7 +119,7 @@ export class GraphRun {
             ErrorKind.unsupported,
             'a difference can only be made between a file system and another one that is based on it',
           )
-        return [await this.stacked(undefined, upper, below.length, line)]
+        return [await this.stackLayers(undefined, upper, below.length, line)]
       }
       case 'build': {
         if (this.depth >= nestingMax) throw invalid(`more than ${nestingMax} graphs lead from one to the next`)
@@ -233,7 +233,7 @@ export class GraphRun {
   }
 
   /** Puts the layers of an image, without the first ones, on top of others. */
-  private async stacked(below: Files, from: Files, first: number, line: StepLine): Promise<Files> {
+  private async stackLayers(below: Files, from: Files, first: number, line: StepLine): Promise<Files> {
     const { store } = this.deps
     let image = below
     for (const { digest } of from?.layers.slice(first) ?? []) {
@@ -258,7 +258,7 @@ export class GraphRun {
   }
 
   /** The same files without the configuration, which commands of a graph do not get. */
-  private async bare(image: ImageRecord): Promise<ImageRecord> {
+  private async stripConfig(image: ImageRecord): Promise<ImageRecord> {
     this.held.hold(image)
     const createdMs = Date.parse(image.config.created ?? '') || 0
     const config = { config: {}, platform: image.config, names: [], createdMs }

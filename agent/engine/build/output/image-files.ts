@@ -45,7 +45,7 @@ export class ImageFiles implements AsyncDisposable {
     const slice = new TimeSlice()
     const linked = new Map<string, ByteString>()
     const levels: { folder: HeldFolder; path: ByteString; names: ByteString[] }[] = [
-      { folder: this.tree.root, path: this.folder, names: sorted(this.tree.root) },
+      { folder: this.tree.root, path: this.folder, names: listNamesDescending(this.tree.root) },
     ]
     try {
       if (this.folder !== '') {
@@ -76,7 +76,7 @@ export class ImageFiles implements AsyncDisposable {
           if (levels.length >= foldersDeepMax)
             throw invalid(`${textOf(path)} is more than ${foldersDeepMax} folders deep`)
           const folder = at.folder.folder(next)
-          levels.push({ folder, path, names: sorted(folder) })
+          levels.push({ folder, path, names: listNamesDescending(folder) })
         } else if (stat.nlink > 1n) {
           const key = `${stat.dev}:${stat.ino}`
           const first = linked.get(key)
@@ -145,27 +145,27 @@ export class ImageFiles implements AsyncDisposable {
   }
 }
 
-function sorted(folder: HeldFolder): ByteString[] {
+function listNamesDescending(folder: HeldFolder): ByteString[] {
   return folder.names().sort().reverse()
 }
 
 function fileOf({ name, linkName, type, mode, uid, gid, size, mtimeSeconds, device, xattrs }: TarEntry): BuiltFile {
   return {
-    path: exact(name),
+    path: requireUtf8(name),
     kind: kinds[type],
     mode,
     uid,
     gid,
     size,
     modifiedMs: mtimeSeconds * 1000,
-    target: exact(linkName),
+    target: requireUtf8(linkName),
     device,
     xattrs,
   }
 }
 
 /** The protocol needs paths as text. */
-function exact(path: ByteString): string {
+function requireUtf8(path: ByteString): string {
   const text = textOf(path)
   if (Buffer.from(text).toString('latin1') !== path)
     throw invalid(`the name ${JSON.stringify(text)} is not UTF-8: take the files as an archive (type=tar)`)

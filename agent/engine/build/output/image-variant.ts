@@ -67,14 +67,14 @@ export async function clampTimes(
     }
   }
   const document = parseObject(await store.content.readAll(image.id, documentBytesMax), `the configuration ${image.id}`)
-  const clamped = (time: unknown): unknown =>
+  const clampTime = (time: unknown): unknown =>
     typeof time === 'string' && Date.parse(time) > newestMs ? new Date(newestMs).toISOString() : time
   const history = Array.isArray(document['history']) ? (document['history'] as unknown[]) : []
   const config = {
     ...document,
-    created: clamped(document['created']),
+    created: clampTime(document['created']),
     rootfs: { type: 'layers', diff_ids: layers.map(({ diffId }) => diffId) },
-    history: history.map((line) => (isObject(line) ? { ...line, created: clamped(line['created']) } : line)),
+    history: history.map((line) => (isObject(line) ? { ...line, created: clampTime(line['created']) } : line)),
   }
   return addVariant(store, image, Buffer.from(JSON.stringify(config)), layers)
 }

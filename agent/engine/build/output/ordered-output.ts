@@ -48,7 +48,7 @@ export class OrderedOutput {
   }
 
   /** Resolves when all output that is due was sent. */
-  async flushed(): Promise<void> {
+  async waitUntilFlushed(): Promise<void> {
     while (this.writing) await this.writing
   }
 

@@ -104,11 +104,12 @@ export class RunMounts implements AsyncDisposable {
     if (!existsSync(place))
       throw invalid(`bind mount: ${wanted.source}: not found in ${wanted.from ?? 'the build context'}`)
     if (wanted.readOnly) this.mounts.push({ Type: 'bind', Source: place, Target: wanted.target, ReadOnly: true })
-    else this.mounts.push({ Type: 'bind', Source: this.discarding(held.root, wanted.source), Target: wanted.target })
+    else
+      this.mounts.push({ Type: 'bind', Source: this.mountThrowaway(held.root, wanted.source), Target: wanted.target })
   }
 
   /** The same files, with changes in a temporary folder. */
-  private discarding(root: string, source: string): string {
+  private mountThrowaway(root: string, source: string): string {
     const merged = mountDiscarding(root, this.newFolder(), this.around.users)
     this.undo.push(() => unmountAll(merged))
     return resolveInRoot(merged, source === '' ? '/' : source)

@@ -59,7 +59,7 @@ async function copy(stage: StageBuilder, instruction: Instruction): Promise<void
         : stage.expand(word),
   )
   const targetWord = expanded.pop() ?? ''
-  const target = stage.absolute(targetWord)
+  const target = stage.toAbsolutePath(targetWord)
   const chown = stage.expand(flags.get('chown') ?? '')
   const chmod = stage.expand(flags.get('chmod') ?? '')
   if (chmod !== '') parseChmod(chmod)
@@ -165,7 +165,7 @@ async function layerFrom(
   }
   if (!made) return undefined
   const { archive, entries, bytes, isPresent } = made
-  const blob = store.content.written(archivePath, archive.digest, archive.size)
+  const blob = store.content.toIngested(archivePath, archive.digest, archive.size)
   return { files: { draft, blob, entries, bytes, isPresent }, pin }
 }
 

@@ -7,7 +7,7 @@ import type { StageBuilder } from './stage-builder.js'
 
 /** WORKDIR: the folder is created if the image does not have it. */
 export async function workingFolderInstruction(stage: StageBuilder, given: string): Promise<void> {
-  const folder = posix.join(stage.absolute(given), '.').replace(/(?<=.)\/$/, '')
+  const folder = posix.join(stage.toAbsolutePath(given), '.').replace(/(?<=.)\/$/, '')
   // BuildKit keeps an absolute path as it is written.
   const written = stage.isBuildKit && given.startsWith('/') ? given : folder
   stage.config.WorkingDir = written

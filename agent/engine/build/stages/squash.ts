@@ -36,8 +36,11 @@ export async function squash(
     )
     const known = base?.config.history?.length ?? 0
     // Without their layers, the steps must not count as cached for `--cache-from`.
-    const merged = ({ 'skep.step': _key, ...entry }: HistoryEntry): HistoryEntry => ({ ...entry, empty_layer: true })
-    const history = (image.config.history ?? []).map((one, n) => (n < known ? one : merged(one)))
+    const toEmptyEntry = ({ 'skep.step': _key, ...entry }: HistoryEntry): HistoryEntry => ({
+      ...entry,
+      empty_layer: true,
+    })
+    const history = (image.config.history ?? []).map((one, n) => (n < known ? one : toEmptyEntry(one)))
     const parent: ImageRecord = {
       ...(base ?? image),
       layers: image.layers.slice(0, below),

@@ -111,7 +111,7 @@ export class StageBuilder {
   /** Throws `invalid` if an instruction fails. */
   async execute(instruction: Instruction): Promise<void> {
     try {
-      await this.carryOut(instruction)
+      await this.applyInstruction(instruction)
     } finally {
       // After a failure, or a step without a result, another stage may try.
       this.claim?.finish()
@@ -119,7 +119,7 @@ export class StageBuilder {
     }
   }
 
-  private async carryOut(instruction: Instruction): Promise<void> {
+  private async applyInstruction(instruction: Instruction): Promise<void> {
     const { keyword, text } = instruction
     // The history contains the values of variables, so that a step with other values is not reused.
     let line = instruction.original
@@ -315,7 +315,7 @@ export class StageBuilder {
   }
 
   /** With its trailing slash, if any. */
-  absolute(path: string): string {
+  toAbsolutePath(path: string): string {
     const base = this.config.WorkingDir || '/'
     const whole = path.startsWith('/') ? path : `${base}/${path}`
     return `${posix.normalize(whole).replace(/(?<=.)\/+$/, '')}${/\/\.?$/.test(path) && path !== '/' ? '/' : path === '.' ? '/' : ''}`

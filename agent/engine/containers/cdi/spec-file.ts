@@ -77,14 +77,14 @@ function refuse(path: string, expected: string): never {
 const text: Check<string> = (value, path) => (typeof value === 'string' ? value : refuse(path, 'a string'))
 const fullText: Check<string> = (value, path) => text(value, path) || refuse(path, 'a string that is not empty')
 const flag: Check<boolean> = (value, path) => (typeof value === 'boolean' ? value : refuse(path, 'true or false'))
-const whole: Check<number> = (value, path) =>
+const wholeNumber: Check<number> = (value, path) =>
   typeof value === 'number' && Number.isSafeInteger(value) ? value : refuse(path, 'a whole number')
 const id: Check<number> = (value, path) => {
-  const number = whole(value, path)
+  const number = wholeNumber(value, path)
   return number >= 0 && number <= 0xffff_ffff ? number : refuse(path, 'between 0 and 4294967295')
 }
 
-function matching(fits: (value: string) => boolean, expected: string): Check<string> {
+function textMatching(fits: (value: string) => boolean, expected: string): Check<string> {
   return (value, path) => (fits(text(value, path)) ? (value as string) : refuse(path, expected))
 }
 
@@ -94,7 +94,7 @@ function listOf<T>(item: Check<T>): Check<T[]> {
 }
 
 const texts = listOf(text)
-const variables = listOf(matching((value) => value.indexOf('=') > 0, 'NAME=value'))
+const variables = listOf(textMatching((value) => value.indexOf('=') > 0, 'NAME=value'))
 
 const annotations: Check<Record<string, string>> = (value, path) => {
   if (!isObject(value)) return refuse(path, 'an object')
@@ -127,11 +127,11 @@ const containerEdits: Check<ContainerEdits> = shape<ContainerEdits>([], {
     shape<CdiDeviceNode>(['path'], {
       path: fullText,
       hostPath: text,
-      type: matching((value) => /^[bcup]?$/.test(value), 'one of b, c, u, p'),
-      major: whole,
-      minor: whole,
-      fileMode: whole,
-      permissions: matching((value) => /^(none|[rwm]*)$/.test(value), 'some of the letters rwm, or none'),
+      type: textMatching((value) => /^[bcup]?$/.test(value), 'one of b, c, u, p'),
+      major: wholeNumber,
+      minor: wholeNumber,
+      fileMode: wholeNumber,
+      permissions: textMatching((value) => /^(none|[rwm]*)$/.test(value), 'some of the letters rwm, or none'),
       uid: id,
       gid: id,
     }),
@@ -144,11 +144,14 @@ const containerEdits: Check<ContainerEdits> = shape<ContainerEdits>([], {
   ),
   hooks: listOf(
     shape<CdiHook>(['hookName', 'path'], {
-      hookName: matching((value) => hookNames.includes(value), `one of ${hookNames.join(', ')}`) as Check<OciHookName>,
+      hookName: textMatching(
+        (value) => hookNames.includes(value),
+        `one of ${hookNames.join(', ')}`,
+      ) as Check<OciHookName>,
       path: fullText,
       args: texts,
       env: variables,
-      timeout: whole,
+      timeout: wholeNumber,
     }),
   ),
   mounts: listOf(
@@ -170,15 +173,15 @@ const containerEdits: Check<ContainerEdits> = shape<ContainerEdits>([], {
 })
 
 const cdiSpec: Check<CdiSpec> = shape<CdiSpec>(['cdiVersion', 'kind', 'devices'], {
-  cdiVersion: matching(
+  cdiVersion: textMatching(
     (value) => versions.includes(withoutV(value)),
     `a version of the interface up to ${versions.at(-1)}`,
   ),
-  kind: matching(isCdiKind, 'vendor.com/class'),
+  kind: textMatching(isCdiKind, 'vendor.com/class'),
   annotations,
   devices: listOf(
     shape<CdiDevice>(['name', 'containerEdits'], {
-      name: matching(isCdiName, 'a name of letters, digits and _ - . :'),
+      name: textMatching(isCdiName, 'a name of letters, digits and _ - . :'),
       annotations,
       containerEdits,
     }),

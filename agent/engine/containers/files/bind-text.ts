@@ -32,7 +32,7 @@ export function parseMode(text: string): Mode {
  */
 export function parseBind(bind: string, volumeDriver?: string): PlannedMount {
   const refuse = (reason: string): Error => invalid(`invalid volume specification: '${bind}'${reason}`)
-  const foreign = (type: string, field: string): Error =>
+  const foreignFieldError = (type: string, field: string): Error =>
     refuse(`: invalid mount config for type "${type}": field ${field} must not be specified`)
   const parts = bind.split(':')
   const [source, target, text = ''] = parts.length === 1 ? [undefined, parts[0]] : parts
@@ -42,11 +42,11 @@ export function parseBind(bind: string, volumeDriver?: string): PlannedMount {
   const readWrite = access === 'rw'
   const common = { destination: target, mode: text, readWrite, recursiveReadOnly: !readWrite }
   if (source?.startsWith('/')) {
-    if (copy !== undefined) throw foreign('bind', 'VolumeOptions')
+    if (copy !== undefined) throw foreignFieldError('bind', 'VolumeOptions')
     const path = { source: cleanPath(source), createSource: true }
     return plan({ ...common, ...path, type: 'bind', ...(propagation !== undefined && { propagation }) })
   }
-  if (propagation !== undefined) throw foreign('volume', 'BindOptions')
+  if (propagation !== undefined) throw foreignFieldError('volume', 'BindOptions')
   if (source !== undefined) checkVolumeName(source)
   return plan({
     ...common,

@@ -9,17 +9,17 @@ import { mountTable } from '../../snapshot/diff.js'
  * (`mountPoints`). Call it before any process runs in the root.
  */
 export function completeRoot(rootfs: string): void {
-  unlessThere(() => closeSync(openSync(join(rootfs, '.dockerenv'), 'wx', 0o755)))
+  createIfMissing(() => closeSync(openSync(join(rootfs, '.dockerenv'), 'wx', 0o755)))
   const etc = join(rootfs, 'etc')
   // A link could lead out of the root.
   const folder = lstatSync(etc, { throwIfNoEntry: false })
   if (!folder?.isDirectory()) return
-  const made = unlessThere(() => symlinkSync(mountTable, join(etc, 'mtab')))
+  const made = createIfMissing(() => symlinkSync(mountTable, join(etc, 'mtab')))
   // Restore the folder's time, because it becomes part of layers.
   if (made) utimesSync(etc, folder.atime, folder.mtime)
 }
 
-function unlessThere(make: () => void): boolean {
+function createIfMissing(make: () => void): boolean {
   try {
     make()
     return true

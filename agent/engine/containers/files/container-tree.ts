@@ -44,8 +44,8 @@ export function openContainerTree(
         })
         return
       }
-      await new Promise<void>((done, failed) => {
-        openStopped(context, container, ref, rootOnly, done).then(resolve, failed)
+      await new Promise<void>((done, logFailure) => {
+        openStopped(context, container, ref, rootOnly, done).then(resolve, logFailure)
       })
     }
     container.exclusive(work).catch(reject)
@@ -59,11 +59,13 @@ async function keepVolumes(
 ): Promise<() => Promise<void>> {
   const kept: AsyncDisposable[] = []
   // The container has them mounted, so the copy works without a plugin that fails.
-  const failed = (err: unknown): void => log.warn('a plugin failed to mount or unmount a volume for a copy', { err })
+  const logFailure = (err: unknown): void =>
+    log.warn('a plugin failed to mount or unmount a volume for a copy', { err })
   for (const { type, name } of mounts)
-    if (type === 'volume' && name !== undefined) await volumes.keepMounted(name).then((one) => kept.push(one), failed)
+    if (type === 'volume' && name !== undefined)
+      await volumes.keepMounted(name).then((one) => kept.push(one), logFailure)
   return async () => {
-    for (const one of kept.splice(0)) await one[Symbol.asyncDispose]().then(undefined, failed)
+    for (const one of kept.splice(0)) await one[Symbol.asyncDispose]().then(undefined, logFailure)
   }
 }
 

@@ -51,19 +51,19 @@ export class AttachHub {
 
   /** Output from now on. It ends with the process. */
   read(wants: { stdout: boolean; stderr: boolean }): OutputQueue {
-    const queue = new OutputQueue(() => this.balance())
+    const queue = new OutputQueue(() => this.applyBackpressure())
     if (this.ended) queue.close()
     else this.add({ queue, wants })
     return queue
   }
 
   /** Resolves when every attached client has received the last output, or has left. */
-  async delivered(): Promise<void> {
+  async waitUntilDelivered(): Promise<void> {
     await Promise.all([...this.unfinished].map((queue) => queue.finished))
   }
 
   /** The client stopped reading. */
-  leave(queue: OutputQueue): void {
+  removeReader(queue: OutputQueue): void {
     for (const reader of this.readers) if (reader.queue === queue) this.readers.delete(reader)
     queue.abandon()
   }
@@ -88,8 +88,8 @@ export class AttachHub {
 
   /** Disconnects readers that make the process wait, before it is stopped. */
   dropLaggards(): void {
-    for (const reader of [...this.readers]) if (reader.queue.bytes >= backlogLowBytes) this.leave(reader.queue)
-    this.balance()
+    for (const reader of [...this.readers]) if (reader.queue.bytes >= backlogLowBytes) this.removeReader(reader.queue)
+    this.applyBackpressure()
   }
 
   /** The process ended, or never started. */
@@ -100,7 +100,7 @@ export class AttachHub {
     this.connection?.destroy()
     for (const reader of this.readers) reader.queue.close()
     this.readers.clear()
-    this.balance()
+    this.applyBackpressure()
   }
 
   private add(reader: Reader): void {
@@ -116,7 +116,7 @@ export class AttachHub {
     }
   }
 
-  private balance(): void {
+  private applyBackpressure(): void {
     const most = Math.max(0, ...[...this.readers].map((reader) => reader.queue.bytes))
     if (!this.held && most >= backlogHighBytes) this.setHeld(true)
     else if (this.held && most <= backlogLowBytes) this.setHeld(false)

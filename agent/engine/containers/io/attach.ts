@@ -45,15 +45,15 @@ export async function attachContainer(
     }
     if (queue) yield* queue
   }
-  const leave = (): void => {
+  const detach = (): void => {
     aborted.abort()
-    if (queue) live?.leave(queue)
+    if (queue) live?.removeReader(queue)
   }
   let detached = false
   const onDetach = (): void => {
     detached = true
     context.events.publish('container', 'detach', container.id, container.eventAttributes())
-    leave()
+    detach()
   }
   const wantsInput = options.stdin && config.OpenStdin && live
   const stdin = wantsInput ? live.input(closesStdin) : undefined
@@ -66,7 +66,7 @@ export async function attachContainer(
     close: () => {
       // The client left: the process reads the end of input, unless the client only detached.
       if (input && closesStdin && !detached) live?.endInput()
-      leave()
+      detach()
     },
   }
 }

@@ -84,7 +84,7 @@ export class ContainerLogs {
   }
 
   /** Removes temporary files of an earlier daemon for these containers. */
-  tidy(containers: readonly Container[]): void {
+  tidySegments(containers: readonly Container[]): void {
     for (const container of containers) {
       const { segments } = this.of(container)
       // Only logs with a limit are rotated.
@@ -133,7 +133,8 @@ export class ContainerLogs {
     const source = this.files(container, restarts)
     const sent = async (): Promise<void> => {
       const shipper = container.isOver ? this.known.get(container.id)?.shipper : undefined
-      if (shipper) await withTimeout(clock, lastLinesMs, shipper.finished(), () => new Error()).catch(() => undefined)
+      if (shipper)
+        await withTimeout(clock, lastLinesMs, shipper.waitUntilDone(), () => new Error()).catch(() => undefined)
     }
     const info = infoOf(options, contextOf(container.record))
     return {
@@ -209,7 +210,7 @@ export class ContainerLogs {
       log: this.deps.log.child({ container: container.id, driver }),
     })
     known.shipper = shipper
-    void shipper.finished().then(() => {
+    void shipper.waitUntilDone().then(() => {
       if (known.shipper !== shipper) return
       delete known.shipper
       takeBegun(known)?.close()
@@ -230,7 +231,7 @@ export class ContainerLogs {
     if (!shipper) return
     this.leaving.add(shipper)
     shipper.finish()
-    void shipper.finished().then(() => this.leaving.delete(shipper))
+    void shipper.waitUntilDone().then(() => this.leaving.delete(shipper))
   }
 
   /** Starts a new file if the current one is over its limit, and removes the oldest beyond `max-file`. */
@@ -309,9 +310,10 @@ export class ContainerLogs {
     const grewBytes = bytes - known.bytes
     const perMs = Math.max(0, grewBytes) / Math.max(1, nowMs - known.lastCheckMs)
     Object.assign(known, { bytes, lookedMs: nowMs })
-    const failed = (err: unknown): void => this.deps.log.warn('cannot rotate a log', { container: container.id, err })
-    if (bytes > limit) this.rotate(container).catch(failed)
-    else if (nowMs - known.rotatedMs > calmMs) segments.compress().catch(failed)
+    const logFailure = (err: unknown): void =>
+      this.deps.log.warn('cannot rotate a log', { container: container.id, err })
+    if (bytes > limit) this.rotate(container).catch(logFailure)
+    else if (nowMs - known.rotatedMs > calmMs) segments.compress().catch(logFailure)
     const fullInMs = perMs === 0 ? Infinity : (bytes > limit ? limit : limit - bytes) / perMs
     if (grewBytes !== 0 || bytes > limit)
       this.scheduleCheck(container, Math.max(soonestMs, Math.min(growingMs, fullInMs)))

@@ -85,12 +85,12 @@ export async function startExec(
       join(folder, 'process.json'),
       JSON.stringify(await processSpec(context, container, session.request, size)),
     )
-    const attached = session.request.Tty
+    const useIfAttached = session.request.Tty
       ? await startOnTerminal(context, container, session, folder)
       : await startOnPipes(context, container, session, folder, options.detached)
     publish(context, container, session, `exec_start: ${(session.request.Cmd ?? []).join(' ')}`)
     session.markBegun()
-    return attached
+    return useIfAttached
   } catch (thrown) {
     finish(context, container, session, thrown instanceof RuntimeError ? thrown.exitCode : 126)
     throw toStatusError(thrown)
@@ -151,10 +151,10 @@ async function startOnTerminal(
   const input = request.AttachStdin
     ? withDetachKeys(hub.input(true), detachKeysOf(request), () => {
         publish(context, container, session, 'exec_detach')
-        hub.leave(queue)
+        hub.removeReader(queue)
       })
     : undefined
-  return { tty: true, output: followedBy(queue, ended), ...(input && { input }), close: () => hub.leave(queue) }
+  return { tty: true, output: followedBy(queue, ended), ...(input && { input }), close: () => hub.removeReader(queue) }
 }
 
 async function startOnPipes(
@@ -166,12 +166,12 @@ async function startOnPipes(
 ): Promise<AttachSession> {
   const { request } = session
   const { hostConfig } = container.record
-  const attached = <Use extends DescriptorUse>(wanted: boolean | undefined, use: Use) =>
+  const useIfAttached = <Use extends DescriptorUse>(wanted: boolean | undefined, use: Use) =>
     wanted && !detached ? use : 'ignore'
   // Always read stderr, because the runtime's own errors appear there too.
   const descriptors = [
-    attached(request.AttachStdin, 'input'),
-    attached(request.AttachStdout, 'output'),
+    useIfAttached(request.AttachStdin, 'input'),
+    useIfAttached(request.AttachStdout, 'output'),
     'output',
   ] as const
   const runtime = context.runtimes.of(hostConfig.Runtime)
@@ -185,13 +185,13 @@ async function startOnPipes(
     ...(request.AttachStdout && !detached ? [{ name: 'stdout' as const, stream: spawned.reader(1) }] : []),
     { name: 'stderr' as const, stream: spawned.reader(2) },
   ]
-  const pace = (): void => {
+  const applyBackpressure = (): void => {
     for (const { name, stream } of streams) {
       if (queue.bytes + (name === 'stderr' ? heldBytes : 0) > execBacklogBytes) stream.pause()
       else if (stream.isPaused()) stream.resume()
     }
   }
-  const queue = new OutputQueue(pace)
+  const queue = new OutputQueue(applyBackpressure)
   const wantsErrors = (request.AttachStderr ?? false) && !detached
   // Output before the pid file exists may be the runtime's own message. Hold it back until that is known.
   let held: Buffer[] = []
@@ -225,7 +225,7 @@ async function startOnPipes(
       }
       recheck = context.clock.setTimer(startedRecheckMs, release)
     }
-    pace()
+    applyBackpressure()
   }
   for (const { name, stream } of streams) {
     stream.on('data', (data: Buffer) => {
@@ -288,7 +288,7 @@ const startPatienceMs = 1000
 
 function finish(context: EngineContext, container: Container, session: ExecSession, exitCode: number): void {
   if (session.status === 'ended') return
-  context.moveWarmer.moved()
+  context.moveWarmer.onMoved()
   // Its file goes.
   session.pid = execPid(context, session)
   session.status = 'ended'

@@ -30,7 +30,7 @@ export async function* readLogs(
   unfinished = true,
 ): AsyncGenerator<OutputChunk> {
   const decoder = new LogDecoder(undefined, options.untilMs || Infinity)
-  const shown = (lines: LogLine[]): OutputChunk[] =>
+  const toOutputChunks = (lines: LogLine[]): OutputChunk[] =>
     lines.flatMap((line) => {
       if (!options[line.stream]) return []
       if (options.sinceMs !== undefined && logTimeMs(line.time) < options.sinceMs) return []
@@ -40,9 +40,9 @@ export async function* readLogs(
       return [{ stream: line.stream, data: Buffer.concat(parts) }]
     })
   for await (const { data, idle } of piecesOf(source, options, signal)) {
-    yield* shown(decoder.decode(data))
+    yield* toOutputChunks(decoder.decode(data))
     // Followers see a prompt at once, before its line is complete.
-    if ((idle || decoder.hasPassed) && unfinished) yield* shown(decoder.flush())
+    if ((idle || decoder.hasPassed) && unfinished) yield* toOutputChunks(decoder.flush())
     if (decoder.hasPassed) return
   }
 }

@@ -26,7 +26,7 @@ import { signalNumber } from '../signals.js'
 import { checkUserNamespace, takeOwnUsers } from '../user-namespaces.js'
 import { validateConfig, validateNetworking } from '../validate.js'
 import { wantsInit } from './container-spec.js'
-import { createWarnings, hostDefaults, joinByIdentifier, named } from './host-config.js'
+import { createWarnings, hostDefaults, joinByIdentifier, findJoinedContainer } from './host-config.js'
 
 /** Options for callers within the daemon, besides the request. */
 export interface CreateOptions {
@@ -85,7 +85,7 @@ export async function createContainer(
   if (wantsInit(context, hostConfig)) initProgramPath(context.settings.initPath)
 
   // Most containers are started right after their creation.
-  context.moveWarmer.anticipate()
+  context.moveWarmer.expectMove()
   const id = context.ids.hexId()
   const chosen = name?.replace(/^\//, '') ?? generateName(context.rng, (one) => context.store.isNameTaken(one))
   config.Hostname ||= hostConfig.NetworkMode === 'host' || hostConfig.UTSMode === 'host' ? hostname() : id.slice(0, 12)
@@ -162,7 +162,7 @@ function inheritedMounts(context: EngineContext, hostConfig: HostConfig): MountR
     const { access, propagation, copy } = parseMode(mode)
     // These settings come from the other container.
     if (propagation !== undefined || copy !== undefined) throw invalid(`invalid mode: ${mode}`)
-    const source = named(context, ref)
+    const source = findJoinedContainer(context, ref)
     return source.record.mounts
       .filter((mount) => mount.type !== 'tmpfs' && mount.type !== 'image')
       .map((mount) => ({ ...mount, readWrite: mount.readWrite && (access ?? 'rw') === 'rw' }))

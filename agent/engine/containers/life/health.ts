@@ -174,7 +174,7 @@ class Checks implements HealthChecks {
     }
     let timeout = ''
     let timer: Timer | undefined
-    const giveUpAfter = (delayMs: number, reason: string): void => {
+    const setTimeoutTimer = (delayMs: number, reason: string): void => {
       timer = context.clock.setTimer(delayMs, () => {
         timeout = reason
         this.giveUp()
@@ -184,9 +184,9 @@ class Checks implements HealthChecks {
     const spawnedMs = context.clock.monotonicMs()
     const awaitStart = (): void => {
       if (execProcess(context, session)) {
-        giveUpAfter(plan.timeoutMs, `Health check exceeded timeout (${goDuration(plan.timeoutMs * nsPerMs)})`)
+        setTimeoutTimer(plan.timeoutMs, `Health check exceeded timeout (${goDuration(plan.timeoutMs * nsPerMs)})`)
       } else if (context.clock.monotonicMs() - spawnedMs > startTimeoutMs) {
-        giveUpAfter(0, `timed out starting health check for container ${container.id}`)
+        setTimeoutTimer(0, `timed out starting health check for container ${container.id}`)
       } else {
         timer = context.clock.setTimer(startRecheckMs, awaitStart)
       }

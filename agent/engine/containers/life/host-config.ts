@@ -12,7 +12,7 @@ import { withSwapLimit } from '../resource-changes.js'
 /** The client's settings with the daemon's defaults. Throws `invalid`. */
 export function hostDefaults(context: EngineContext, asked: HostConfig): HostConfig {
   const ulimits = asked.Ulimits ?? []
-  const named = new Set(ulimits.map((limit) => limit.Name))
+  const findJoinedContainer = new Set(ulimits.map((limit) => limit.Name))
   return {
     ...withSwapLimit(asked),
     PidsLimit: (asked.PidsLimit ?? 0) > 0 ? (asked.PidsLimit as number) : null,
@@ -27,7 +27,7 @@ export function hostDefaults(context: EngineContext, asked: HostConfig): HostCon
     LogConfig: logConfig(context, asked),
     // Store the name, so that another default only affects later containers.
     Runtime: runtimeName(context, asked),
-    Ulimits: [...ulimits, ...context.settings.defaultUlimits.filter((limit) => !named.has(limit.Name))],
+    Ulimits: [...ulimits, ...context.settings.defaultUlimits.filter((limit) => !findJoinedContainer.has(limit.Name))],
     PortBindings: asked.PortBindings ?? {},
     ...(context.settings.noNewPrivileges &&
       securityFlag(asked, 'no-new-privileges') === undefined && {
@@ -76,7 +76,7 @@ export function joinByIdentifier(
   const { NetworkMode: mode = '' } = hostConfig
   for (const kind of ['PidMode', 'IpcMode'] as const) {
     const ref = joinedContainer(hostConfig[kind])
-    if (ref !== undefined) hostConfig[kind] = `container:${named(context, ref).id}`
+    if (ref !== undefined) hostConfig[kind] = `container:${findJoinedContainer(context, ref).id}`
   }
   const donor = joinedContainer(mode)
   if (donor === undefined) {
@@ -95,7 +95,7 @@ const joinedContainer = (mode = ''): string | undefined => /^container:(.*)$/s.e
 /**
  * Another container in the request. Throws `invalid`, because clients take `notFound` for a missing image and pull it.
  */
-export function named(context: EngineContext, ref: string): Container {
+export function findJoinedContainer(context: EngineContext, ref: string): Container {
   try {
     return context.store.find(ref)
   } catch (thrown) {

@@ -23,7 +23,7 @@ export async function stopWithHost(context: EngineContext): Promise<void> {
 async function stop(context: EngineContext, container: Container): Promise<void> {
   try {
     // A start may be under way.
-    await container.settled()
+    await container.waitUntilIdle()
     if (!container.isUp) return
     container.record.state.stoppedWithHost = true
     await stopContainer(context, container, { timeoutSeconds: stopSeconds(context, container) })

@@ -18,7 +18,7 @@ export async function launch(context: EngineContext, container: AdmittedContaine
   const { state } = container.record
   container.restartTimer?.cancel()
   container.restartTimer = undefined
-  context.moveWarmer.anticipate()
+  context.moveWarmer.expectMove()
   container.isTakenDown = false
   state.starting = true
   delete state.process

@@ -119,10 +119,10 @@ function recordExit(context: EngineContext, container: Container): void {
 
 /** Ends and removes what this daemon created on the host without a known container. */
 async function removeLeftovers(context: EngineContext, known: ReadonlySet<string>): Promise<void> {
-  const strangers = (folder: string): string[] =>
+  const listUnknownIds = (folder: string): string[] =>
     existsSync(folder) ? readdirSync(folder).filter((name) => /^[0-9a-f]{64}$/.test(name) && !known.has(name)) : []
   const kill = signalNumber('KILL')
-  for (const id of strangers(context.paths.bundlesDir)) {
+  for (const id of listUnknownIds(context.paths.bundlesDir)) {
     for (const file of ['conmon.pid', 'pid']) {
       const found = processIn(context.paths.bundle(id), file, id)
       if (found) sendSignal(found, kill)
@@ -134,13 +134,13 @@ async function removeLeftovers(context: EngineContext, known: ReadonlySet<string
   for (const id of context.cgroups.children(parent)) {
     if (!known.has(id) && /^[0-9a-f]{64}$/.test(id)) await context.cgroups.remove(`${parent}/${id}`)
   }
-  for (const id of strangers(context.paths.runtimeRoot)) context.runtimes.forget(id)
-  for (const id of strangers(context.paths.exitDir)) context.exitWatch.forget(id)
+  for (const id of listUnknownIds(context.paths.runtimeRoot)) context.runtimes.forget(id)
+  for (const id of listUnknownIds(context.paths.exitDir)) context.exitWatch.forget(id)
   for (const { key } of context.rootfs.writables()) {
     const [id = ''] = /^[0-9a-f]{64}(?=$|-image-\d+$)/.exec(key) ?? []
     if (id !== '' && !known.has(id)) await context.rootfs.removeWritable(key)
   }
-  for (const id of strangers(context.paths.containersDir))
+  for (const id of listUnknownIds(context.paths.containersDir))
     rmSync(context.paths.container(id), { recursive: true, force: true })
 }
 

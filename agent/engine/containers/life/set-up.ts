@@ -177,8 +177,8 @@ async function sourceForUsers(
 ): Promise<string> {
   // The mount of an image has these owners already.
   if (!staged || mount.image || hasHostOwners(context, mount)) return source
-  if (mount.type === 'volume') return staged.mapped(source, isFolder)
-  return staged.mapped(source, isFolder, join(context.paths.bundle(id), `file-${length}`))
+  if (mount.type === 'volume') return staged.stageMapped(source, isFolder)
+  return staged.stageMapped(source, isFolder, join(context.paths.bundle(id), `file-${length}`))
 }
 
 /** Mounted on the host, because a mount cannot be taken from another mount namespace. */
@@ -331,7 +331,7 @@ const supervisor: SetUpStep = {
       ...(namespace && { namespace }),
     })
     const made = await whileSourcesAnswer(context.clock, context.files, sources, creating)
-    context.moveWarmer.moved()
+    context.moveWarmer.onMoved()
     const process = identify(made.pid)
     const conmon = identify(made.conmonPid)
     if (!process || !conmon) throw internal(`container ${id} ended before it was started`)

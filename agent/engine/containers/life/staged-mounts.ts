@@ -53,7 +53,7 @@ export class StagedMounts {
    * cannot do that, such as a file server's: then its files have the host's owners. A file is copied to `copy` instead,
    * if given, because containers must be able to read their secrets: file systems in memory cannot do it before Linux 6.3.
    */
-  async mapped(source: string, isFolder: boolean, copy?: string): Promise<string> {
+  async stageMapped(source: string, isFolder: boolean, copy?: string): Promise<string> {
     const target = this.place(isFolder)
     if (await this.files.mountMapped(source, target, this.namespace.path)) return target
     if (isFolder || copy === undefined) return source

@@ -27,7 +27,7 @@ const unwrittenMs = 50
  * `notModified` if it does not run.
  */
 export async function stopContainer(context: EngineContext, container: Container, options: StopOptions): Promise<void> {
-  await container.settled()
+  await container.waitUntilIdle()
   if (container.status === ContainerStatus.restarting) {
     await cancelRestart(context, container)
     return
@@ -45,9 +45,9 @@ export async function stopContainer(context: EngineContext, container: Container
   if (!(await endsWithin(context, container, ended, graceSeconds < 0 ? Infinity : graceSeconds * 1000))) {
     signalInit(container, signalNumber('KILL'))
     publishKill(context, container, signalNumber('KILL'))
-    if (!(await within(context, ended, killTimeoutMs))) throw stuck(container)
+    if (!(await finishesWithin(context, ended, killTimeoutMs))) throw stuck(container)
   }
-  await container.settled()
+  await container.waitUntilIdle()
   context.events.publish('container', 'stop', container.id, container.eventAttributes())
 }
 
@@ -57,7 +57,7 @@ export async function stopContainer(context: EngineContext, container: Container
  */
 export async function killContainer(context: EngineContext, container: Container, name: string): Promise<void> {
   const signal = signalNumber(name || 'SIGKILL')
-  await container.settled()
+  await container.waitUntilIdle()
   const { state, config } = container.record
   if (container.status === ContainerStatus.restarting && signal === signalNumber('KILL')) {
     await cancelRestart(context, container)
@@ -78,7 +78,7 @@ export async function killContainer(context: EngineContext, container: Container
   // A frozen process ends when it is thawed.
   if (container.status === ContainerStatus.paused) await thaw(context, container)
   if (!(await endsWithin(context, container, ended, killTimeoutMs))) throw stuck(container)
-  await container.settled()
+  await container.waitUntilIdle()
 }
 
 /** Freezes all processes. Throws `conflict` if it does not run. */
@@ -154,20 +154,24 @@ async function endsWithin(
 ): Promise<boolean> {
   const soonMs = Math.min(timeoutMs, unwrittenMs)
   try {
-    if (await within(context, ended, soonMs)) return true
+    if (await finishesWithin(context, ended, soonMs)) return true
   } catch (thrown) {
     await saveWithRetry(context, container)
     throw thrown
   }
   await saveWithRetry(context, container)
-  return within(context, ended, timeoutMs - soonMs)
+  return finishesWithin(context, ended, timeoutMs - soonMs)
 }
 
 /**
  * Whether the promise resolved in time. Throws `unavailable` if the engine closes first, because it then no longer
  * learns of exits.
  */
-async function within({ clock, ending }: EngineContext, work: Promise<void>, timeoutMs: number): Promise<boolean> {
+async function finishesWithin(
+  { clock, ending }: EngineContext,
+  work: Promise<void>,
+  timeoutMs: number,
+): Promise<boolean> {
   let timer: Timer | undefined
   const late = new Promise<boolean>((resolve) => {
     if (timeoutMs !== Infinity) timer = clock.setTimer(timeoutMs, () => resolve(false))

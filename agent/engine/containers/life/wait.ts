@@ -46,7 +46,7 @@ export function waitContainer(
     }
     const over = !container.isUp && container.status !== 'restarting' && !container.record.state.starting
     if (condition !== 'not-running' || !over) accepted()
-    else deliverExit(container.notice())
+    else deliverExit(container.exitNotice())
   })
 }
 

@@ -60,7 +60,7 @@ interface Linked {
 }
 
 /** The links whose targets still exist. */
-function linked(context: EngineContext, container: Container): Linked[] {
+function listLinked(context: EngineContext, container: Container): Linked[] {
   return (container.record.links ?? []).flatMap(({ containerId, alias }) => {
     const target = context.store.byExactId(containerId)
     return target ? [{ alias, target }] : []
@@ -69,12 +69,12 @@ function linked(context: EngineContext, container: Container): Linked[] {
 
 /** `HostConfig.Links` of an inspection. */
 export function linkTexts(context: EngineContext, container: Container): string[] {
-  return linked(context, container).map(({ alias, target }) => `/${target.name}:/${container.name}/${alias}`)
+  return listLinked(context, container).map(({ alias, target }) => `/${target.name}:/${container.name}/${alias}`)
 }
 
 /** The links' lines in /etc/hosts: address and names. A container that is starting already has its address. */
 export function linkHosts(context: EngineContext, container: Container): [address: string, names: string][] {
-  return linked(context, container).flatMap(({ alias, target }) => {
+  return listLinked(context, container).flatMap(({ alias, target }) => {
     const endpoint = target.isUp || target.record.state.starting ? onBridge(target) : undefined
     const address = endpoint?.ipv4Address ?? ''
     const names = new Set([alias, target.record.config.Hostname ?? '', target.name])
@@ -92,7 +92,7 @@ export function linkParents(context: EngineContext, container: Container): Conta
  * unknown.
  */
 export function linkEnvironment(context: EngineContext, container: Container): string[] {
-  return linked(context, container).flatMap(({ alias, target }) => {
+  return listLinked(context, container).flatMap(({ alias, target }) => {
     const endpoint = target.isUp ? bridgeEndpoint(target) : undefined
     if (!endpoint)
       throw invalid(`Cannot link to a non running container: /${target.name} AS /${container.name}/${alias}`)
@@ -102,7 +102,7 @@ export function linkEnvironment(context: EngineContext, container: Container): s
 
 /** The same for a process that joins a running container, without links whose target has ended. */
 export function runningLinkEnvironment(context: EngineContext, container: Container): string[] {
-  return linked(context, container).flatMap(({ alias, target }) => {
+  return listLinked(context, container).flatMap(({ alias, target }) => {
     const address = bridgeEndpoint(target)?.ipv4Address
     return address === undefined ? [] : variablesOf(`/${container.name}/${alias}`, alias, address, target.record.config)
   })

@@ -38,7 +38,7 @@ async function summarise(
   return {
     Id: id,
     Names: [`/${record.name}`, ...links.map(({ parent, alias }) => `/${parent.name}/${alias}`)],
-    Image: shownImage(context, record.imageRef, record.imageId),
+    Image: imageDisplayName(context, record.imageRef, record.imageId),
     ImageID: record.imageId,
     Command: commandText(container),
     Created: Math.floor(record.createdMs / 1000),
@@ -61,7 +61,7 @@ async function summarise(
 }
 
 /** The image's given name, or its id if that name now leads to another image or none. */
-function shownImage(context: EngineContext, ref: string, imageId: string): string {
+function imageDisplayName(context: EngineContext, ref: string, imageId: string): string {
   return ref === imageId || idOfImage(context, ref) === imageId ? ref : imageId
 }
 

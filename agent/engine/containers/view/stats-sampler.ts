@@ -70,7 +70,7 @@ export class StatsSampler {
     one.readers.add(reader)
     try {
       reader.next = one.latest ?? this.sample(one, this.deps.moment())
-      if (!this.closed) this.timer ??= this.deps.clock.setTimer(periodMs, () => void this.pass())
+      if (!this.closed) this.timer ??= this.deps.clock.setTimer(periodMs, () => void this.sampleAll())
       while (!reader.ended) {
         const sample: ContainerStatsResponse | undefined = reader.next
         reader.next = undefined
@@ -96,7 +96,7 @@ export class StatsSampler {
     }
   }
 
-  private async pass(): Promise<void> {
+  private async sampleAll(): Promise<void> {
     const startMs = this.deps.clock.monotonicMs()
     const moment = this.deps.moment()
     let inTurn = 0
@@ -116,7 +116,7 @@ export class StatsSampler {
     this.timer =
       this.watched.size === 0 || this.closed
         ? undefined
-        : this.deps.clock.setTimer(Math.max(1, periodMs - tookMs), () => void this.pass())
+        : this.deps.clock.setTimer(Math.max(1, periodMs - tookMs), () => void this.sampleAll())
   }
 
   private sample(one: Watched, moment: Moment): ContainerStatsResponse {

@@ -34,7 +34,7 @@ export async function downloadLayer(
   // Another pull already downloads it: wait, and download it here only if that fails.
   for (let other = arriving.get(digest); other; other = arriving.get(digest)) {
     line.say('Waiting')
-    await settled(other, signal)
+    await waitUntilSettled(other, signal)
   }
   if (store.content.has(digest)) return line.say('Download complete')
   if (deps.downloads.full) line.say('Waiting')
@@ -75,11 +75,15 @@ async function download(
   line: LayerProgress,
   signal: AbortSignal,
 ): Promise<Ingested> {
-  const retrying = (delayMs: number): void =>
+  const reportRetry = (delayMs: number): void =>
     line.say(`Retrying in ${Math.max(1, Math.round(delayMs / 1000))} second${delayMs >= 1500 ? 's' : ''}`)
-  const blob = downloadBlob(client, { repository, digest, size, attemptsMax: deps.attemptsMax, retrying }, signal)
+  const blob = downloadBlob(
+    client,
+    { repository, digest, size, attemptsMax: deps.attemptsMax, retrying: reportRetry },
+    signal,
+  )
   const ingested = await deps.store.content.ingest(
-    counted(blob, (bytes) => line.at('Downloading', bytes)),
+    countBytes(blob, (bytes) => line.at('Downloading', bytes)),
     { bytesMax: size },
   )
   if (ingested.digest === digest) return ingested
@@ -90,11 +94,11 @@ async function download(
 }
 
 /** Waits until another pull's work ends, whether it succeeds or not. */
-async function settled(work: Promise<unknown>, signal: AbortSignal): Promise<void> {
+async function waitUntilSettled(work: Promise<unknown>, signal: AbortSignal): Promise<void> {
   await unlessAborted(Promise.allSettled([work]), signal)
 }
 
-async function* counted(
+async function* countBytes(
   source: AsyncIterable<Uint8Array>,
   onProgress: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {

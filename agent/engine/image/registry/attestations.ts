@@ -55,9 +55,9 @@ async function pullAttestation(
   const blobs = [config, ...layers]
   if (blobs.length > statementsMax || blobs.some(({ size }) => size > statementBytesMax)) return undefined
   hold([descriptor.digest, ...blobs.map(({ digest }) => digest)])
-  const unseen = (blob: Descriptor): LayerProgress =>
+  const silentProgress = (blob: Descriptor): LayerProgress =>
     new LayerProgress(() => undefined, deps.store.clock, '', blob.size)
-  await Promise.all(blobs.map((blob) => downloadLayer(deps, client, repository, blob, unseen(blob), signal)))
+  await Promise.all(blobs.map((blob) => downloadLayer(deps, client, repository, blob, silentProgress(blob), signal)))
   await deps.store.content.write(data)
   return { descriptor, blobs }
 }

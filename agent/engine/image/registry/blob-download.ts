@@ -48,7 +48,7 @@ export async function* downloadBlob(
           const fresh = piece.subarray(Math.min(skip, piece.length))
           skip -= piece.length - fresh.length
           if (fresh.length === 0) continue
-          if (given + fresh.length > blob.size) throw new ContentMismatchError(tooMany(client, blob))
+          if (given + fresh.length > blob.size) throw new ContentMismatchError(tooManyBytesText(client, blob))
           given += fresh.length
           yield fresh
         }
@@ -108,6 +108,6 @@ function startOf(answer: Answer, blob: BlobToDownload, given: number): number {
   return given
 }
 
-function tooMany(client: RegistryClient, blob: BlobToDownload): string {
+function tooManyBytesText(client: RegistryClient, blob: BlobToDownload): string {
   return `${client.endpoint.origin} is wrong about ${blob.digest}: more than the ${blob.size} bytes that the manifest says`
 }

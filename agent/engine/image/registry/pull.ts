@@ -163,19 +163,21 @@ async function pullLayers(
     layers.map((layer) => [layer.digest, new LayerProgress(progress, store.clock, shortId(layer.digest), layer.size)]),
   )
   const coming = new Map<Digest, Promise<void>>()
-  const here = (layer: ImageLayer, i: number): boolean =>
+  const isPresent = (layer: ImageLayer, i: number): boolean =>
     store.snapshots.has(chain[i] as string) && store.content.has(layer.digest)
   await checkRoom(
     store,
     new Map(
       layers
-        .filter((layer, i) => !here(layer, i) && !store.content.has(layer.digest))
+        .filter((layer, i) => !isPresent(layer, i) && !store.content.has(layer.digest))
         .map(({ digest, size }) => [digest, size]),
     ),
   )
-  layers.forEach((layer, i) => lines.get(layer.digest)?.say(here(layer, i) ? 'Already exists' : 'Pulling fs layer'))
+  layers.forEach((layer, i) =>
+    lines.get(layer.digest)?.say(isPresent(layer, i) ? 'Already exists' : 'Pulling fs layer'),
+  )
   layers.forEach((layer, i) => {
-    if (coming.has(layer.digest) || here(layer, i)) return
+    if (coming.has(layer.digest) || isPresent(layer, i)) return
     const line = lines.get(layer.digest) as LayerProgress
     const arrival = downloadLayer(deps, client, repository, layer, line, either)
     arrival.catch((thrown: unknown) => failed.abort(thrown))
@@ -239,8 +241,8 @@ function checkPlatform({ reference, platform, platformAsked }: PullRequest, conf
   if (config.os !== 'linux')
     throw invalid(`image operating system "${config.os}" cannot be used on this platform: linux is`)
   // The variant is often only in the index.
-  const bare = ({ os, architecture }: Platform): Platform => ({ os, architecture })
-  if (!platformAsked || platformPreference(bare(platform), bare(config)) > 0) return
+  const withoutVariant = ({ os, architecture }: Platform): Platform => ({ os, architecture })
+  if (!platformAsked || platformPreference(withoutVariant(platform), withoutVariant(config)) > 0) return
   throw invalid(
     `image with reference ${familiarName(reference)} was found but its platform (${formatPlatform(config)}) does not match the specified platform (${formatPlatform(platform)})`,
   )

@@ -206,23 +206,23 @@ export async function sendLayer(
   const target: Descriptor | undefined = pack
     ? known && { mediaType: known.mediaType, digest: known.digest, size: known.size }
     : layer
-  const there = async (): Promise<boolean> =>
+  const isInRegistry = async (): Promise<boolean> =>
     target !== undefined && (await hasBlob(client, path, target.digest, signal))
-  const remembered = async (found: Descriptor): Promise<Descriptor> => {
+  const rememberBlob = async (found: Descriptor): Promise<Descriptor> => {
     // Only compressed forms are remembered, for later pushes of images.
     if (!isPlain(found)) await memory.remember(layer.diffId, found, repositoryOf(name))
     const { mediaType, digest, size } = found
     return { mediaType, digest, size }
   }
-  if (target && (await there())) {
+  if (target && (await isInRegistry())) {
     line.say('Layer already exists')
-    return remembered(target)
+    return rememberBlob(target)
   }
   if (target && known?.digest === target.digest) {
     for (const source of sourcesOf(memory, layer.diffId, name.domain, path)) {
       if (!(await mounted(client, path, source, target.digest, signal))) continue
       line.say(`Mounted from ${source}`)
-      return remembered(target)
+      return rememberBlob(target)
     }
   }
   const blob = {
@@ -232,7 +232,7 @@ export async function sendLayer(
   }
   const { digest, size } = await uploadBlob(client, path, blob, signal, (bytes) => line.at('Pushing', bytes))
   line.say('Pushed')
-  return remembered({ mediaType: pack ? MediaType.dockerLayerGzip : layer.mediaType, digest, size })
+  return rememberBlob({ mediaType: pack ? MediaType.dockerLayerGzip : layer.mediaType, digest, size })
 }
 
 /** If the registry refuses to mount the layer, it is sent instead. */

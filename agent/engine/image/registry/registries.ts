@@ -100,7 +100,7 @@ export class Registries implements Disposable {
     const platform = platformOf(options.platform)
     const asked = options.platform !== undefined && options.platform !== ''
     const deps = { ...this.arrivals(), memory: this.deps.memory, trust: this.deps.trust }
-    await this.reading(reference, options.credentials, signal, async (client) => {
+    await this.withReadClient(reference, options.credentials, signal, async (client) => {
       const all = reference.tag === undefined && reference.digest === undefined
       const tags = all ? await listTags(client, reference.path, signal) : [reference.tag]
       for (const tag of tags) {
@@ -177,7 +177,7 @@ export class Registries implements Disposable {
     signal: AbortSignal,
     work: (client: RegistryClient, deps: ArrivalDeps) => Promise<T>,
   ): Promise<T> {
-    return this.reading(reference, credentials, signal, (client) => work(client, this.arrivals()))
+    return this.withReadClient(reference, credentials, signal, (client) => work(client, this.arrivals()))
   }
 
   /** The same for pushing something other than an image. Throws like `push`. */
@@ -206,7 +206,7 @@ export class Registries implements Disposable {
   /** Describes what the registry has for a name. Throws like `pull`. */
   async inspect(reference: Reference, credentials: Credentials, signal: AbortSignal): Promise<DistributionInspect> {
     const { path, tag, digest } = withDefaultTag(reference)
-    return await this.reading(reference, credentials, signal, async (client) => {
+    return await this.withReadClient(reference, credentials, signal, async (client) => {
       const fetched = await fetchManifest(client, path, digest ?? tag ?? '', signal)
       const { descriptor, document } = fetched
       if (isIndex(document))
@@ -233,7 +233,7 @@ export class Registries implements Disposable {
     signal: AbortSignal,
   ): Promise<ImageConfigFile> {
     const { path, tag, digest } = withDefaultTag(reference)
-    return await this.reading(reference, credentials, signal, async (client) => {
+    return await this.withReadClient(reference, credentials, signal, async (client) => {
       const { manifest } = await resolveManifest(client, path, digest ?? tag ?? '', platformOf(platform), signal)
       return (await fetchConfig(client, path, manifest, this.options.downloadAttemptsMax, signal)).config
     })
@@ -329,7 +329,7 @@ export class Registries implements Disposable {
   }
 
   /** Runs it for the first address of the registry that succeeds. */
-  private async reading<T>(
+  private async withReadClient<T>(
     reference: Reference,
     credentials: Credentials = anonymous,
     signal: AbortSignal,
@@ -357,7 +357,7 @@ export class Registries implements Disposable {
         return done
       } catch (thrown) {
         signal.throwIfAborted()
-        if (i + 1 >= places.length || !leadsOn(place, thrown)) throw thrown
+        if (i + 1 >= places.length || !shouldTryNext(place, thrown)) throw thrown
       }
     }
     throw new StatusError(ErrorKind.internal, `the registry ${domain} has no address`)
@@ -365,7 +365,7 @@ export class Registries implements Disposable {
 }
 
 /** A mirror may fail in any way. For a registry with two protocols, only an unsupported first one counts. */
-function leadsOn(place: Endpoint, thrown: unknown): boolean {
+function shouldTryNext(place: Endpoint, thrown: unknown): boolean {
   if (place.mirror)
     return explain(thrown) !== thrown || (thrown instanceof StatusError && thrown.kind !== ErrorKind.cancelled)
   return thrown instanceof ConnectionError && thrown.neverConnected

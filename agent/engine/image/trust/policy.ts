@@ -103,7 +103,7 @@ export function matchesIdentity(
   if (!signed) return false
   const sameRepository = (a: Reference, b: Reference): boolean => repositoryOf(a) === repositoryOf(b)
   // The signature covers the digest anyway, so beside a tag it need not be in the signed name.
-  const same = (a: Reference, b: Reference): boolean =>
+  const isSameReference = (a: Reference, b: Reference): boolean =>
     (b.tag ?? b.digest) !== undefined &&
     sameRepository(a, b) &&
     a.tag === b.tag &&
@@ -113,22 +113,25 @@ export function matchesIdentity(
     case 'matchSigned':
       return sameRepository(reference, signed)
     case 'matchExact':
-      return same(reference, signed)
+      return isSameReference(reference, signed)
     case 'matchRepoDigestOrExact':
-      return reference.tag === undefined ? sameRepository(reference, signed) : same(reference, signed)
+      return reference.tag === undefined ? sameRepository(reference, signed) : isSameReference(reference, signed)
     case 'exactRepository':
       return sameRepository(identity.name, signed)
     case 'exactReference':
-      return same(identity.name, signed)
+      return isSameReference(identity.name, signed)
     case 'remapIdentity': {
-      const asked = remapped(identity, reference)
-      return reference.tag === undefined ? sameRepository(asked, signed) : same(asked, signed)
+      const asked = remapReference(identity, reference)
+      return reference.tag === undefined ? sameRepository(asked, signed) : isSameReference(asked, signed)
     }
   }
 }
 
 /** The name under which an image is signed. A prefix ends at a slash, or is the whole name without its tag. */
-function remapped({ prefix, signedPrefix }: { prefix: string; signedPrefix: string }, reference: Reference): Reference {
+function remapReference(
+  { prefix, signedPrefix }: { prefix: string; signedPrefix: string },
+  reference: Reference,
+): Reference {
   const repository = repositoryOf(reference)
   if (repository !== prefix && !repository.startsWith(`${prefix}/`)) return reference
   const { tag, digest } = reference

@@ -41,11 +41,11 @@ export async function fetchReferrers(
   const isList = answer.headers['content-type']?.startsWith(MediaType.ociIndex) === true
   if (!isList || unsupported.includes(answer.status)) {
     const fetched = await fetchIfPresent(client, repository, referrersTag(digest), signal)
-    return fetched ? listed(fetched.document) : []
+    return fetched ? parseReferrers(fetched.document) : []
   }
   const referrers: Referrer[] = []
   for (let pages = 1, bytes = data.length; ; pages++, bytes += data.length) {
-    for (const one of listed(parseObject(data, `the list of referrers of ${digest}`))) referrers.push(one)
+    for (const one of parseReferrers(parseObject(data, `the list of referrers of ${digest}`))) referrers.push(one)
     const next = nextPage(client, answer)
     if (!next) return referrers
     if (pages >= pagesMax || bytes > listBytesMax)
@@ -70,7 +70,7 @@ export async function fetchIfPresent(
   }
 }
 
-function listed(index: Record<string, unknown>): Referrer[] {
+function parseReferrers(index: Record<string, unknown>): Referrer[] {
   const types = new Map(
     (Array.isArray(index['manifests']) ? (index['manifests'] as unknown[]) : []).flatMap((one) =>
       isObject(one) && isDigest(one['digest']) ? [[one['digest'], one['artifactType']] as const] : [],

@@ -46,7 +46,7 @@ export async function fetchTagged(source: SignatureSource, digest: Digest): Prom
     const { mediaType, digest: blob, size, annotations } = (layer ?? {}) as Record<string, unknown>
     if (mediaType !== payloadType || !isDigest(blob) || typeof size !== 'number' || !isObject(annotations)) continue
     const payload = await fetchSmall(source, { mediaType, digest: blob, size })
-    const signature = payload && readable(() => taggedSignature(payload, annotations))
+    const signature = payload && tryToRead(() => taggedSignature(payload, annotations))
     if (signature) found.push(signature)
   }
   return found
@@ -56,7 +56,7 @@ export async function fetchTagged(source: SignatureSource, digest: Digest): Prom
 export async function fetchBundles(source: SignatureSource, referrers: readonly Referrer[]): Promise<ImageSignature[]> {
   const bundles = referrers.filter(({ artifactType }) => artifactType === '' || artifactType.startsWith(bundleType))
   return (await fetchAttached(source, bundles, bundleType)).flatMap(({ content }) => {
-    const signature = readable(() => readBundle(content))
+    const signature = tryToRead(() => readBundle(content))
     // Bundles may also contain other statements about an image, such as its provenance.
     return signature && signedImage(signature) ? [signature] : []
   })
@@ -115,7 +115,7 @@ function taggedSignature(payload: Buffer, annotations: Record<string, unknown>):
 
 /** The name and the digest in a signature's text. Undefined if it does not say what cosign writes. */
 export function signedImage({ format, payload }: ImageSignature): SignedImage | undefined {
-  return readable(() => {
+  return tryToRead(() => {
     const text = objectOf(JSON.parse(payload.toString('utf8')))
     if (format === 'bundle') {
       const [subject, ...others] = listOf(text['subject']).map(objectOf)
@@ -134,7 +134,7 @@ export function signedImage({ format, payload }: ImageSignature): SignedImage | 
 }
 
 /** Undefined if `read` throws: an unreadable signature counts as missing. */
-function readable<T>(read: () => T): T | undefined {
+function tryToRead<T>(read: () => T): T | undefined {
   try {
     return read()
   } catch {

@@ -30,10 +30,10 @@ export class LogConnection {
       this.limits.writeMs,
       (socket) =>
         new Promise<void>((resolve, reject) => {
-          const failed = (): void => reject(unavailable(`the connection to ${this.name} was closed`))
-          socket.once('close', failed)
+          const onFailure = (): void => reject(unavailable(`the connection to ${this.name} was closed`))
+          socket.once('close', onFailure)
           socket.write(data, (thrown) => {
-            socket.off('close', failed)
+            socket.off('close', onFailure)
             if (thrown) reject(thrown)
             else resolve()
           })
@@ -48,11 +48,11 @@ export class LogConnection {
       this.limits.readMs,
       (socket) =>
         new Promise<Buffer>((resolve, reject) => {
-          const failed = (): void => reject(unavailable(`the connection to ${this.name} was closed`))
-          socket.once('close', failed)
+          const onFailure = (): void => reject(unavailable(`the connection to ${this.name} was closed`))
+          socket.once('close', onFailure)
           socket.resume()
           socket.once('data', (data: Buffer) => {
-            socket.off('close', failed)
+            socket.off('close', onFailure)
             resolve(data)
           })
         }),

@@ -49,12 +49,12 @@ export function pluginTarget(
     ended.socket.destroy()
     rmSync(ended.path, { force: true })
   }
-  const opened = async (): Promise<Stream> => (stream ??= await start(await find(), infoOf(options, context)))
+  const ensureStream = async (): Promise<Stream> => (stream ??= await start(await find(), infoOf(options, context)))
   return {
-    begin: async () => void (await opened()),
+    begin: async () => void (await ensureStream()),
     send: async (lines, signal) => {
       signal.throwIfAborted()
-      const open = await opened()
+      const open = await ensureStream()
       try {
         await withTimeout(clock, writeMsMax, deliver(open, Buffer.concat(lines.map(frameOf)), clock, signal), () =>
           unavailable('the log plugin reads nothing'),

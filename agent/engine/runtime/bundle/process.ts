@@ -49,12 +49,12 @@ export function capabilitySets(names: readonly string[], user: ResolvedUser): Oc
 export function rlimits(ulimits: NonNullable<HostConfig['Ulimits']>): NonNullable<OciProcess['rlimits']> {
   return ulimits.map(({ Name = '', Soft = 0, Hard = 0 }) => {
     checkUlimit({ Name, Soft, Hard })
-    return { type: `RLIMIT_${Name.toUpperCase()}`, soft: unlimited(Soft), hard: unlimited(Hard) }
+    return { type: `RLIMIT_${Name.toUpperCase()}`, soft: toRlimitValue(Soft), hard: toRlimitValue(Hard) }
   })
 }
 
 /** JSON numbers cannot represent RLIM_INFINITY exactly. Every runtime accepts the nearest double below 2^64. */
-function unlimited(value: number): number {
+function toRlimitValue(value: number): number {
   return value === -1 ? 18446744073709549568 : value
 }
 

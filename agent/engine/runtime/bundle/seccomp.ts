@@ -96,7 +96,7 @@ export function customSeccomp(
 ): OciSeccomp {
   const profile = parseProfile(json)
   if (profile.defaultAction === undefined) throw invalid('the seccomp profile has no defaultAction')
-  if (profile.architectures?.length && profile.archMap?.length) throw twice('architectures', 'archMap')
+  if (profile.architectures?.length && profile.archMap?.length) throw bothSpecifiedError('architectures', 'archMap')
   const names = seccompArchitectures[host.arch]?.names ?? [host.arch]
   const native = seccompArchitectures[host.arch]?.architectures[0]
   const mapped = (profile.archMap ?? []).filter((entry) => entry.architecture === native)
@@ -112,7 +112,7 @@ export function customSeccomp(
   }
   const syscalls: OciSyscallRule[] = []
   for (const rule of profile.syscalls ?? []) {
-    if (rule.name && rule.names?.length) throw twice('name', 'names')
+    if (rule.name && rule.names?.length) throw bothSpecifiedError('name', 'names')
     if (!holds(rule.includes, true) || holds(rule.excludes, false)) continue
     const ruleNames = rule.names ?? (rule.name === undefined ? [] : [rule.name])
     if (ruleNames.length === 0 || rule.action === undefined)
@@ -133,7 +133,7 @@ export function customSeccomp(
   }
 }
 
-function twice(one: string, other: string): Error {
+function bothSpecifiedError(one: string, other: string): Error {
   return invalid(`both '${one}' and '${other}' are specified in the seccomp profile, use either '${one}' or '${other}'`)
 }
 

@@ -70,12 +70,14 @@ export class Cgroups {
     if (this.mode.version === 2) {
       const folder = join(this.root, path)
       writeFileSync(join(folder, 'cgroup.freeze'), frozen ? '1' : '0')
-      await this.until(() => readFileSync(join(folder, 'cgroup.events'), 'utf8').includes(`frozen ${frozen ? 1 : 0}`))
+      await this.waitUntil(() =>
+        readFileSync(join(folder, 'cgroup.events'), 'utf8').includes(`frozen ${frozen ? 1 : 0}`),
+      )
       return
     }
     const state = join(this.hierarchy('freezer'), path, 'freezer.state')
     const wanted = frozen ? 'FROZEN' : 'THAWED'
-    await this.until(() => {
+    await this.waitUntil(() => {
       // A v1 group that gets a new process during the change stays FREEZING until the state is written again.
       writeFileSync(state, wanted)
       return readFileSync(state, 'utf8').trim() === wanted
@@ -163,7 +165,7 @@ export class Cgroups {
     throw new Error(`this host has no control group hierarchy for ${controllers.join(' or ')}`)
   }
 
-  private async until(condition: () => boolean): Promise<void> {
+  private async waitUntil(condition: () => boolean): Promise<void> {
     for (let tries = 0; !condition(); tries++) {
       if (tries >= removalTriesMax) throw new Error('the kernel did not freeze or thaw the container in time')
       await delay(this.clock, removalRetryMs)

@@ -28,7 +28,7 @@ export class MoveWarmer implements Disposable {
   ) {}
 
   /** A runtime will move a process soon. */
-  anticipate(): void {
+  expectMove(): void {
     this.untilMs = this.clock.monotonicMs() + expectedMs
     if (this.isBusy || this.isClosed || this.file === undefined) return
     this.isBusy = true
@@ -36,7 +36,7 @@ export class MoveWarmer implements Disposable {
   }
 
   /** The runtime has moved it, which keeps the kernel ready for another period. */
-  moved(): void {
+  onMoved(): void {
     this.untilMs = 0
   }
 

@@ -68,7 +68,7 @@ export class FlatKeyedFile {
     const values = { ...this.alike }
     let at = 0
     for (const key of this.keys) {
-      if (!text.startsWith(key, at) || text.charCodeAt(at + key.length) !== space) return this.learn(text)
+      if (!text.startsWith(key, at) || text.charCodeAt(at + key.length) !== space) return this.learnLayout(text)
       at += key.length + 1
       const from = at
       let value = 0
@@ -76,14 +76,14 @@ export class FlatKeyedFile {
         value = value * 10 + digit
         at++
       }
-      if (at === from || text.charCodeAt(at) !== newline) return this.learn(text)
+      if (at === from || text.charCodeAt(at) !== newline) return this.learnLayout(text)
       values[key] = at - from > exactDigitsMax ? Number(text.slice(from, at)) : value
       at++
     }
-    return at === text.length ? values : this.learn(text)
+    return at === text.length ? values : this.learnLayout(text)
   }
 
-  private learn(text: string): Record<string, number> {
+  private learnLayout(text: string): Record<string, number> {
     const values = parseFlatKeyed(text)
     this.keys = Object.keys(values)
     // Objects from JSON.parse have a structure that the JavaScript engine copies and prints fast, unlike those that

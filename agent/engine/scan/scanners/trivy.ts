@@ -3,7 +3,7 @@ import { copyFile, mkdir } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import type { Vulnerability } from '#model/engine-api/image-scan.js'
-import { decompressedArchive } from '../../image/compression.js'
+import { decompressArchive } from '../../image/compression.js'
 import { TarReader } from '#base/tar/reader.js'
 import { ratingOfWord } from '../severity.js'
 import { namesOf, packageTypeOf } from './findings.js'
@@ -108,7 +108,7 @@ async function importPart(part: Part, source: string, cache: string, signal: Abo
 }
 
 async function unpack(archive: string, names: readonly string[], folder: string, signal: AbortSignal): Promise<void> {
-  const reader = new TarReader(await decompressedArchive(createReadStream(archive, { signal })))
+  const reader = new TarReader(await decompressArchive(createReadStream(archive, { signal })))
   async function* content(): AsyncGenerator<Buffer, void, undefined> {
     for (let piece = await reader.read(); piece; piece = await reader.read()) yield Buffer.from(piece)
   }

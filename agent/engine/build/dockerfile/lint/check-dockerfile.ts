@@ -132,7 +132,7 @@ export class DockerfileCheck {
     scope: StageScope,
   ): void {
     for (const one of instructions)
-      atLine(one, () => new InstructionCheck(around, scope, this.linter.below(one.comments)).check(one))
+      atLine(one, () => new InstructionCheck(around, scope, this.linter.withCheckComments(one.comments)).check(one))
   }
 
   /** The ARGs before the first FROM. */
@@ -174,8 +174,8 @@ export class DockerfileCheck {
   private checkFrom(stage: Stage, args: BuildArgs): CheckedStage {
     const { escape } = this.dockerfile
     const { from, base: written, platform: flag } = stage
-    const linter = this.linter.below(from.comments)
-    const expanded = (word: string): ExpandedWord => {
+    const linter = this.linter.withCheckComments(from.comments)
+    const expandAndCheck = (word: string): ExpandedWord => {
       const result = expandWord(word, args.global, escape)
       for (const name of result.missing) {
         if (args.isGlobal(name) || !linter.wants(undefinedArgInFrom)) continue
@@ -183,10 +183,10 @@ export class DockerfileCheck {
       }
       return result
     }
-    const { value: base, found: used } = expanded(written)
+    const { value: base, found: used } = expandAndCheck(written)
     if (base === '') throw invalid(`base name (${written}) should not be blank`)
     if (flag === undefined) return { stage, base, platform: undefined, used }
-    const { value, found, missing } = expanded(flag)
+    const { value, found, missing } = expandAndCheck(flag)
     if (value === '') throw invalid(`empty platform value from expression ${flag}`)
     if (
       found.size === 1 &&
@@ -227,7 +227,13 @@ export class DockerfileCheck {
       images.set(stage, image)
       const expected = platform === undefined ? target : parsePlatform(platform)
       if (image.os !== expected.os || image.architecture !== expected.architecture)
-        this.linter.report(invalidBaseImagePlatform, rangeOf(stage.from), name, shown(expected), shown(image))
+        this.linter.report(
+          invalidBaseImagePlatform,
+          rangeOf(stage.from),
+          name,
+          formatUsualPlatform(expected),
+          formatUsualPlatform(image),
+        )
     }
     return images
   }
@@ -260,6 +266,6 @@ function isName(text: string): boolean {
   }
 }
 
-function shown(platform: Platform): string {
+function formatUsualPlatform(platform: Platform): string {
   return formatPlatform(usualPlatform(platform))
 }

@@ -128,12 +128,12 @@ export class InstructionCheck {
 
   private words(instruction: Instruction): string[] {
     const list = jsonList(instruction.text)
-    const words = list?.map((one) => this.quoted(one)) ?? splitWords(instruction.text, this.around.escape)
+    const words = list?.map((one) => this.escapeQuotes(one)) ?? splitWords(instruction.text, this.around.escape)
     return words.map((one) => this.expand(one, instruction))
   }
 
   /** In the JSON form, quotes are part of a word. */
-  private quoted(word: string): string {
+  private escapeQuotes(word: string): string {
     return word.replace(/["']/g, (quote) => `${this.around.escape}${quote}`)
   }
 
@@ -158,7 +158,7 @@ export class InstructionCheck {
       this.scope.declare(name, own ?? global)
       const need = { lines: rangeOf(instruction), ...(own !== undefined && { value: own }) }
       const isRepeated = own === undefined && global !== undefined
-      this.scope.args.set(name, isRepeated ? undefined : { ...need, ...described(instruction.comments, name) })
+      this.scope.args.set(name, isRepeated ? undefined : { ...need, ...findDescription(instruction.comments, name) })
     }
   }
 
@@ -179,7 +179,7 @@ export class InstructionCheck {
   private copy(instruction: Instruction): void {
     const { keyword, flags, heredocs, text } = instruction
     for (const name of ['chown', 'chmod', 'checksum']) this.expand(flags.get(name) ?? '', instruction)
-    const list = jsonList(text)?.map((one) => this.quoted(one))
+    const list = jsonList(text)?.map((one) => this.escapeQuotes(one))
     const words = (list ?? splitWords(text, this.around.escape)).filter(
       (one) => heredocs.length === 0 || !isHeredocMark(one),
     )
@@ -222,7 +222,7 @@ export class InstructionCheck {
 }
 
 /** The comment that describes an ARG or a stage: `# NAME the description`. */
-export function described(comments: readonly string[], name: string): { description?: string } {
+export function findDescription(comments: readonly string[], name: string): { description?: string } {
   const comment = name === '' ? undefined : comments.find((one) => one.startsWith(`${name} `))
   return comment === undefined ? {} : { description: comment.slice(name.length + 1) }
 }

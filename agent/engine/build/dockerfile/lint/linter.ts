@@ -47,8 +47,8 @@ export class Linter {
   /** Whether a warning of this rule would be kept. */
   wants(rule: Pick<Rule<never>, 'name' | 'isExperimental'>): boolean {
     const { skip, experimental } = this.options
-    const named = (list: readonly string[]): boolean => list.includes(rule.name) || (list[0] === 'all' && !list[1])
-    return this.found.length < warningsMax && (rule.isExperimental ? named(experimental) : !named(skip))
+    const isListedIn = (list: readonly string[]): boolean => list.includes(rule.name) || (list[0] === 'all' && !list[1])
+    return this.found.length < warningsMax && (rule.isExperimental ? isListedIn(experimental) : !isListedIn(skip))
   }
 
   report<Words extends string[]>(rule: Rule<Words>, lines: LineRange, ...words: Words): void {
@@ -59,7 +59,7 @@ export class Linter {
   }
 
   /** The same linter with the options in the comments above an instruction: `# check=skip=RULE`. */
-  below(comments: readonly string[]): Linter {
+  withCheckComments(comments: readonly string[]): Linter {
     const given = comments.map((one) => /^check\s*=\s*(\S+)/i.exec(one)?.[1]).find((one) => one !== undefined)
     if (given === undefined) return this
     let more: CheckOptions
@@ -69,10 +69,14 @@ export class Linter {
       // A comment may say anything.
       return this
     }
-    const merged = (a: readonly string[], b: readonly string[]): readonly string[] =>
+    const mergeLists = (a: readonly string[], b: readonly string[]): readonly string[] =>
       [a, b].find((list) => list[0] === 'all' && !list[1]) ?? [...a, ...b]
     const { skip, experimental, error } = this.options
-    const options = { error, skip: merged(skip, more.skip), experimental: merged(experimental, more.experimental) }
+    const options = {
+      error,
+      skip: mergeLists(skip, more.skip),
+      experimental: mergeLists(experimental, more.experimental),
+    }
     return new Linter(options, this.found)
   }
 

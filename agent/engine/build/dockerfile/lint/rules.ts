@@ -98,12 +98,12 @@ export const invalidBaseImagePlatform = rule(
     `Base image ${image} was pulled with platform "${actual}", expected "${expected}" for current build`,
   { hasPage: false },
 )
-const redundant = (variable: string): string =>
+const redundantPlatformText = (variable: string): string =>
   `Setting platform to predefined ${variable} in FROM is redundant as this is the default behavior`
 export const redundantTargetPlatform = rule(
   'RedundantTargetPlatform',
-  redundant('$TARGETPLATFORM'),
-  (variable: string) => redundant(variable),
+  redundantPlatformText('$TARGETPLATFORM'),
+  (variable: string) => redundantPlatformText(variable),
 )
 export const secretsUsedInArgOrEnv = rule(
   'SecretsUsedInArgOrEnv',

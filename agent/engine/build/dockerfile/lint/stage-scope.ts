@@ -13,12 +13,12 @@ export interface ExpandedWord {
 export function expandWord(word: string, lookUp: LookUp, escape: string, budget?: ExpansionBudget): ExpandedWord {
   const found = new Set<string>()
   const missing = new Set<string>()
-  const noted: LookUp = (name) => {
+  const lookUpAndRecord: LookUp = (name) => {
     const value = lookUp(name)
     ;(value === undefined ? missing : found).add(name)
     return value
   }
-  return { value: expand(word, noted, escape, budget), found, missing }
+  return { value: expand(word, lookUpAndRecord, escape, budget), found, missing }
 }
 
 /** An ARG, or a secret or ssh agent that a RUN mounts. */

@@ -20,7 +20,7 @@ export function checkText({ globals, stages, escape }: Dockerfile, linter: Linte
   const all = [...globals, ...stages.flatMap(({ from, instructions }) => [from, ...instructions])]
   for (const { emptyLineBefore: line } of all)
     if (line !== undefined) linter.report(noEmptyContinuation, { first: line, last: line })
-  for (const one of all) checkInstruction(one, escape, linter.below(one.comments))
+  for (const one of all) checkInstruction(one, escape, linter.withCheckComments(one.comments))
 
   const seen = new Set<string>()
   for (const { name, from } of stages) {

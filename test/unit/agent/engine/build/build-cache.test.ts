@@ -96,7 +96,7 @@ describe('the build cache', () => {
 
   it('does not prune a download while a step uses it', async () => {
     const url = 'http://example.test/file'
-    const from = cache.temporary()
+    const from = cache.newTemporaryPath()
     writeFileSync(from, 'content')
     {
       using _held = cache.hold(url)

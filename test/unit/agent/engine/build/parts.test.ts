@@ -194,7 +194,7 @@ describe('the output of stages', () => {
     await first?.({ stream: '1b' })
     output.finish(0)
     output.finish(1)
-    await output.flushed()
+    await output.waitUntilFlushed()
     assert.deepEqual(printed, ['1a', '1b', '2a', '2b', '3a'])
   })
 

@@ -118,14 +118,14 @@ describe('the cache of steps', () => {
     const [first = settingStep(''), second = settingStep('')] = lines
     const stage = await make(undefined, first, true)
     const result = await make(undefined, second, true)
-    steps.used([stage.id])
-    steps.used([], result.id)
+    steps.markUsed([stage.id])
+    steps.markUsed([], result.id)
     const list = (): string[] =>
       listImages(store, users, { all: true, filters: new Filters(), sharedSize: true }).map(({ Id = '' }) => Id)
     assert.deepEqual(list(), [result.id])
     // The classic builder lists all its images.
     const old = await make(undefined, first, false)
-    steps.used([old.id])
+    steps.markUsed([old.id])
     assert.deepEqual(list().sort(), [result.id, old.id].sort())
   })
 })

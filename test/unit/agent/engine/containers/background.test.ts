@@ -9,7 +9,7 @@ describe("the engine's background work", () => {
     const ends: ((failure: Error) => void)[] = []
     for (let n = 0; n < 18; n++) background.run(`c${n}`, 'it fails', () => new Promise((_, fail) => ends.push(fail)))
     let resumed = 0
-    for (let n = 0; n < 3; n++) void background.room().then(() => resumed++)
+    for (let n = 0; n < 3; n++) void background.waitForCapacity().then(() => resumed++)
     const afterAnEnd = async (): Promise<number> => {
       ends.shift()?.(new Error('the disk refuses'))
       await nextTurn()

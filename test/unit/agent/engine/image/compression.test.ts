@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { Transform } from 'node:stream'
 import { createGzip, gunzipSync, gzipSync } from 'node:zlib'
 import { decompress } from 'fzstd'
-import { asLayer, decompressed, decompressedArchive, detectCompression } from '#engine/image/compression.js'
+import { asLayer, decompressed, decompressArchive, detectCompression } from '#engine/image/compression.js'
 import { compressZstd } from '#engine/image/zstd-compress.js'
 import { decompressZstd } from '#engine/image/zstd.js'
 import { zstdStored } from '../../../../support/zstd-stored.js'
@@ -90,7 +90,7 @@ describe('compressed streams', () => {
 
   for (const program of ['bzip2', 'xz']) {
     const archive = async (data: Uint8Array, bytes = 4096): Promise<Buffer> =>
-      gather(await decompressedArchive(pieces(data, bytes)))
+      gather(await decompressArchive(pieces(data, bytes)))
 
     it(`of ${program} become a layer only if the disk has room for the content twice`, async () => {
       const packed = execFileSync(program, ['-c'], { input: Buffer.alloc(1_000_000), maxBuffer: 1e8 })
@@ -118,14 +118,14 @@ describe('compressed streams', () => {
     it(`of ${program} end when their reader stops, or their source fails`, async () => {
       const bomb = execFileSync(program, ['-c'], { input: Buffer.alloc(30_000_000), maxBuffer: 1e9 })
       let bytes = 0
-      for await (const piece of await decompressedArchive(pieces(bomb, 100)))
+      for await (const piece of await decompressArchive(pieces(bomb, 100)))
         if ((bytes += piece.length) > 1_000_000) break
       assert.ok(bytes < 10_000_000)
       const failing = async function* (): AsyncGenerator<Uint8Array> {
         yield* pieces(bomb.subarray(0, 40), 10)
         throw await Promise.resolve(new Error('the client went away'))
       }
-      await assert.rejects(gather(await decompressedArchive(failing())), /the client went away/)
+      await assert.rejects(gather(await decompressArchive(failing())), /the client went away/)
     })
   }
 

@@ -122,7 +122,7 @@ describe('build arguments', () => {
       ['D', 'default'],
     ])
     assert.deepEqual(stage.environment().proxies.at(-1), ['HTTP_PROXY', 'p'])
-    assert.deepEqual(args.unused(), ['LOST'])
+    assert.deepEqual(args.listUnused(), ['LOST'])
     assert.equal(args.stage().get('A'), undefined)
     assert.equal(args.stage(stage).get('A'), 'given')
   })

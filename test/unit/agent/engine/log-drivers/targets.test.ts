@@ -493,7 +493,7 @@ describe('a log driver', () => {
       await later.compress()
       writeFileSync(path, entry(4))
       end()
-      await ship().finished()
+      await ship().waitUntilDone()
       assert.deepEqual(
         got,
         [1, 2, 3, 4].map((n) => `line ${n}`),
@@ -509,7 +509,7 @@ describe('a log driver', () => {
         throw new Error('too many open files')
       }
       end()
-      await ship().finished()
+      await ship().waitUntilDone()
       assert.deepEqual(got, ['line 1'])
     })
 
@@ -529,7 +529,7 @@ describe('a log driver', () => {
       end()
       rmSync(path)
       shipper.finish()
-      await shipper.finished()
+      await shipper.waitUntilDone()
       assert.deepEqual(got, ['line 1'])
       assert.equal(refusals, 3)
       const dead = setUp()
@@ -557,7 +557,7 @@ describe('a log driver', () => {
       await eventually('it gave up', () => refusals === 3)
       appendFileSync(path, entry(2))
       end()
-      await shipper.finished()
+      await shipper.waitUntilDone()
       assert.deepEqual([got, refusals], [['line 2'], 3])
     })
   })
