@@ -5,11 +5,11 @@ import { UnknownMethodError, type PluginClient } from '../plugin-protocol/plugin
 
 /** Reads a container's log back from its plugin (docs.docker.com, "Docker log driver plugins", `ReadLogs`). */
 
-const capabilitiesMs = 10_000
+const capabilitiesTimeoutMs = 10_000
 /** A plugin that sends nothing for this long has failed, unless it is asked to follow. */
 const silenceMsMax = 30_000
 /** Some plugins follow for ever. After the container's end, this much silence ends it. */
-const afterEndMs = 1_000
+const idleAfterEndTimeoutMs = 1_000
 /** Docker's limit is a little lower. */
 const entryBytesMax = 2 * 1024 * 1024
 
@@ -26,7 +26,7 @@ export interface PluginLogRequest {
 /** Whether the plugin says that it can. Throws if it does not answer. */
 export async function readsLogs(client: PluginClient): Promise<boolean> {
   try {
-    const { Cap } = await client.call('LogDriver.Capabilities', {}, capabilitiesMs)
+    const { Cap } = await client.call('LogDriver.Capabilities', {}, capabilitiesTimeoutMs)
     return (Cap as { ReadLogs?: unknown } | null | undefined)?.ReadLogs === true
   } catch (thrown) {
     // The method is optional.
@@ -50,7 +50,8 @@ export async function* readPluginLog(
   const wait = (waits: boolean): void => {
     isWaiting = waits
     timer?.cancel()
-    if (waits && !follows) timer = clock.setTimer(followUntil ? afterEndMs : silenceMsMax, () => stop.abort())
+    if (waits && !follows)
+      timer = clock.setTimer(followUntil ? idleAfterEndTimeoutMs : silenceMsMax, () => stop.abort())
   }
   void followUntil?.then(() => {
     follows = false

@@ -4,7 +4,7 @@ import { PluginClient } from '../plugin-protocol/plugin-client.js'
 import { interfaceType } from './plugin-config.js'
 import type { PluginRecord } from './plugin-record.js'
 
-const callMs = 10_000
+const callTimeoutMs = 10_000
 
 /** Whether a plugin reads the daemon's metrics (docs.docker.com, "Docker metrics collector plugins"). */
 export function isMetricsCollector({ config }: PluginRecord): boolean {
@@ -19,7 +19,7 @@ export async function notifyCollector(
 ): Promise<void> {
   const client = new PluginClient(name, { kind: 'unix', path, foreign: true }, clock)
   try {
-    await client.call(`MetricsCollector.${call}`, {}, callMs)
+    await client.call(`MetricsCollector.${call}`, {}, callTimeoutMs)
   } catch (err) {
     log.error(`a metrics collector failed at ${call}`, { plugin: name, err })
   }

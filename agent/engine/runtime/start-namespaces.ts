@@ -10,7 +10,7 @@ const systemPaths: readonly string[] = [
   ...['/sys/kernel/security', '/sys/fs/selinux', cgroupRoot],
 ]
 /** How long the choice of mounts is used. After that, it would miss changes of the host's. */
-const keptMs = 30_000
+const mountChoiceLifetimeMs = 30_000
 
 /** A mount namespace for one start. Dispose it when the runtime has created the container, or has failed. */
 export interface StartNamespace extends Disposable {
@@ -65,7 +65,7 @@ export class StartNamespaces implements Disposable {
 
   private commonNamespace(): MountNamespace | undefined {
     if (this.common) return this.common.namespace
-    this.common = { timer: this.clock.setTimer(keptMs, () => this[Symbol.dispose]()) }
+    this.common = { timer: this.clock.setTimer(mountChoiceLifetimeMs, () => this[Symbol.dispose]()) }
     const groups = listMounts().flatMap(({ target }) => (target.startsWith(`${cgroupRoot}/`) ? [target] : []))
     return (this.common.namespace = MountNamespace.reaching([...systemPaths, ...groups, ...this.paths]))
   }

@@ -13,9 +13,9 @@ export interface PluginVolume {
   status: Record<string, unknown>
 }
 
-const shortMs = 10_000
+const queryTimeoutMs = 10_000
 /** Creating and mounting may take as long as the storage system needs. */
-const longMs = 120_000
+const storageTimeoutMs = 120_000
 const interfaceName = 'VolumeDriver'
 
 /** One volume driver with Docker's plugin protocol (docs.docker.com, "Docker volume plugins"). */
@@ -44,7 +44,7 @@ export class VolumePlugin {
     if (this.scope === undefined) {
       let answer: Record<string, unknown> = {}
       try {
-        answer = await this.call('Capabilities', {}, shortMs)
+        answer = await this.call('Capabilities', {}, queryTimeoutMs)
       } catch (thrown) {
         // Old plugins do not know this request. If one does not answer, it is asked again later.
         if (!(thrown instanceof StatusError && thrown.kind === ErrorKind.internal)) return 'local'
@@ -56,28 +56,28 @@ export class VolumePlugin {
   }
 
   async create(name: string, options: Record<string, string>): Promise<void> {
-    await this.call('Create', { Name: name, Opts: options }, longMs)
+    await this.call('Create', { Name: name, Opts: options }, storageTimeoutMs)
   }
 
   async remove(name: string): Promise<void> {
-    await this.call('Remove', { Name: name }, longMs)
+    await this.call('Remove', { Name: name }, storageTimeoutMs)
   }
 
   /** Mounts a volume for a user, and returns its folder. Throws `internal` if the plugin names none. */
   async mount(name: string, userId: string): Promise<VolumeFolder> {
-    const { Mountpoint } = await this.call('Mount', { Name: name, ID: userId }, longMs)
+    const { Mountpoint } = await this.call('Mount', { Name: name, ID: userId }, storageTimeoutMs)
     if (typeof Mountpoint !== 'string' || !Mountpoint.startsWith('/'))
       throw internal(`plugin ${this.name} mounted volume ${name} but did not say where`)
     return this.managed?.onHost(Mountpoint) ?? { root: Mountpoint, path: '' }
   }
 
   async unmount(name: string, userId: string): Promise<void> {
-    await this.call('Unmount', { Name: name, ID: userId }, longMs)
+    await this.call('Unmount', { Name: name, ID: userId }, storageTimeoutMs)
   }
 
   /** Undefined if it has no such volume. Rejects with `unavailable` if it does not answer. */
   async get(name: string): Promise<PluginVolume | undefined> {
-    const { Volume } = await this.call('Get', { Name: name }, shortMs).catch((thrown: unknown) => {
+    const { Volume } = await this.call('Get', { Name: name }, queryTimeoutMs).catch((thrown: unknown) => {
       if (kindOf(thrown) === ErrorKind.unavailable) throw thrown
       return { Volume: undefined }
     })
@@ -85,7 +85,7 @@ export class VolumePlugin {
   }
 
   async list(): Promise<PluginVolume[]> {
-    const { Volumes } = await this.call('List', {}, shortMs)
+    const { Volumes } = await this.call('List', {}, queryTimeoutMs)
     return Array.isArray(Volumes) ? Volumes.flatMap((one: unknown) => this.volumeOf(one) ?? []) : []
   }
 
@@ -117,7 +117,7 @@ export class VolumePlugin {
 }
 
 /** How long to wait for a driver that may just be starting, as after a boot. Docker waits 15 seconds. */
-const startMs = 5_000
+const driverStartTimeoutMs = 5_000
 const startRetryMs = 500
 
 /** The volume plugins of this host by name. */
@@ -137,7 +137,7 @@ export class VolumePlugins {
       try {
         return await this.find(name)
       } catch (thrown) {
-        if (!clock || waitedMs >= startMs || kindOf(thrown) !== ErrorKind.notFound) throw thrown
+        if (!clock || waitedMs >= driverStartTimeoutMs || kindOf(thrown) !== ErrorKind.notFound) throw thrown
         await delay(clock, startRetryMs)
       }
     }

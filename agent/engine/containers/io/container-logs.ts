@@ -22,13 +22,13 @@ import type { LogSource } from './logs.js'
 import type { EnginePaths } from '../paths.js'
 
 /** How often to check limited logs without notifications, in milliseconds. */
-const roundMs = 250
+const pollPeriodMs = 250
 /** How often to check a growing log, or sooner if it will be full before. One that does not grow is watched instead. */
-const growingMs = 50
+const growthCheckPeriodMs = 50
 /** More frequent rotation would cost more than the disk space it saves. */
-const soonestMs = 25
+const checkDelayMinMs = 25
 /** How long a log must be quiet before full files are compressed. */
-const calmMs = 2_000
+const compressAfterIdleMs = 2_000
 /** The default buffer of `mode=non-blocking`: Docker's ring buffer. */
 const ringBytes = 1024 * 1024
 /**
@@ -38,7 +38,7 @@ const ringBytes = 1024 * 1024
 const overshootBytes = 32 * 1024 * 1024
 
 /** How long a reader of a plugin's log waits until the plugin has got the last lines. */
-const lastLinesMs = 5_000
+const lastLinesTimeoutMs = 5_000
 
 interface KnownLog {
   segments: LogSegments
@@ -74,7 +74,7 @@ export class ContainerLogs {
 
   /** Starts to manage the logs of those containers in `all` that run. */
   begin(all: () => readonly Container[]): void {
-    this.round = this.deps.clock.setTimer(roundMs, () => {
+    this.round = this.deps.clock.setTimer(pollPeriodMs, () => {
       for (const container of all()) {
         if (container.isUp) this.startChecks(container)
         else this.unwatch(container)
@@ -134,7 +134,7 @@ export class ContainerLogs {
     const sent = async (): Promise<void> => {
       const shipper = container.isOver ? this.known.get(container.id)?.shipper : undefined
       if (shipper)
-        await withTimeout(clock, lastLinesMs, shipper.waitUntilDone(), () => new Error()).catch(() => undefined)
+        await withTimeout(clock, lastLinesTimeoutMs, shipper.waitUntilDone(), () => new Error()).catch(() => undefined)
     }
     const info = infoOf(options, contextOf(container.record))
     return {
@@ -313,10 +313,10 @@ export class ContainerLogs {
     const logFailure = (err: unknown): void =>
       this.deps.log.warn('cannot rotate a log', { container: container.id, err })
     if (bytes > limit) this.rotate(container).catch(logFailure)
-    else if (nowMs - known.rotatedMs > calmMs) segments.compress().catch(logFailure)
+    else if (nowMs - known.rotatedMs > compressAfterIdleMs) segments.compress().catch(logFailure)
     const fullInMs = perMs === 0 ? Infinity : (bytes > limit ? limit : limit - bytes) / perMs
     if (grewBytes !== 0 || bytes > limit)
-      this.scheduleCheck(container, Math.max(soonestMs, Math.min(growingMs, fullInMs)))
+      this.scheduleCheck(container, Math.max(checkDelayMinMs, Math.min(growthCheckPeriodMs, fullInMs)))
     else if (!segments.mayCompress) this.watchGrowth(container, known)
   }
 
@@ -332,14 +332,14 @@ export class ContainerLogs {
     const watch = onGrowth(known.segments.path, () => {
       delete known.watch
       if (this.known.get(container.id) === known && !this.closed && !this.timers.has(container.id))
-        this.scheduleCheck(container, soonestMs)
+        this.scheduleCheck(container, checkDelayMinMs)
     })
     if (watch) known.watch = watch
     // The watch does not report earlier changes.
     if (watch && known.segments.currentBytes !== known.bytes) {
       watch[Symbol.dispose]()
       delete known.watch
-      this.scheduleCheck(container, soonestMs)
+      this.scheduleCheck(container, checkDelayMinMs)
     }
   }
 

@@ -219,7 +219,7 @@ async function startOnPipes(
       begin()
     } else {
       if (heldBytes > execBacklogBytes) fullMs ??= context.clock.monotonicMs()
-      if (context.clock.monotonicMs() - (fullMs ?? Infinity) > startPatienceMs) {
+      if (context.clock.monotonicMs() - (fullMs ?? Infinity) > startWithOutputTimeoutMs) {
         isDrained = true
         deliver(false)
       }
@@ -284,7 +284,7 @@ const execBacklogBytes = 1024 * 1024
 /** How often to check whether a process with output has started. */
 const startedRecheckMs = 10
 /** The longest start of a process that has already written more than is held. */
-const startPatienceMs = 1000
+const startWithOutputTimeoutMs = 1000
 
 function finish(context: EngineContext, container: Container, session: ExecSession, exitCode: number): void {
   if (session.status === 'ended') return

@@ -2,7 +2,7 @@ import { delay, type Clock } from '#base/clock.js'
 import type { UserFiles } from '../files/user-files.js'
 
 /** A runtime that takes longer may be waiting for a disk. */
-const patienceMs = 10_000
+const checkSourcesAfterMs = 10_000
 
 /**
  * Returns the result of a runtime call that reaches all mounts. While it takes long, the mounts' sources are checked,
@@ -18,7 +18,7 @@ export async function whileSourcesAnswer<T>(
   work.catch(() => undefined)
   for (;;) {
     const waiting = new AbortController()
-    const late = delay(clock, patienceMs, waiting.signal).then(async () => {
+    const late = delay(clock, checkSourcesAfterMs, waiting.signal).then(async () => {
       for (const source of sources) await files.find(source)
       return undefined
     })

@@ -9,7 +9,7 @@ import { restart } from './start.js'
 /** The number of parallel starts after a boot. More would leave no processor for running containers. */
 const startsAtOnce = Math.max(4, 2 * availableParallelism())
 /** A start that takes longer is not busy but waits, for example for a cluster network, and no longer counts. */
-const busyMs = 5_000
+const releaseSlotAfterMs = 5_000
 
 /**
  * Starts the containers that restart policies want to run after the daemon's start, each after the containers whose
@@ -33,7 +33,7 @@ async function start(context: EngineContext, container: Container, places: Semap
   let done: Promise<void> = Promise.resolve()
   const place = places.run(() => {
     done = restart(context, container, true)
-    return withTimeout(context.clock, busyMs, done, () => new Error('it waits'))
+    return withTimeout(context.clock, releaseSlotAfterMs, done, () => new Error('it waits'))
   }, context.ending)
   await place.catch(() => undefined)
   await done

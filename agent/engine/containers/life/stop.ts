@@ -20,7 +20,7 @@ export interface StopOptions {
 const killTimeoutMs = 10_000
 
 /** How long a container may take to end before its requested stop is saved. The record of its end also includes it. */
-const unwrittenMs = 50
+const saveStopAfterMs = 50
 
 /**
  * Asks the process to end, and kills it after the grace period. Resolves when everything it needed is removed. Throws
@@ -152,7 +152,7 @@ async function endsWithin(
   ended: Promise<void>,
   timeoutMs: number,
 ): Promise<boolean> {
-  const soonMs = Math.min(timeoutMs, unwrittenMs)
+  const soonMs = Math.min(timeoutMs, saveStopAfterMs)
   try {
     if (await finishesWithin(context, ended, soonMs)) return true
   } catch (thrown) {

@@ -6,9 +6,9 @@ import type { CgroupMode } from './mode.js'
 import { cgroupRoot } from './root.js'
 
 /** Less than a grace period, which takes at least two ticks of the kernel. */
-const repeatMs = 5
+const repeatPeriodMs = 5
 /** The time from a request until its runtime has moved the process, on a busy host. */
-const expectedMs = 60
+const moveExpectedWithinMs = 60
 
 /**
  * Prepares the kernel for moving a process into a control group. The first move after a pause waits for an RCU grace
@@ -29,7 +29,7 @@ export class MoveWarmer implements Disposable {
 
   /** A runtime will move a process soon. */
   expectMove(): void {
-    this.untilMs = this.clock.monotonicMs() + expectedMs
+    this.untilMs = this.clock.monotonicMs() + moveExpectedWithinMs
     if (this.isBusy || this.isClosed || this.file === undefined) return
     this.isBusy = true
     this.move(this.file)
@@ -57,7 +57,7 @@ export class MoveWarmer implements Disposable {
     write(fd, '0', (failure) => {
       closeSync(fd)
       const goesOn = !failure && !this.isClosed && this.clock.monotonicMs() < this.untilMs
-      if (goesOn) this.timer = this.clock.setTimer(repeatMs, () => this.move(file))
+      if (goesOn) this.timer = this.clock.setTimer(repeatPeriodMs, () => this.move(file))
       else this.isBusy = false
     })
   }
