@@ -130,9 +130,9 @@ class LocalFolder {
       for (const { path, size } of files)
         if (size > textBytesMax) throw invalid(`${path} has more than ${textBytesMax} bytes`)
       for await (const { file, data } of sync.contents(files)) {
-        const pieces: Uint8Array[] = []
-        for await (const piece of data) pieces.push(piece)
-        contents.set(file.id, Buffer.concat(pieces))
+        const chunks: Uint8Array[] = []
+        for await (const chunk of data) chunks.push(chunk)
+        contents.set(file.id, Buffer.concat(chunks))
       }
       return new Map([...wanted].map(([name, { id }]) => [name, contents.get(id) ?? Buffer.alloc(0)]))
     })

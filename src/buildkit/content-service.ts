@@ -6,7 +6,7 @@ import type { BuildHistory } from './history.js'
 const { ContentInfoRequest, ContentInfoResponse, ReadContentRequest, ReadContentResponse } = buildkit.session
 const service = '/containerd.services.content.v1.Content'
 /** Clients accept messages of 4 MB. */
-const pieceBytes = 1024 * 1024
+const chunkBytes = 1024 * 1024
 
 /**
  * A part of containerd's content service (github.com/containerd/containerd: api/services/content/v1/content.proto), from
@@ -25,9 +25,9 @@ export function contentProcedures(history: Pick<BuildHistory, 'blob'>): Procedur
     serverStream(`${service}/Read`, ReadContentRequest, async function* ({ digest, offset, size }) {
       const data = find(digest)
       const end = size > 0 ? Math.min(data.length, offset + size) : data.length
-      for (let at = offset; at < end; at += pieceBytes) {
-        const piece = data.subarray(at, Math.min(end, at + pieceBytes))
-        yield await Promise.resolve(ReadContentResponse.encode({ offset: at, data: piece }).finish())
+      for (let at = offset; at < end; at += chunkBytes) {
+        const chunk = data.subarray(at, Math.min(end, at + chunkBytes))
+        yield await Promise.resolve(ReadContentResponse.encode({ offset: at, data: chunk }).finish())
       }
     }),
   ]

@@ -7,7 +7,7 @@ import { SessionStream } from './session-stream.js'
 const { ReadContentRequest, ReadContentResponse, WriteContentRequest, WriteContentResponse } = buildkit.session
 const service = '/containerd.services.content.v1.Content'
 /** Clients accept messages of 4 MB. */
-const pieceBytes = 1024 * 1024
+const chunkBytes = 1024 * 1024
 
 /** A client has several stores, such as `oci:NAME` for a layout and `local:FOLDER` for a cache. */
 function headersOf(store: string): Record<string, string> {
@@ -58,11 +58,11 @@ export async function writeBlob(
   const requests = async function* (): AsyncGenerator<Uint8Array, void, undefined> {
     yield WriteContentRequest.encode({ action: STAT, ref: upload }).finish()
     for await (const all of data) {
-      for (let at = 0; at < all.length; at += pieceBytes) {
-        const piece = all.subarray(at, at + pieceBytes)
-        hash.update(piece)
-        yield WriteContentRequest.encode({ action: WRITE, offset: size, data: piece }).finish()
-        size += piece.length
+      for (let at = 0; at < all.length; at += chunkBytes) {
+        const chunk = all.subarray(at, at + chunkBytes)
+        hash.update(chunk)
+        yield WriteContentRequest.encode({ action: WRITE, offset: size, data: chunk }).finish()
+        size += chunk.length
       }
     }
     digest = `sha256:${hash.digest('hex')}`

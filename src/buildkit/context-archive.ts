@@ -11,15 +11,15 @@ const tarTypes = {
   hardlink: TarType.link,
   pipe: TarType.fifo,
 } as const
-/** The most pieces that wait for the reader. */
+/** The most chunks that wait for the reader. */
 const waitingMax = 4
 
 /** Writes the client's files into a tar archive. */
 export class ArchiveWriter {
-  private readonly pieces = new ArchivePieces()
+  private readonly chunks = new ArchivePieces()
   private ended = false
   private failure: Error | undefined
-  /** The reader waits for a piece, or the writer for the reader. */
+  /** The reader waits for a chunk, or the writer for the reader. */
   private wake: (() => void) | undefined
 
   private constructor() {}
@@ -35,12 +35,12 @@ export class ArchiveWriter {
     write(writer).then(() => end(), end)
     try {
       while (!writer.ended) {
-        if (writer.pieces.length === 0) await writer.waitForSignal()
-        yield* writer.pieces.take()
+        if (writer.chunks.length === 0) await writer.waitForSignal()
+        yield* writer.chunks.take()
         writer.signal()
       }
       if (writer.failure) throw writer.failure
-      yield* writer.pieces.end()
+      yield* writer.chunks.end()
     } finally {
       end(unavailable('the build takes no more of its context'))
     }
@@ -64,9 +64,9 @@ export class ArchiveWriter {
       const header = headerOf(entry, prefix)
       const file = entry.kind === 'file' ? (await files.next()).value : undefined
       if (file) await this.content(entry.path, header, file.data)
-      else this.pieces.header(header)
+      else this.chunks.header(header)
       bytes += entry.size
-      if (this.pieces.length > 0) await this.waitForReader()
+      if (this.chunks.length > 0) await this.waitForReader()
     }
     await files.return()
     return bytes
@@ -77,28 +77,28 @@ export class ArchiveWriter {
     header: TarEntry,
     data: readonly Uint8Array[] | AsyncIterable<Uint8Array>,
   ): Promise<void> {
-    const { pieces } = this
-    pieces.header(header)
+    const { chunks } = this
+    chunks.header(header)
     let left = header.size
-    const add = (piece: Uint8Array): void => {
-      left -= piece.length
-      if (left >= 0) pieces.add(piece)
+    const add = (chunk: Uint8Array): void => {
+      left -= chunk.length
+      if (left >= 0) chunks.add(chunk)
     }
-    if (Array.isArray(data)) for (const piece of data as readonly Uint8Array[]) add(piece)
+    if (Array.isArray(data)) for (const chunk of data as readonly Uint8Array[]) add(chunk)
     else
-      for await (const piece of data as AsyncIterable<Uint8Array>) {
-        add(piece)
+      for await (const chunk of data as AsyncIterable<Uint8Array>) {
+        add(chunk)
         if (left < 0) break
-        if (pieces.length > 0) await this.waitForReader()
+        if (chunks.length > 0) await this.waitForReader()
       }
     if (left !== 0) throw invalid(`${name} has another size than the ${header.size} bytes that the client announced`)
-    pieces.pad(header.size)
+    chunks.pad(header.size)
   }
 
   /** Wakes the reader, and waits until it keeps up. Throws if it is gone. */
   private async waitForReader(): Promise<void> {
     this.signal()
-    while (this.pieces.length > waitingMax && !this.ended) await this.waitForSignal()
+    while (this.chunks.length > waitingMax && !this.ended) await this.waitForSignal()
     if (this.ended) throw this.failure ?? unavailable('the build takes no more of its context')
   }
 
@@ -108,7 +108,7 @@ export class ArchiveWriter {
     wake?.()
   }
 
-  /** Never for both at a time: the reader waits without pieces, and the writer with too many. */
+  /** Never for both at a time: the reader waits without chunks, and the writer with too many. */
   private waitForSignal(): Promise<void> {
     return new Promise((resolve) => (this.wake = resolve))
   }

@@ -7,7 +7,7 @@ import { SessionStream } from './session-stream.js'
 
 const { BytesMessage, Packet } = buildkit.session
 /** Clients accept messages of 4 MB. */
-const pieceBytesMax = 1024 * 1024
+const chunkBytesMax = 1024 * 1024
 const method = '/moby.filesync.v1.FileSend/DiffCopy'
 
 /** The headers with the index of the client's output, and that one transfer has the files of all platforms. */
@@ -51,9 +51,9 @@ async function* messagesOf(
   archive: AsyncIterable<Uint8Array>,
   sent: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  for await (const piece of archive) {
-    for (let at = 0; at < piece.length; at += pieceBytesMax) {
-      const data = piece.subarray(at, at + pieceBytesMax)
+  for await (const chunk of archive) {
+    for (let at = 0; at < chunk.length; at += chunkBytesMax) {
+      const data = chunk.subarray(at, at + chunkBytesMax)
       yield BytesMessage.encode({ data }).finish()
       sent(data.length)
     }

@@ -46,7 +46,7 @@ export interface SyncFilter {
 interface Arriving {
   file: SyncEntry
   /** Parts that were not read yet. */
-  pieces: Uint8Array[]
+  chunks: Uint8Array[]
   /** All that have arrived. */
   bytes: number
   complete: boolean
@@ -151,7 +151,7 @@ export class FileSync {
   }
 
   private requestFiles(files: readonly SyncEntry[]): void {
-    for (const file of files) this.arriving.set(file.id, { file, pieces: [], bytes: 0, complete: false })
+    for (const file of files) this.arriving.set(file.id, { file, chunks: [], bytes: 0, complete: false })
     this.stream.sendTogether(files.map(({ id }) => Packet.encode({ type: PacketType.request, id }).finish()))
   }
 
@@ -160,13 +160,13 @@ export class FileSync {
     const content = must(this.arriving.get(id), 'files are asked for before they are read')
     while (!content.complete) this.take(this.takeBufferedPacket() ?? (await this.next()))
     this.arriving.delete(id)
-    return content.pieces
+    return content.chunks
   }
 
   private async *dataOf({ id }: SyncEntry): AsyncGenerator<Uint8Array, void, undefined> {
     const content = must(this.arriving.get(id), 'files are asked for before they are read')
     for (;;) {
-      yield* content.pieces.splice(0)
+      yield* content.chunks.splice(0)
       if (content.complete) break
       this.take(this.takeBufferedPacket() ?? (await this.next()))
     }
@@ -183,7 +183,7 @@ export class FileSync {
     this.receivedBytes += data.length
     if (this.receivedBytes > bytesMax)
       throw new StatusError(ErrorKind.exhausted, `the folder ${this.name} has more than ${bytesMax} bytes`)
-    if (data.length > 0) content.pieces.push(data)
+    if (data.length > 0) content.chunks.push(data)
     else content.complete = true
     if (content.bytes > file.size || (content.complete && content.bytes < file.size))
       throw invalid(

@@ -92,14 +92,14 @@ async function manifestOf(
   throw invalid(`the index ${digest} leads to more than ${indexesDeepMax} others`)
 }
 
-async function readWholeBlob(pieces: AsyncIterable<Uint8Array>, digest: string): Promise<Buffer> {
+async function readWholeBlob(chunks: AsyncIterable<Uint8Array>, digest: string): Promise<Buffer> {
   const found: Uint8Array[] = []
   let bytes = 0
-  for await (const piece of pieces) {
-    bytes += piece.length
+  for await (const chunk of chunks) {
+    bytes += chunk.length
     if (bytes > documentBytesMax)
       throw invalid(`${digest} has more than ${documentBytesMax} bytes: a manifest is expected`)
-    found.push(piece)
+    found.push(chunk)
   }
   return Buffer.concat(found)
 }

@@ -36,22 +36,22 @@ export class ResultFiles {
     const entry = this.stat(path)
     if (entry.kind !== 'file' && entry.kind !== 'hardlink') throw invalid(`read ${path}: it is not a file`)
     const end = length > 0 ? offset + length : Infinity
-    const pieces: Uint8Array[] = []
+    const chunks: Uint8Array[] = []
     let at = 0
     let bytes = 0
-    for await (const piece of this.files.read(entry.path)) {
-      const part = piece.subarray(Math.max(0, offset - at), Math.max(0, end - at))
-      at += piece.length
+    for await (const chunk of this.files.read(entry.path)) {
+      const part = chunk.subarray(Math.max(0, offset - at), Math.max(0, end - at))
+      at += chunk.length
       bytes += part.length
       if (bytes > readBytesMax)
         throw new StatusError(
           ErrorKind.exhausted,
           `${path} has more than the ${readBytesMax} bytes that are sent at once`,
         )
-      pieces.push(part)
+      chunks.push(part)
       if (at >= end) break
     }
-    return Buffer.concat(pieces)
+    return Buffer.concat(chunks)
   }
 
   /** The entries of a folder, by name. Throws `notFound`, and `invalid` for anything but a folder. */

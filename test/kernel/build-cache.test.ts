@@ -98,9 +98,9 @@ describe('caches of other builds', () => {
   const blobs = async (options = form): Promise<{ digest: string; all: Map<string, Buffer> }> => {
     const all = new Map<string, Buffer>()
     const write = async (data: AsyncIterable<Uint8Array>) => {
-      const pieces: Uint8Array[] = []
-      for await (const piece of data) pieces.push(piece)
-      const content = Buffer.concat(pieces)
+      const chunks: Uint8Array[] = []
+      for await (const chunk of data) chunks.push(chunk)
+      const content = Buffer.concat(chunks)
       all.set(digestOf(content), content)
       return { digest: digestOf(content), size: content.length }
     }

@@ -144,9 +144,9 @@ describe('changes of a container', () => {
   it('become a layer that shows the same', async () => {
     const merged = await change()
     const pack = async (): Promise<Buffer> => {
-      const pieces: Buffer[] = []
-      for await (const piece of layerOf({ upper: snapshots.view('c').upper })) pieces.push(piece)
-      return Buffer.concat(pieces)
+      const chunks: Buffer[] = []
+      for await (const chunk of layerOf({ upper: snapshots.view('c').upper })) chunks.push(chunk)
+      return Buffer.concat(chunks)
     }
     const tar = await pack()
     assert.deepEqual(await pack(), tar)

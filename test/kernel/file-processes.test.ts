@@ -83,7 +83,7 @@ describe('the processes that work on files', function () {
     }
     assert.equal((await files.statPath(plan, '/link')).linkTarget, '/data')
     const read: unknown[] = []
-    for await (const piece of files.readTree(plan, '/link/file')) read.push(piece)
+    for await (const chunk of files.readTree(plan, '/link/file')) read.push(chunk)
     assert.deepEqual(read.shift(), await files.statPath(plan, '/data/file'))
     assert.equal(Buffer.concat(read as Buffer[]).length, 300_000 + 512 + 32 + 1024)
     await assert.rejects(files.checkTree(plan, '/none'), { message: 'Could not find the file /none in container web' })

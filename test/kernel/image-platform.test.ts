@@ -89,9 +89,9 @@ describe('platforms of an image', () => {
     assert.equal(images.store.forRun('app:2', 'linux/riscv64').id, imageId(foreign))
 
     const saved = async (...platforms: string[]): Promise<Buffer> => {
-      const pieces: Uint8Array[] = []
-      for await (const piece of await images.save(['app:1'], signal, platforms)) pieces.push(piece)
-      return Buffer.concat(pieces)
+      const chunks: Uint8Array[] = []
+      for await (const chunk of await images.save(['app:1'], signal, platforms)) chunks.push(chunk)
+      return Buffer.concat(chunks)
     }
     const [both, single] = [await saved(), await saved('linux/riscv64')]
     assert.equal((await saved(here, 'linux/riscv64')).equals(both), true)

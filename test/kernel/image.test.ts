@@ -102,9 +102,9 @@ describe('images', () => {
       filters: new Filters(new Map(Object.entries(filters))),
     })
   const gather = async (source: AsyncIterable<Uint8Array>): Promise<Buffer> => {
-    const pieces: Uint8Array[] = []
-    for await (const piece of source) pieces.push(Buffer.from(piece))
-    return Buffer.concat(pieces)
+    const chunks: Uint8Array[] = []
+    for await (const chunk of source) chunks.push(Buffer.from(chunk))
+    return Buffer.concat(chunks)
   }
   const save = async (...refs: string[]): Promise<Buffer> =>
     gather(await images.save(refs, new AbortController().signal))

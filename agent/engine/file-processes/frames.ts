@@ -16,19 +16,19 @@ export function encodeFrame(message: unknown): Buffer {
 
 /** Reads messages from a pipe, only when the caller requests the next one. */
 export async function* readFrames(pipe: Readable): AsyncGenerator<unknown, void, undefined> {
-  let pieces: Buffer[] = []
+  let chunks: Buffer[] = []
   let heldBytes = 0
   let wantedBytes = headBytes
-  for await (const piece of pipe) {
-    pieces.push(piece as Buffer)
-    heldBytes += (piece as Buffer).length
+  for await (const chunk of pipe) {
+    chunks.push(chunk as Buffer)
+    heldBytes += (chunk as Buffer).length
     if (heldBytes < wantedBytes) continue
-    let held = Buffer.concat(pieces)
+    let held = Buffer.concat(chunks)
     for (wantedBytes = frameBytes(held); held.length >= wantedBytes; wantedBytes = frameBytes(held)) {
       yield deserialize(held.subarray(headBytes, wantedBytes))
       held = held.subarray(wantedBytes)
     }
-    pieces = [held]
+    chunks = [held]
     heldBytes = held.length
   }
 }

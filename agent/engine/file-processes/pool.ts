@@ -65,7 +65,7 @@ export class FileProcessPool implements AsyncDisposable {
     return lastOf(this.stream(work, job, args))
   }
 
-  /** The same for a job that returns several pieces. Ending the iteration cancels the job. */
+  /** The same for a job that returns several chunks. Ending the iteration cancels the job. */
   async *stream(work: Work, job: string, args: readonly unknown[]): AsyncGenerator<unknown, unknown, undefined> {
     for (;;) {
       const member = await this.take()

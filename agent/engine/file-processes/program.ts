@@ -29,7 +29,7 @@ async function runJob({ job, args, silent }: Request): Promise<Answer> {
     const perform = fileJobs[job as keyof typeof fileJobs] as (...given: unknown[]) => unknown
     const result = await perform(announceMount, ...args)
     if (!isStream(result)) return { kind: 'done', result }
-    for await (const piece of result) sendAnswer({ kind: 'piece', piece })
+    for await (const chunk of result) sendAnswer({ kind: 'piece', piece: chunk })
     return { kind: 'done', result: undefined }
   } catch (thrown) {
     return thrown instanceof TurnBack

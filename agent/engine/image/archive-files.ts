@@ -88,7 +88,7 @@ export class ArchiveFiles implements AsyncDisposable {
           case TarType.directory:
             break
           case TarType.file: {
-            const file = await content.ingest(pieces(reader, signal), { size: entry.size })
+            const file = await content.ingest(readChunks(reader, signal), { size: entry.size })
             await this.files.get(name)?.discard()
             this.files.set(name, file)
             break
@@ -112,9 +112,9 @@ export class ArchiveFiles implements AsyncDisposable {
   }
 }
 
-async function* pieces(reader: TarReader, signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
-  for (let piece = await reader.read(); piece; piece = await reader.read()) {
-    yield piece
+async function* readChunks(reader: TarReader, signal: AbortSignal): AsyncGenerator<Uint8Array, void, undefined> {
+  for (let chunk = await reader.read(); chunk; chunk = await reader.read()) {
+    yield chunk
     signal.throwIfAborted()
   }
 }

@@ -11,24 +11,24 @@ const zeros = Buffer.alloc(64 * 1024)
 export async function* withoutPadding(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
   let isEmpty = true
   let heldBytes = 0
-  for await (const piece of source) {
-    if (piece.length === 0) continue
+  for await (const chunk of source) {
+    if (chunk.length === 0) continue
     isEmpty = false
-    if (isZero(piece)) {
-      heldBytes += piece.length
+    if (isZero(chunk)) {
+      heldBytes += chunk.length
       continue
     }
     yield* zerosOf(heldBytes)
     heldBytes = 0
-    yield piece
+    yield chunk
   }
   if (isEmpty) yield endOfArchive()
   else yield* heldBytes > paddingBytesMax ? [endOfArchive()] : zerosOf(heldBytes)
 }
 
-function isZero(piece: Uint8Array): boolean {
-  for (let at = 0; at < piece.length; at += zeros.length) {
-    const part = piece.subarray(at, at + zeros.length)
+function isZero(chunk: Uint8Array): boolean {
+  for (let at = 0; at < chunk.length; at += zeros.length) {
+    const part = chunk.subarray(at, at + zeros.length)
     if (zeros.compare(part, 0, part.length, 0, part.length) !== 0) return false
   }
   return true

@@ -42,11 +42,11 @@ export async function unpackArchive(
   const writer = new TreeWriter(paths, WhiteoutMode.plain, users && rootOwner(users))
   const slice = new TimeSlice()
   const read = async (): Promise<Buffer | undefined> => {
-    const piece = await reader.read()
+    const chunk = await reader.read()
     signal.throwIfAborted()
     const pause = slice.pause()
     if (pause) await pause
-    return piece
+    return chunk
   }
   try {
     for (let entry = await reader.next(); entry; entry = await reader.next()) {

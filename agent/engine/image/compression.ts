@@ -26,7 +26,7 @@ export function detectCompression(head: Uint8Array): Compression {
 }
 
 /** Large chunks, for fewer uses of the thread pool. */
-const pieceBytes = 256 * 1024
+const chunkBytes = 256 * 1024
 
 /** Programs of the host for compressions that only users' archives have, as in dockerd. */
 const environment = { PATH: process.env['PATH'] ?? '/usr/bin:/bin', LC_ALL: 'C' }
@@ -88,15 +88,15 @@ async function* roomFor(
   const free = await freeBytes()
   const bytesMax = Math.floor((free * shareOfFree) / 2)
   let bytes = 0
-  for await (const piece of data) {
-    bytes += piece.length
+  for await (const chunk of data) {
+    bytes += chunk.length
     if (bytes > bytesMax) {
       const room = `the disk has ${free} bytes free, and a layer takes its size twice`
       throw internal(
         `no space left on device: what ${compression} packed has more than ${bytesMax} bytes unpacked; ${room}`,
       )
     }
-    yield piece
+    yield chunk
   }
 }
 
@@ -168,11 +168,11 @@ async function* prependHead(
 }
 
 async function* gunzipStream(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, undefined> {
-  const gunzip = createGunzip({ chunkSize: pieceBytes })
+  const gunzip = createGunzip({ chunkSize: chunkBytes })
   // The loop below reports the failure. Without a callback, the pipeline would throw it as unhandled.
-  pipeline(Readable.from(source, { objectMode: false, highWaterMark: pieceBytes }), gunzip, () => undefined)
+  pipeline(Readable.from(source, { objectMode: false, highWaterMark: chunkBytes }), gunzip, () => undefined)
   try {
-    for await (const piece of gunzip) yield piece as Buffer
+    for await (const chunk of gunzip) yield chunk as Buffer
   } catch (thrown) {
     const code = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : ''
     if (code === 'Z_BUF_ERROR') throw new TarError('the gzip data is cut off')

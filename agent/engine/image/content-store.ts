@@ -223,23 +223,23 @@ async function writeHashed(
   let pending: Uint8Array[] = []
   let pendingBytes = 0
   const flush = async (): Promise<void> => {
-    const pieces = pending
+    const chunks = pending
     pending = []
     const total = pendingBytes
     pendingBytes = 0
     if (total === 0) return
-    const { bytesWritten } = await file.writev(pieces)
+    const { bytesWritten } = await file.writev(chunks)
     if (bytesWritten === total) return
     // The write was incomplete, as on a nearly full disk. Write the rest in simple steps, which report the reason.
-    const rest = Buffer.concat(pieces).subarray(bytesWritten)
+    const rest = Buffer.concat(chunks).subarray(bytesWritten)
     for (let at = 0; at < rest.length; ) at += (await file.write(rest, at)).bytesWritten
   }
-  for await (const piece of source) {
-    size += piece.length
+  for await (const chunk of source) {
+    size += chunk.length
     if (size > bytesMax) throw invalid(`content is damaged or too large: more than ${bytesMax} bytes`)
-    hash.update(piece)
-    pending.push(piece)
-    pendingBytes += piece.length
+    hash.update(chunk)
+    pending.push(chunk)
+    pendingBytes += chunk.length
     if (pendingBytes >= writeBytes) await flush()
     const pause = slice.pause()
     if (pause) await pause

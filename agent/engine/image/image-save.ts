@@ -132,9 +132,9 @@ async function* archiveOf(
     const data = documents.get(digest)
     const size = data?.length ?? store.content.size(digest)
     yield encodeHeader(tarEntry({ name: `blobs/sha256/${hexOf(digest)}`, mode: 0o444, size }))
-    for await (const piece of data ? [data] : store.content.read(digest)) {
+    for await (const chunk of data ? [data] : store.content.read(digest)) {
       signal.throwIfAborted()
-      yield piece as Buffer
+      yield chunk as Buffer
     }
     yield paddingFor(size)
   }

@@ -24,10 +24,10 @@ export async function download(address: string, options: DownloadOptions): Promi
   async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
     let bytes = 0
     try {
-      for await (const piece of response as AsyncIterable<Buffer>) {
-        bytes += piece.length
+      for await (const chunk of response as AsyncIterable<Buffer>) {
+        bytes += chunk.length
         shown.at('Importing', bytes)
-        yield piece
+        yield chunk
       }
     } catch (thrown) {
       signal.throwIfAborted()

@@ -38,7 +38,7 @@ export async function applyLayer(
   const { compression, data } = await decompressed(blob)
   const known = compression === 'none' ? options.verified : undefined
   const hash = known === undefined ? createHash('sha256') : undefined
-  const hashed = hash === undefined ? data : tap(data, (piece) => void hash.update(piece))
+  const hashed = hash === undefined ? data : tap(data, (chunk) => void hash.update(chunk))
   const { bytes, entries, unlisted } = await unpackTar(hashed, folder, {
     whiteouts: WhiteoutMode.overlay,
     limits: options.limits ?? layerLimits,
@@ -53,10 +53,10 @@ export async function applyLayer(
 
 async function* tap(
   source: AsyncIterable<Uint8Array>,
-  onProgress: (piece: Uint8Array) => void,
+  onProgress: (chunk: Uint8Array) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  for await (const piece of source) {
-    onProgress(piece)
-    yield piece
+  for await (const chunk of source) {
+    onProgress(chunk)
+    yield chunk
   }
 }

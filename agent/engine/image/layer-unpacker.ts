@@ -38,7 +38,7 @@ export const unpackHere: LayerUnpacker = {
     }),
 }
 
-/** Reads synchronously, because handing each piece to the thread pool takes longer than reading it. */
+/** Reads synchronously, because handing each chunk to the thread pool takes longer than reading it. */
 async function* readWithProgress(
   path: string,
   onProgress: (bytes: number) => void,
@@ -52,12 +52,12 @@ async function* readWithProgress(
   const fd = openSync(path, 'r')
   try {
     for (;;) {
-      const piece = Buffer.allocUnsafeSlow(readBytes)
-      const read = readSync(fd, piece)
+      const chunk = Buffer.allocUnsafeSlow(readBytes)
+      const read = readSync(fd, chunk)
       if (read === 0) break
       bytes += read
       if (bytes - reportedBytes >= saidBytes) reportProgress()
-      yield await Promise.resolve(piece.subarray(0, read))
+      yield await Promise.resolve(chunk.subarray(0, read))
     }
   } finally {
     closeSync(fd)

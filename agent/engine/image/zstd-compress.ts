@@ -3,7 +3,7 @@ import * as zlib from 'node:zlib'
 import { ErrorKind, StatusError } from '#base/errors.js'
 import { filtered, NoProgramError } from '#sys/exec.js'
 
-const pieceBytes = 256 * 1024
+const chunkBytes = 256 * 1024
 const environment = { PATH: process.env['PATH'] ?? '/usr/bin:/bin', LC_ALL: 'C' }
 
 type CreateEncoder = (options: { chunkSize: number; params?: Record<number, number> }) => Duplex
@@ -43,11 +43,11 @@ export async function* compressZstd(
       )
     }
   }
-  const encoder = create({ chunkSize: pieceBytes, ...(level > 0 && { params: { [levelParameter]: level } }) })
+  const encoder = create({ chunkSize: chunkBytes, ...(level > 0 && { params: { [levelParameter]: level } }) })
   // The loop below reports the failure. Without a callback, the pipeline would throw it as unhandled.
-  pipeline(Readable.from(source, { objectMode: false, highWaterMark: pieceBytes }), encoder, () => undefined)
+  pipeline(Readable.from(source, { objectMode: false, highWaterMark: chunkBytes }), encoder, () => undefined)
   try {
-    for await (const piece of encoder) yield piece as Buffer
+    for await (const chunk of encoder) yield chunk as Buffer
   } finally {
     encoder.destroy()
   }

@@ -13,7 +13,7 @@ const skippableMagic = 0x184d2a50
 
 /** Frames with more blocks than this are worth a decoder of Node.js, which takes a millisecond to create. */
 const shortFrameBlocksMax = 4
-const pieceBytes = 256 * 1024
+const chunkBytes = 256 * 1024
 
 /** Part of a frame: its header, or a block. */
 interface FramePart {
@@ -65,7 +65,7 @@ async function* byLength(parts: AsyncGenerator<FramePart>, create: CreateDecoder
     for await (const { data } of parts) yield data
   }
   try {
-    yield* Readable.from(replayFrame(), { objectMode: false }).compose(create({ chunkSize: pieceBytes }))
+    yield* Readable.from(replayFrame(), { objectMode: false }).compose(create({ chunkSize: chunkBytes }))
   } catch (thrown) {
     const code = thrown instanceof Error && 'code' in thrown ? String(thrown.code) : ''
     if (code.startsWith('ZSTD_') || code.startsWith('Z_')) throw damagedError((thrown as Error).message)
@@ -75,7 +75,7 @@ async function* byLength(parts: AsyncGenerator<FramePart>, create: CreateDecoder
 
 async function* decodeHere(parts: AsyncIterable<FramePart> | Iterable<FramePart>): AsyncGenerator<Uint8Array> {
   const out: Uint8Array[] = []
-  const decoder = new Decompress((piece) => void (piece.length > 0 && out.push(piece)))
+  const decoder = new Decompress((chunk) => void (chunk.length > 0 && out.push(chunk)))
   for await (const { data, last } of parts) {
     try {
       decoder.push(data, last)
@@ -83,7 +83,7 @@ async function* decodeHere(parts: AsyncIterable<FramePart> | Iterable<FramePart>
       throw damagedError(thrown instanceof Error ? thrown.message : String(thrown))
     }
     // The decoder still uses its last output as a window, until the next chunk.
-    for (const piece of out.splice(0)) yield Uint8Array.from(piece)
+    for (const chunk of out.splice(0)) yield Uint8Array.from(chunk)
   }
 }
 
@@ -144,19 +144,19 @@ class ByteQueue {
   }
 
   async take(bytes: number, endAllowed: boolean): Promise<Buffer | undefined> {
-    const pieces: Buffer[] = []
+    const chunks: Buffer[] = []
     let missing = bytes
     while (missing > 0) {
       if (this.chunk.length === 0 && !(await this.pull())) {
         if (endAllowed && missing === bytes) return undefined
         throw new TarError('the zstd data is cut off')
       }
-      const piece = this.chunk.subarray(0, missing)
-      this.chunk = this.chunk.subarray(piece.length)
-      missing -= piece.length
-      pieces.push(piece)
+      const chunk = this.chunk.subarray(0, missing)
+      this.chunk = this.chunk.subarray(chunk.length)
+      missing -= chunk.length
+      chunks.push(chunk)
     }
-    return pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)
+    return chunks.length === 1 ? (chunks[0] as Buffer) : Buffer.concat(chunks)
   }
 
   async skip(bytes: number): Promise<void> {

@@ -39,13 +39,13 @@ export function requestAtOnce(path: string, text: string, timeoutMs: number): st
       const bytes = Buffer.from(text)
       for (let sent = 0; sent < bytes.length; ) sent += send(fd, bytes.subarray(sent), bytes.length - sent, noSignal)
       shutdown(fd, writing)
-      const pieces: Buffer[] = []
+      const chunks: Buffer[] = []
       let size = 0
       for (;;) {
-        const piece = Buffer.alloc(16 * 1024)
-        const received = receive(fd, piece, piece.length, 0)
-        if (received === 0) return Buffer.concat(pieces).toString('utf8')
-        pieces.push(piece.subarray(0, received))
+        const chunk = Buffer.alloc(16 * 1024)
+        const received = receive(fd, chunk, chunk.length, 0)
+        if (received === 0) return Buffer.concat(chunks).toString('utf8')
+        chunks.push(chunk.subarray(0, received))
         size += received
         if (size > answerBytesMax) throw new Error(`${path} answers with more than ${answerBytesMax} bytes`)
       }

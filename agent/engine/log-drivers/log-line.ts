@@ -12,7 +12,7 @@ export interface LogEntry {
   data: Buffer
 }
 
-/** Output without a newline is given out in pieces of this size when nothing else is asked for. */
+/** Output without a newline is given out in chunks of this size when nothing else is asked for. */
 const heldBytesMax = 1024 * 1024
 const newline = 0x0a
 const space = 0x20
@@ -65,9 +65,9 @@ export class LogDecoder {
   /** Whether output after `untilMs` was read. That output is omitted. */
   hasPassed = false
 
-  /** Output without a newline is given out in pieces of `pieceBytesMax`. */
+  /** Output without a newline is given out in chunks of `pieceBytesMax`. */
   constructor(
-    private readonly pieceBytesMax = heldBytesMax,
+    private readonly chunkBytesMax = heldBytesMax,
     private readonly untilMs = Infinity,
   ) {}
 
@@ -92,7 +92,7 @@ export class LogDecoder {
       if (entry.partial) {
         const bytes = (held?.bytes ?? 0) + entry.data.length
         const data = [...(held?.data ?? []), entry.data]
-        if (bytes < this.pieceBytesMax) {
+        if (bytes < this.chunkBytesMax) {
           this.parts.set(entry.stream, { time: held?.time ?? entry.time, data, bytes })
         } else {
           this.parts.delete(entry.stream)

@@ -15,7 +15,7 @@ export interface LogWriter {
 }
 
 /** A part of a log file, with complete lines or not. */
-export interface RawPiece {
+export interface RawChunk {
   data: Buffer
   /** Everything was read, so the reader can show incomplete output. Comes without data. */
   idle: boolean
@@ -57,14 +57,14 @@ export async function* readRaw(
   writer: LogWriter,
   options: RawOptions,
   signal: AbortSignal,
-): AsyncGenerator<RawPiece, void, undefined> {
+): AsyncGenerator<RawChunk, void, undefined> {
   using follower = options.follow ? new Follower(segments.path, writer, signal) : undefined
   const open = segments.open()
   let current: OpenSegment | undefined
   let atBytes = 0
   let droppedBytes = 0
   let head = ''
-  const piece = (data: Buffer, idle = false): RawPiece => {
+  const makeChunk = (data: Buffer, idle = false): RawChunk => {
     if (head === '' && current) head = headOf(current)
     const made = { data, idle, position: { ino: current?.ino ?? 0, head, atBytes }, droppedBytes }
     droppedBytes = 0
@@ -80,7 +80,7 @@ export async function* readRaw(
     atBytes += excess
     return true
   }
-  async function* restOf(segment: OpenSegment): AsyncGenerator<RawPiece, void, undefined> {
+  async function* restOf(segment: OpenSegment): AsyncGenerator<RawChunk, void, undefined> {
     for (let more = true; more && !signal.aborted; ) {
       more = false
       let cut = skipLag()
@@ -89,7 +89,7 @@ export async function* readRaw(
         // Also skip the rest of the line in which it ends.
         const data = cut ? withoutLines(chunk, 1) : chunk
         cut = false
-        yield piece(data)
+        yield makeChunk(data)
         // The reader may have taken a long time.
         if (!segment.compressed && skipLagIsDue()) {
           more = true
@@ -131,7 +131,7 @@ export async function* readRaw(
       }
       if (signal.aborted) return
     }
-    yield piece(Buffer.alloc(0), true)
+    yield makeChunk(Buffer.alloc(0), true)
     while (follower && !signal.aborted) {
       const { ended } = writer
       if (current) {
@@ -140,7 +140,7 @@ export async function* readRaw(
           grew = true
           yield raw
         }
-        if (grew) yield piece(Buffer.alloc(0), true)
+        if (grew) yield makeChunk(Buffer.alloc(0), true)
       }
       if (signal.aborted) return
       // The supervisor writes to the renamed file until it has opened the new one, which exists only then.

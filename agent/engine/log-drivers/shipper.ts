@@ -13,7 +13,7 @@ import type { LogSegments } from './segments.js'
 import type { LogTarget } from './targets/target.js'
 
 /** Long lines are sent in parts of this size, as in Docker. */
-const pieceBytesMax = 16 * 1024
+const chunkBytesMax = 16 * 1024
 /** The number of lines per batch. */
 const batchLinesMax = 500
 const retryFirstMs = 500
@@ -93,7 +93,7 @@ export class LogShipper {
   private async run(): Promise<void> {
     const { segments, writer, positionPath, bufferBytesMax } = this.deps
     const { signal } = this.stopping
-    const decoder = new LogDecoder(pieceBytesMax)
+    const decoder = new LogDecoder(chunkBytesMax)
     const start = readPosition(positionPath)
     // The file may be compressed or gone. Then times show what was sent.
     let sentUntil = start?.lastTime === undefined ? undefined : logTimeUtc(start.lastTime)
@@ -104,16 +104,16 @@ export class LogShipper {
         ...(start && { from: start }),
         ...(bufferBytesMax !== undefined && { lagBytesMax: bufferBytesMax }),
       }
-      for await (const piece of readRaw(segments, writer, options, signal)) {
-        if (piece.droppedBytes > 0) this.noteDropped(piece.droppedBytes)
-        const isEnd = piece.idle && writer.ended
-        let lines = decoder.decode(piece.data)
+      for await (const chunk of readRaw(segments, writer, options, signal)) {
+        if (chunk.droppedBytes > 0) this.noteDropped(chunk.droppedBytes)
+        const isEnd = chunk.idle && writer.ended
+        let lines = decoder.decode(chunk.data)
         if (isEnd) lines.push(...decoder.flush())
         if (sentUntil !== undefined) {
           const until = sentUntil
           // Compare texts, because milliseconds as numbers do not distinguish nanoseconds.
           const first = lines.findIndex((line) => logTimeUtc(line.time) > until)
-          const goesOn = piece.position.ino === start?.ino && piece.position.head === start.head
+          const goesOn = chunk.position.ino === start?.ino && chunk.position.head === start.head
           if (!goesOn) lines = first < 0 ? [] : lines.slice(first)
           if (goesOn || first >= 0) sentUntil = undefined
         }
@@ -122,8 +122,8 @@ export class LogShipper {
         // Record only positions where an entry starts, because the decoder's content will be read again.
         if (lines.length > 0)
           this.recordPositionLater({
-            ...piece.position,
-            atBytes: piece.position.atBytes - decoder.heldBytes,
+            ...chunk.position,
+            atBytes: chunk.position.atBytes - decoder.heldBytes,
             ...(lastTime !== undefined && { lastTime }),
           })
       }

@@ -15,14 +15,14 @@ export async function findGoModules(file: AsyncIterable<Uint8Array>): Promise<{ 
   let kept: Buffer = Buffer.alloc(0)
   let isFirst = true
   let found = false
-  for await (const piece of file) {
-    if (isFirst && !elf.equals(piece.subarray(0, elf.length))) return []
+  for await (const chunk of file) {
+    if (isFirst && !elf.equals(chunk.subarray(0, elf.length))) return []
     isFirst = false
-    kept = Buffer.concat([kept, piece])
+    kept = Buffer.concat([kept, chunk])
     if (!found) {
       const at = headIn(kept)
       found = at >= 0
-      // The head may be divided between two pieces.
+      // The head may be divided between two chunks.
       kept = Buffer.from(kept.subarray(found ? at : Math.max(0, kept.length - headBytes)))
     }
     if (found && kept.length >= infoBytesMax) break

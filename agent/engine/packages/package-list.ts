@@ -159,9 +159,9 @@ function unreadable({ path }: BuiltFile, why: string, cause?: unknown): Error {
 }
 
 async function contentOf(files: ScannedFiles, path: string): Promise<Buffer> {
-  const pieces: Uint8Array[] = []
-  for await (const piece of files.read(path)) pieces.push(piece)
-  return Buffer.concat(pieces)
+  const chunks: Uint8Array[] = []
+  for await (const chunk of files.read(path)) chunks.push(chunk)
+  return Buffer.concat(chunks)
 }
 
 function readDistribution(text: string): Distribution | undefined {

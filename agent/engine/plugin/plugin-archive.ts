@@ -53,6 +53,6 @@ async function* renameEntry(
   // Hard links contain their target's name in the archive. Targets elsewhere are refused when it is unpacked.
   const linkName = entry.type === TarType.link ? entry.linkName.replace(/^(\.?\/)*rootfs\//, '') : entry.linkName
   yield encodeHeader({ ...entry, name: name === '' ? './' : name, linkName, type: entry.type })
-  for (let piece = await reader.read(); piece; piece = await reader.read()) yield Buffer.from(piece)
+  for (let chunk = await reader.read(); chunk; chunk = await reader.read()) yield Buffer.from(chunk)
   yield paddingFor(entry.size)
 }

@@ -32,10 +32,10 @@ export class HashedFile implements Disposable {
     else this.write(encodeHeader(entry))
   }
 
-  write(piece: Buffer): void {
-    if (this.used + piece.length > gatheredBytes) this.flush()
-    if (piece.length > gatheredBytes) this.store(piece)
-    else this.used += piece.copy(this.gathered, this.used)
+  write(chunk: Buffer): void {
+    if (this.used + chunk.length > gatheredBytes) this.flush()
+    if (chunk.length > gatheredBytes) this.store(chunk)
+    else this.used += chunk.copy(this.gathered, this.used)
   }
 
   /** Adds the next part of an open file, and returns its size: at most `bytesMax`. After the file's end, zeros follow. */

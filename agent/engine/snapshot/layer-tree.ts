@@ -76,7 +76,7 @@ export interface LayerPlace {
 }
 
 const createExclusive = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW
-const pieceBytes = 1024 * 1024
+const chunkBytes = 1024 * 1024
 
 /**
  * Creates the files of a layer in the empty folder `folder`, and its archive at `archivePath` on the way, so that each
@@ -243,9 +243,9 @@ class LayerWriter {
     const fd = full === undefined ? undefined : openSync(full, createExclusive, mode & 0o777)
     try {
       if (content && size > 0) {
-        this.reader.read(content, size, (piece) => {
-          if (fd !== undefined) for (let at = 0; at < piece.length; ) at += writeSync(fd, piece, at)
-          this.archive?.write(piece)
+        this.reader.read(content, size, (chunk) => {
+          if (fd !== undefined) for (let at = 0; at < chunk.length; ) at += writeSync(fd, chunk, at)
+          this.archive?.write(chunk)
         })
         this.archive?.pad(paddingBytes(size))
       }
@@ -270,7 +270,7 @@ const kinds = {
 /** Reads the content of files, and small ones of an archive together with what follows them. */
 class ContentReader implements Disposable {
   private readonly source: { fd: number; start: number; end: number }[] = []
-  private readonly buffer = Buffer.allocUnsafeSlow(pieceBytes)
+  private readonly buffer = Buffer.allocUnsafeSlow(chunkBytes)
   /** The part of the archive in the buffer. */
   private from = 0
   private to = 0
@@ -288,23 +288,25 @@ class ContentReader implements Disposable {
     }
   }
 
-  /** Calls `take` with `size` bytes in pieces, which are valid during the call. A file that is shorter ends in zeros. */
-  read(content: Content, size: number, take: (piece: Buffer) => void): void {
+  /**
+   * Calls `take` with `size` bytes in chunks, which are valid during the call. A file that is shorter ends in zeros.
+   */
+  read(content: Content, size: number, take: (chunk: Buffer) => void): void {
     if ('at' in content) {
       const { at } = content
       if (at < this.from || at + size > this.to) {
         const archive = this.source.find(({ end }) => at < end)
         if (!archive) throw new TarError('the tar archive is cut off')
-        if (size > pieceBytes) return this.pieces(archive.fd, at - archive.start, size, take)
+        if (size > chunkBytes) return this.chunks(archive.fd, at - archive.start, size, take)
         this.from = at
-        this.to = at + readFully(archive.fd, this.buffer, pieceBytes, at - archive.start)
+        this.to = at + readFully(archive.fd, this.buffer, chunkBytes, at - archive.start)
         if (at + size > this.to) throw new TarError('the tar archive is cut off')
       }
       return take(this.buffer.subarray(at - this.from, at - this.from + size))
     }
     const fd = openSync(osPath(content.path), constants.O_RDONLY | constants.O_NOFOLLOW)
     try {
-      this.pieces(fd, 0, size, take)
+      this.chunks(fd, 0, size, take)
     } finally {
       closeSync(fd)
     }
@@ -314,11 +316,11 @@ class ContentReader implements Disposable {
     for (const { fd } of this.source) closeSync(fd)
   }
 
-  private pieces(fd: number, start: number, size: number, take: (piece: Buffer) => void): void {
+  private chunks(fd: number, start: number, size: number, take: (chunk: Buffer) => void): void {
     // The buffer no longer has the archive's part.
     this.from = this.to = 0
     for (let at = 0; at < size; ) {
-      const wanted = Math.min(pieceBytes, size - at)
+      const wanted = Math.min(chunkBytes, size - at)
       const bytes = readFully(fd, this.buffer, wanted, start + at)
       this.buffer.fill(0, bytes, wanted)
       take(this.buffer.subarray(0, wanted))

@@ -82,14 +82,14 @@ export async function* packEntry(opened: OpenedEntry | undefined): AsyncGenerato
       yield whole
     } else if (size > 0) {
       own = false
-      for await (const piece of createReadStream('', {
+      for await (const chunk of createReadStream('', {
         fd,
         start: 0,
         end: size - 1,
         highWaterMark: 256 * 1024,
       }) as AsyncIterable<Buffer>) {
-        left -= piece.length
-        yield piece
+        left -= chunk.length
+        yield chunk
       }
     }
     for (; left > 0; left -= 64 * 1024) yield Buffer.alloc(Math.min(left, 64 * 1024))

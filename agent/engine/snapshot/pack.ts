@@ -37,19 +37,19 @@ export async function* packPlace(
 ): AsyncGenerator<Buffer, void, undefined> {
   let room = Buffer.allocUnsafeSlow(gatheredBytes)
   let used = 0
-  for await (const piece of pieces(tree, place, name, skip, timeMs)) {
-    if (used + piece.length > room.length) {
+  for await (const chunk of packChunks(tree, place, name, skip, timeMs)) {
+    if (used + chunk.length > room.length) {
       if (used > 0) yield room.subarray(0, used)
       room = Buffer.allocUnsafeSlow(gatheredBytes)
       used = 0
     }
-    if (piece.length > room.length) yield piece
-    else used += piece.copy(room, used)
+    if (chunk.length > room.length) yield chunk
+    else used += chunk.copy(room, used)
   }
   if (used > 0) yield room.subarray(0, used)
 }
 
-async function* pieces(
+async function* packChunks(
   tree: Tree,
   place: Place,
   name: ByteString,

@@ -36,11 +36,11 @@ export async function unpackTar(
   let entries = 0
   let bytes = 0
   const read = async (): Promise<Buffer | undefined> => {
-    const piece = await reader.read()
+    const chunk = await reader.read()
     options.signal?.throwIfAborted()
     const pause = slice.pause()
     if (pause) await pause
-    return piece
+    return chunk
   }
   try {
     for (let entry = await reader.next(); entry; entry = await reader.next()) {

@@ -100,7 +100,7 @@ export class SparseContent {
       throw new TarError('the map of a sparse file does not fit its content')
   }
 
-  /** The next piece. `stored` reads at most so many bytes from the archive. Undefined at the end. */
+  /** The next chunk. `stored` reads at most so many bytes from the archive. Undefined at the end. */
   async read(stored: (bytesMax: number) => Promise<Buffer | undefined>): Promise<Buffer | undefined> {
     const { parts, fileBytes } = this.map
     for (let part = parts[this.next]; part && this.at >= part.offset + part.bytes; part = parts[this.next]) this.next++

@@ -11,7 +11,7 @@ import { compressZstd } from '../../image/zstd-compress.js'
 import { digestSet, packageUrl, statementData, type Predicate } from './provenance.js'
 
 const statementType = 'application/vnd.in-toto+json'
-const pieceBytes = 1024 * 1024
+const chunkBytes = 1024 * 1024
 const predicateMark = 'in-toto.io/predicate-type'
 
 const compressions = {
@@ -134,8 +134,8 @@ async function writeAttestation(
   pins: Disposable[],
 ): Promise<{ manifest: Descriptor; blobs: Descriptor[] }> {
   const write = async (mediaType: string, data: Buffer): Promise<Descriptor> => {
-    // In pieces, because the list of a scanner may have many megabytes.
-    const blob = await store.content.ingest(piecesOf(data))
+    // In chunks, because the list of a scanner may have many megabytes.
+    const blob = await store.content.ingest(chunksOf(data))
     const { digest, size } = blob
     pins.push(store.pin([digest]))
     await blob.commit()
@@ -152,6 +152,6 @@ async function writeAttestation(
   return { manifest, blobs: [config, ...layers] }
 }
 
-async function* piecesOf(data: Buffer): AsyncGenerator<Uint8Array, void, undefined> {
-  for (let at = 0; at < data.length; at += pieceBytes) yield await Promise.resolve(data.subarray(at, at + pieceBytes))
+async function* chunksOf(data: Buffer): AsyncGenerator<Uint8Array, void, undefined> {
+  for (let at = 0; at < data.length; at += chunkBytes) yield await Promise.resolve(data.subarray(at, at + chunkBytes))
 }

@@ -93,7 +93,7 @@ async function subjectsOf(image: ImageFiles, folder: string): Promise<Subject[]>
       continue
     }
     const hash = createHash('sha256')
-    for await (const piece of image.read(path)) hash.update(piece)
+    for await (const chunk of image.read(path)) hash.update(chunk)
     subjects.set(path, { name, digest: { sha256: hash.digest('hex') } })
   }
   return [...subjects.values()]

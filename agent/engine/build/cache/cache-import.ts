@@ -77,14 +77,14 @@ export async function openBlobCache(
 
 /** The content of a small blob, verified. */
 async function readWholeBlob(read: ReadBlob, digest: Digest): Promise<Buffer> {
-  const pieces: Uint8Array[] = []
+  const chunks: Uint8Array[] = []
   let bytes = 0
-  for await (const piece of read(digest)) {
-    bytes += piece.length
+  for await (const chunk of read(digest)) {
+    bytes += chunk.length
     if (bytes > documentBytesMax) throw invalid(`${digest} has more than ${documentBytesMax} bytes`)
-    pieces.push(piece)
+    chunks.push(chunk)
   }
-  const data = Buffer.concat(pieces)
+  const data = Buffer.concat(chunks)
   if (digestOf(data) !== digest) throw invalid(`${digest} is damaged: its content has digest ${digestOf(data)}`)
   return data
 }

@@ -89,11 +89,11 @@ export class BuildContext implements AsyncDisposable {
         const at = reader.contentAt === undefined ? undefined : earlierBytes + reader.contentAt
         let digest = emptyDigest
         let parts: Hash | undefined
-        for (let piece = await reader.read(); piece; piece = await reader.read()) {
+        for (let chunk = await reader.read(); chunk; chunk = await reader.read()) {
           // Most files arrive whole, and for them this takes half of the time.
-          if (piece.length === entry.size) digest = hash('sha256', piece, 'binary')
-          else (parts ??= createHash('sha256')).update(piece)
-          if (keep) kept.push(Buffer.from(piece))
+          if (chunk.length === entry.size) digest = hash('sha256', chunk, 'binary')
+          else (parts ??= createHash('sha256')).update(chunk)
+          if (keep) kept.push(Buffer.from(chunk))
           signal.throwIfAborted()
           const pause = slice.pause()
           if (pause) await pause
@@ -245,11 +245,11 @@ async function* spoolToFile(
     bytes = 0
     for (let at = 0; at < whole.length; ) at += (await file.write(whole, at)).bytesWritten
   }
-  for await (const piece of data) {
-    pending.push(piece)
-    bytes += piece.length
+  for await (const chunk of data) {
+    pending.push(chunk)
+    bytes += chunk.length
     if (bytes >= spoolWriteBytes) await flush()
-    yield piece
+    yield chunk
   }
   if (bytes > 0) await flush()
 }

@@ -77,7 +77,7 @@ export class ContextIndex {
     }
   }
 
-  /** Adds a file with the content that it has in another index. False if that has no such file in one piece. */
+  /** Adds a file with the content that it has in another index. False if that has no such file in one chunk. */
   addFrom(other: ContextIndex, { name, mode, mtimeSeconds }: TarEntry): boolean {
     const known = other.nodeAt(partsOf(name))
     if (known?.type !== TarType.file || known.at === undefined || known.mode !== mode) return false
@@ -204,7 +204,7 @@ export class ContextIndex {
 
   /**
    * Everything at `path`, without what `skip` selects (called as in `digest`). Undefined if the archive does not have the
-   * content of each file in one piece.
+   * content of each file in one chunk.
    */
   async list(
     path: ByteString,

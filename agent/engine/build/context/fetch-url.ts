@@ -41,12 +41,12 @@ export async function fetchToFile(address: string, path: string, options: FetchO
   const file = await open(path, 'wx', 0o600)
   try {
     await options.begun?.()
-    for await (const piece of response as AsyncIterable<Buffer>) {
-      bytes += piece.length
+    for await (const chunk of response as AsyncIterable<Buffer>) {
+      bytes += chunk.length
       if (bytes > options.bytesMax)
         throw invalid(`${address} has more than the ${options.bytesMax} bytes that are fetched`)
-      hash.update(piece)
-      for (let at = 0; at < piece.length; ) at += (await file.write(piece, at)).bytesWritten
+      hash.update(chunk)
+      for (let at = 0; at < chunk.length; ) at += (await file.write(chunk, at)).bytesWritten
     }
     if (!response.complete) throw invalid(`the answer of ${url.host} for ${address} was cut off`)
   } catch (thrown) {

@@ -76,6 +76,6 @@ async function isArchive(path: string): Promise<boolean> {
   const head = Buffer.alloc(tarMagicAt + 5)
   const chunks = createReadStream(path, { end: head.length - 1 })
   let at = 0
-  for await (const piece of chunks as AsyncIterable<Buffer>) at += piece.copy(head, at)
+  for await (const chunk of chunks as AsyncIterable<Buffer>) at += chunk.copy(head, at)
   return detectCompression(head.subarray(0, at)) !== 'none' || head.subarray(tarMagicAt).toString('latin1') === 'ustar'
 }

@@ -141,7 +141,7 @@ export async function hashSources(
       hash.update(
         JSON.stringify([entryName, type, mode, linkName, size, device, xattrs, ...(owners ? [uid, gid] : [])]),
       )
-      for (let piece = await reader.read(); piece; piece = await reader.read()) hash.update(piece)
+      for (let chunk = await reader.read(); chunk; chunk = await reader.read()) hash.update(chunk)
     }
   }
   return hash.digest('hex')

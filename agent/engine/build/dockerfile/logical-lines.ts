@@ -57,25 +57,25 @@ export function logicalLines(text: string, escape: string, directives = 0): Logi
   let comments: string[] = []
   for (let at = directives; at < physical.length; ) {
     const line = at + 1
-    let piece = plainLine(at++).trimStart()
-    if (piece.startsWith('#')) {
-      const comment = piece.slice(1).trim()
+    let chunk = plainLine(at++).trimStart()
+    if (chunk.startsWith('#')) {
+      const comment = chunk.slice(1).trim()
       if (comment === '') comments = []
       else comments.push(comment)
     }
-    if (piece === '' || piece.startsWith('#')) continue
+    if (chunk === '' || chunk.startsWith('#')) continue
     let whole = ''
     let hasEmptyLine = false
-    while (continued.test(piece)) {
-      whole += piece.replace(continued, '')
+    while (continued.test(chunk)) {
+      whole += chunk.replace(continued, '')
       if (whole.length > lineCharactersMax)
         throw parseError(line, `the instruction is longer than ${lineCharactersMax} characters`)
       // Comments and empty lines in between are not part of the instruction.
       for (; at < physical.length && /^\s*(#|$)/.test(physical[at] as string); at++)
         hasEmptyLine ||= at < linesCount && (physical[at] as string).trim() === ''
-      piece = at < physical.length ? plainLine(at++) : ''
+      chunk = at < physical.length ? plainLine(at++) : ''
     }
-    whole += piece
+    whole += chunk
     if (whole.trim() === '') continue
     const end = Math.min(at, linesCount)
     const heredocs: Heredoc[] = []

@@ -99,9 +99,9 @@ export class ImageFiles implements AsyncDisposable {
     using place = findPlace(this.tree, this.ownPath(path), false)
     if (place.leaf === undefined || !place.stat.isFile()) throw invalid(`${path} is not a file`)
     const file = createReadStream(osPath(place.leaf), { highWaterMark: 256 * 1024 })
-    for await (const piece of file as AsyncIterable<Buffer>) {
+    for await (const chunk of file as AsyncIterable<Buffer>) {
       this.signal.throwIfAborted()
-      yield piece
+      yield chunk
     }
   }
 
@@ -122,9 +122,9 @@ export class ImageFiles implements AsyncDisposable {
   async *archive(): AsyncGenerator<Uint8Array, void, undefined> {
     this.requireOpen()
     using place = findPlace(this.tree, '/', false)
-    for await (const piece of packPlace(this.tree, place, this.folder, undefined, this.timeMs)) {
+    for await (const chunk of packPlace(this.tree, place, this.folder, undefined, this.timeMs)) {
       this.signal.throwIfAborted()
-      yield piece
+      yield chunk
     }
   }
 

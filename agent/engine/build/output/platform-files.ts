@@ -7,7 +7,7 @@ export interface ResultFiles extends AsyncDisposable {
   entries(): AsyncGenerator<BuiltFile, void, undefined>
   read(path: string): AsyncGenerator<Uint8Array, void, undefined>
   hasFile(path: string): boolean
-  /** The last piece contains the end of the archive. */
+  /** The last chunk contains the end of the archive. */
   archive(): AsyncGenerator<Uint8Array, void, undefined>
 }
 
@@ -102,9 +102,9 @@ export class PlatformFiles implements AsyncDisposable {
     const end = endOfArchive()
     for (const { files } of this.parts) {
       let last: Uint8Array | undefined
-      for await (const piece of files.archive()) {
+      for await (const chunk of files.archive()) {
         if (last) yield last
-        last = piece
+        last = chunk
       }
       // The end of one archive would hide the others.
       if (last) yield last.subarray(0, last.length - end.length)

@@ -111,15 +111,15 @@ async function receive(
   let bytes = 0
   let file: FileHandle | undefined
   try {
-    for await (const piece of archive) {
+    for await (const chunk of archive) {
       signal.throwIfAborted()
-      bytes += piece.length
-      kept?.push(piece)
+      bytes += chunk.length
+      kept?.push(chunk)
       if (bytes <= keptBytesMax) continue
       file ??= await openUnnamed(path)
-      const pieces = kept ?? [piece]
+      const chunks = kept ?? [chunk]
       kept = undefined
-      for (const one of pieces) await file.appendFile(one)
+      for (const one of chunks) await file.appendFile(one)
     }
   } catch (thrown) {
     await file?.close()

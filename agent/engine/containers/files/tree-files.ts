@@ -42,7 +42,7 @@ export function statPath(plan: TreePlan, path: string, approach?: Approach): Con
   return describe(tree, path, place)
 }
 
-/** The file at a path in a container, then the pieces of its archive. Throws `notFound`. */
+/** The file at a path in a container, then the chunks of its archive. Throws `notFound`. */
 export async function* readTree(
   plan: TreePlan,
   path: string,

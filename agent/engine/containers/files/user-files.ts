@@ -42,7 +42,7 @@ export interface UserFiles extends TreeFiles {
 /** Operations on a container's files, described by `tree-files.ts`. */
 export interface TreeFiles {
   statPath(plan: TreePlan, path: string): Promise<ContainerPathStat>
-  /** The first piece describes the path. The others are its archive. */
+  /** The first chunk describes the path. The others are its archive. */
   readTree(plan: TreePlan, path: string): AsyncGenerator<ContainerPathStat | Uint8Array, unknown, undefined>
   /** Throws if an archive cannot be unpacked at the path. */
   checkTree(plan: TreePlan, path: string): Promise<void>

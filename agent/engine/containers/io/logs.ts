@@ -2,7 +2,7 @@ import type { LogsOptions, OutputChunk } from '#model/engine-api/attach.js'
 import { readAhead } from '#base/streams.js'
 import { LogDecoder, logTimeMs, logTimeUtc, type LogLine } from '../../log-drivers/log-line.js'
 import { LogFramer } from '../../log-drivers/frames.js'
-import { readRaw, type LogWriter, type RawPiece } from '../../log-drivers/read.js'
+import { readRaw, type LogWriter, type RawChunk } from '../../log-drivers/read.js'
 import type { LogSegments } from '../../log-drivers/segments.js'
 
 const newline = Buffer.from('\n')
@@ -39,7 +39,7 @@ export async function* readLogs(
       if (line.ended) parts.push(newline)
       return [{ stream: line.stream, data: Buffer.concat(parts) }]
     })
-  for await (const { data, idle } of piecesOf(source, options, signal)) {
+  for await (const { data, idle } of chunksOf(source, options, signal)) {
     yield* toOutputChunks(decoder.decode(data))
     // Followers see a prompt at once, before its line is complete.
     if ((idle || decoder.hasPassed) && unfinished) yield* toOutputChunks(decoder.flush())
@@ -63,7 +63,7 @@ export async function* readLogFrames(
     ...(joinLines && { joinLines }),
   })
   const stopping = new AbortController()
-  const raw = piecesOf(source, options, AbortSignal.any([signal, stopping.signal]))
+  const raw = chunksOf(source, options, AbortSignal.any([signal, stopping.signal]))
   for await (const { data } of readAhead(raw, () => stopping.abort())) {
     const frames = data.length === 0 ? data : framer.encode(data)
     if (frames.length > 0) yield frames
@@ -71,11 +71,11 @@ export async function* readLogFrames(
   }
 }
 
-function piecesOf(
+function chunksOf(
   { segments, writer, fromPlugin }: LogSource,
   options: LogsOptions,
   signal: AbortSignal,
-): AsyncGenerator<Piece, void, undefined> {
+): AsyncGenerator<Chunk, void, undefined> {
   if (fromPlugin) return withEnd(fromPlugin(options, signal))
   const { follow, tail, sinceMs } = options
   return readRaw(
@@ -86,9 +86,9 @@ function piecesOf(
   )
 }
 
-type Piece = Pick<RawPiece, 'data' | 'idle'>
+type Chunk = Pick<RawChunk, 'data' | 'idle'>
 
-async function* withEnd(chunks: AsyncIterable<Buffer>): AsyncGenerator<Piece, void, undefined> {
+async function* withEnd(chunks: AsyncIterable<Buffer>): AsyncGenerator<Chunk, void, undefined> {
   for await (const data of chunks) yield { data, idle: false }
   yield { data: Buffer.alloc(0), idle: true }
 }

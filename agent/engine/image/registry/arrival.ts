@@ -103,9 +103,9 @@ async function* countBytes(
   onProgress: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let bytes = 0
-  for await (const piece of source) {
-    bytes += piece.length
+  for await (const chunk of source) {
+    bytes += chunk.length
     onProgress(bytes)
-    yield piece
+    yield chunk
   }
 }

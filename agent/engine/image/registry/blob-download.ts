@@ -43,10 +43,10 @@ export async function* downloadBlob(
       const answer = await client.ask(url, { headers, noRetry: true, verified: true, signal })
       let skip = startOf(answer, blob, given)
       try {
-        for await (const piece of answer.body as AsyncIterable<Buffer>) {
+        for await (const chunk of answer.body as AsyncIterable<Buffer>) {
           signal.throwIfAborted()
-          const fresh = piece.subarray(Math.min(skip, piece.length))
-          skip -= piece.length - fresh.length
+          const fresh = chunk.subarray(Math.min(skip, chunk.length))
+          skip -= chunk.length - fresh.length
           if (fresh.length === 0) continue
           if (given + fresh.length > blob.size) throw new ContentMismatchError(tooManyBytesText(client, blob))
           given += fresh.length

@@ -201,9 +201,9 @@ export async function fetchConfigData(
     throw new ContentMismatchError(
       `the configuration ${digest} has ${size} bytes, more than the ${documentBytesMax} that are read`,
     )
-  const pieces: Uint8Array[] = []
-  for await (const piece of downloadBlob(client, { repository, digest, size, attemptsMax }, signal)) pieces.push(piece)
-  const data = Buffer.concat(pieces)
+  const chunks: Uint8Array[] = []
+  for await (const chunk of downloadBlob(client, { repository, digest, size, attemptsMax }, signal)) chunks.push(chunk)
+  const data = Buffer.concat(chunks)
   if (digestOf(data) !== digest) throw new ContentMismatchError(`image config verification failed for digest ${digest}`)
   return data
 }

@@ -84,9 +84,9 @@ export async function fetchAttached(
 async function fetchSmall(source: SignatureSource, { digest, size }: Descriptor): Promise<Buffer | undefined> {
   const { client, repository, attemptsMax, signal } = source
   if (!Number.isSafeInteger(size) || size <= 0 || size > signatureBytesMax) return undefined
-  const pieces: Uint8Array[] = []
-  for await (const piece of downloadBlob(client, { repository, digest, size, attemptsMax }, signal)) pieces.push(piece)
-  return Buffer.concat(pieces)
+  const chunks: Uint8Array[] = []
+  for await (const chunk of downloadBlob(client, { repository, digest, size, attemptsMax }, signal)) chunks.push(chunk)
+  return Buffer.concat(chunks)
 }
 
 function taggedSignature(payload: Buffer, annotations: Record<string, unknown>): ImageSignature | undefined {

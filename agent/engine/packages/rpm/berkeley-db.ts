@@ -25,7 +25,7 @@ export function* berkeleyValues(file: Buffer): Generator<Buffer, void, undefined
   /** The data of a value that has pages of its own. */
   const longValue = (at: number): Buffer => {
     const length = word(at + 8)
-    const pieces: Buffer[] = []
+    const chunks: Buffer[] = []
     let found = 0
     for (let page = word(at + 4); found < length; page = word(page * pageBytes + 16)) {
       const start = page * pageBytes
@@ -35,10 +35,10 @@ export function* berkeleyValues(file: Buffer): Generator<Buffer, void, undefined
       read[page] = 1
       const used = half(start + 22)
       if (used === 0 || used > pageBytes - pageHeadBytes) throw new Error(`page ${page} is damaged`)
-      pieces.push(file.subarray(start + pageHeadBytes, start + pageHeadBytes + used))
+      chunks.push(file.subarray(start + pageHeadBytes, start + pageHeadBytes + used))
       found += used
     }
-    return Buffer.concat(pieces, length)
+    return Buffer.concat(chunks, length)
   }
 
   for (let page = 1; page <= lastPage; page++) {

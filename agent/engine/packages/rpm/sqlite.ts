@@ -60,14 +60,14 @@ class Pages {
     const least = Math.floor(((this.usable - 12) * 32) / 255) - 23
     const fitting = least + ((length - least) % (this.usable - 4))
     const local = fitting <= most ? fitting : least
-    const pieces = [this.file.subarray(start, start + local)]
+    const chunks = [this.file.subarray(start, start + local)]
     let page = this.file.readUInt32BE(start + local)
     for (let missing = length - local; missing > 0; missing -= this.usable - 4) {
       const next = this.visit(page)
-      pieces.push(this.file.subarray(next + 4, next + 4 + Math.min(missing, this.usable - 4)))
+      chunks.push(this.file.subarray(next + 4, next + 4 + Math.min(missing, this.usable - 4)))
       page = this.file.readUInt32BE(next)
     }
-    return Buffer.concat(pieces)
+    return Buffer.concat(chunks)
   }
 
   /** Returns where a page starts. */

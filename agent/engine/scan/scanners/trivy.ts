@@ -110,7 +110,7 @@ async function importPart(part: Part, source: string, cache: string, signal: Abo
 async function unpack(archive: string, names: readonly string[], folder: string, signal: AbortSignal): Promise<void> {
   const reader = new TarReader(await decompressArchive(createReadStream(archive, { signal })))
   async function* content(): AsyncGenerator<Buffer, void, undefined> {
-    for (let piece = await reader.read(); piece; piece = await reader.read()) yield Buffer.from(piece)
+    for (let chunk = await reader.read(); chunk; chunk = await reader.read()) yield Buffer.from(chunk)
   }
   try {
     for (let entry = await reader.next(); entry; entry = await reader.next()) {

@@ -29,11 +29,11 @@ function tokensOf(version: string): Token[] {
     .trim()
     .toLowerCase()
     .matchAll(/(^|[-.])([^-.]*)/g)) {
-    const pieces = part.match(/\d+|\D+/g) ?? ['0']
-    for (const [at, piece] of pieces.entries()) {
-      const isNumber = /^\d/.test(piece)
-      const isBeforeNumber = at + 1 < pieces.length
-      const value = (isBeforeNumber ? shortForms[piece] : undefined) ?? synonyms[piece] ?? piece
+    const segments = part.match(/\d+|\D+/g) ?? ['0']
+    for (const [at, segment] of segments.entries()) {
+      const isNumber = /^\d/.test(segment)
+      const isBeforeNumber = at + 1 < segments.length
+      const value = (isBeforeNumber ? shortForms[segment] : undefined) ?? synonyms[segment] ?? segment
       tokens.push({
         hyphen: separator === '-' || at > 0,
         value: isNumber ? value.replace(/^0+(?=\d)/, '') : value,

@@ -16,7 +16,7 @@ function partsOf(text: string): { epoch: string; version: string; release: strin
 }
 
 const comparePart: Compare = (a, b) => {
-  const [first, second] = [piecesOf(a), piecesOf(b)]
+  const [first, second] = [segmentsOf(a), segmentsOf(b)]
   for (let at = 0; ; at++) {
     const [x, y] = [first[at], second[at]]
     if (x === undefined && y === undefined) return 0
@@ -36,4 +36,4 @@ const comparePart: Compare = (a, b) => {
 }
 
 /** Runs of digits, runs of letters, `~` and `^`. Everything else only separates. */
-const piecesOf = (part: string): string[] => part.match(/\d+|[a-z]+|[~^]/gi) ?? []
+const segmentsOf = (part: string): string[] => part.match(/\d+|[a-z]+|[~^]/gi) ?? []

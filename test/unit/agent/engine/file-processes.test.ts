@@ -159,10 +159,10 @@ describe('the pool of processes that work on files', () => {
 
   it('ends a process whose remaining output is not needed', async () => {
     const stream = pool.stream({ path: '/a' }, 'pack', [])
-    const piece = stream.next()
+    const chunk = stream.next()
     await settle()
     await process(0).answer({ kind: 'piece', piece: 'x' })
-    assert.equal((await piece).value, 'x')
+    assert.equal((await chunk).value, 'x')
     await stream.return(undefined)
     assert.ok(process(0).isKilled)
     const controller = new AbortController()

@@ -120,11 +120,11 @@ describe('COPY straight into a layer', () => {
       const outcome = await settled(async () => {
         const made = await filesHere.copyToLayer({ ...job, ...target, sources: found.sources }, signal)
         if (!made) return undefined
-        const pieces: Buffer[] = []
+        const chunks: Buffer[] = []
         const packed = { entries: 0, bytes: 0, omitted: [] }
-        for await (const piece of layerOf({ upper: target.folder }, packed)) pieces.push(piece)
+        for await (const chunk of layerOf({ upper: target.folder }, packed)) chunks.push(chunk)
         const archive = readFileSync(target.archivePath)
-        assert.ok(Buffer.concat(pieces).equals(archive), 'the archive is that of the folder')
+        assert.ok(Buffer.concat(chunks).equals(archive), 'the archive is that of the folder')
         assert.deepEqual(made, {
           archive: { digest: digestOf(archive), size: archive.length },
           entries: packed.entries,

@@ -42,9 +42,9 @@ describe('the files of several platforms', () => {
     return paths
   }
   const packed = async (files: PlatformFiles): Promise<string[]> => {
-    const pieces: Uint8Array[] = []
-    for await (const piece of files.archive()) pieces.push(piece)
-    const names = execFileSync('tar', ['-t'], { input: Buffer.concat(pieces), encoding: 'utf8' })
+    const chunks: Uint8Array[] = []
+    for await (const chunk of files.archive()) chunks.push(chunk)
+    const names = execFileSync('tar', ['-t'], { input: Buffer.concat(chunks), encoding: 'utf8' })
       .trim()
       .split('\n')
     return [...new Set(names.map((name) => name.replace(/\/$/, '')))].sort()
@@ -57,7 +57,7 @@ describe('the files of several platforms', () => {
     assert.deepEqual(await listed(files), [...expected, 'linux_arm64/bin', 'linux_arm64/bin/a'])
     assert.deepEqual(await packed(files), [...expected, 'linux_arm64/bin', 'linux_arm64/bin/a'])
     let text = ''
-    for await (const piece of files.read('linux_arm64/bin/a')) text += Buffer.from(piece).toString()
+    for await (const chunk of files.read('linux_arm64/bin/a')) text += Buffer.from(chunk).toString()
     assert.equal(text, 'linux/arm64 bin/a')
   })
 
@@ -94,7 +94,7 @@ describe('the files of several platforms', () => {
     )
     assert.deepEqual(await listed(files), ['a', 'provenance.json', 'sbom-1.spdx.json', 'sbom.spdx.json'])
     let text = ''
-    for await (const piece of files.read('provenance.json')) text += Buffer.from(piece).toString()
+    for await (const chunk of files.read('provenance.json')) text += Buffer.from(chunk).toString()
     const { predicateType, predicate, subject } = JSON.parse(text) as Record<string, object>
     assert.deepEqual([predicateType, predicate], ['https://slsa.dev/provenance/v1', { a: 1 }])
     const sha256 = (data: string): string => createHash('sha256').update(data).digest('hex')
@@ -102,11 +102,11 @@ describe('the files of several platforms', () => {
       subject,
       ['a', 'provenance.json'].map((name) => ({ name, digest: { sha256: sha256(name) } })),
     )
-    const pieces: Uint8Array[] = []
-    for await (const piece of files.archive()) pieces.push(piece)
+    const chunks: Uint8Array[] = []
+    for await (const chunk of files.archive()) chunks.push(chunk)
     const target = join(folder, 'unpacked')
     mkdirSync(target)
-    execFileSync('tar', ['-x', '-C', target], { input: Buffer.concat(pieces) })
+    execFileSync('tar', ['-x', '-C', target], { input: Buffer.concat(chunks) })
     assert.equal(readFileSync(join(target, 'provenance.json'), 'utf8'), text)
     assert.equal(readFileSync(join(target, 'sbom-1.spdx.json'), 'utf8').endsWith('"predicate":{"n":2}}'), true)
   })

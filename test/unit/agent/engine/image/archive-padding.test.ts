@@ -3,12 +3,12 @@ import { withoutPadding } from '#engine/image/archive-padding.js'
 import { tarOf } from '#base/tar/writer.js'
 
 describe('the padding of an archive', () => {
-  const taken = async (pieces: Iterable<Uint8Array>): Promise<Buffer> => {
+  const taken = async (chunks: Iterable<Uint8Array>): Promise<Buffer> => {
     async function* source() {
-      for (const piece of pieces) yield await Promise.resolve(piece)
+      for (const chunk of chunks) yield await Promise.resolve(chunk)
     }
     const found: Uint8Array[] = []
-    for await (const piece of withoutPadding(source())) found.push(piece)
+    for await (const chunk of withoutPadding(source())) found.push(chunk)
     return Buffer.concat(found)
   }
   const zeros = (bytes: number): Buffer => Buffer.alloc(bytes)

@@ -12,16 +12,16 @@ import { zstdStored } from '../../../../support/zstd-stored.js'
 /** `printf 'hello hello hello hello hello hello\n' | zstd`, with its checksum. */
 const hello = Buffer.from('KLUv/QRYbQAAOGhlbGxvIAoBALlLEWsfCGc=', 'base64')
 
-async function* pieces(data: Uint8Array, bytes: number): AsyncGenerator<Uint8Array> {
+async function* chunks(data: Uint8Array, bytes: number): AsyncGenerator<Uint8Array> {
   for (let at = 0; at < data.length; at += bytes) yield Promise.resolve(data.subarray(at, at + bytes))
 }
 async function gather(source: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const all: Uint8Array[] = []
-  for await (const piece of source) all.push(Buffer.from(piece))
+  for await (const chunk of source) all.push(Buffer.from(chunk))
   return Buffer.concat(all)
 }
 const plain = async (data: Uint8Array, bytes = data.length): Promise<Buffer> =>
-  gather((await decompressed(pieces(data, bytes))).data)
+  gather((await decompressed(chunks(data, bytes))).data)
 
 describe('compressed streams', () => {
   it('are detected by their first bytes', () => {
@@ -54,7 +54,7 @@ describe('compressed streams', () => {
     const unpacked = Buffer.concat([data, text, data, text])
     assert.equal(detectCompression(packed), 'zstd')
     assert.deepEqual(await plain(packed), unpacked)
-    assert.deepEqual(await gather(decompressZstd(pieces(packed, 7001), null)), unpacked)
+    assert.deepEqual(await gather(decompressZstd(chunks(packed, 7001), null)), unpacked)
     // A decoder of Node.js ends after one frame, so each long frame gets its own.
     const given: Buffer[] = []
     const decoder = (): Transform => {
@@ -67,7 +67,7 @@ describe('compressed streams', () => {
         },
       })
     }
-    assert.deepEqual(await gather(decompressZstd(pieces(packed, 7001), decoder)), unpacked)
+    assert.deepEqual(await gather(decompressZstd(chunks(packed, 7001), decoder)), unpacked)
     assert.deepEqual(given, [long, long])
   })
 
@@ -77,9 +77,9 @@ describe('compressed streams', () => {
     const flipped = Buffer.from(zipped)
     flipped[flipped.length - 6]! ^= 1
     await assert.rejects(plain(flipped), /the gzip data is damaged/)
-    await assert.rejects(gather(decompressZstd(pieces(hello.subarray(0, 15), 4))), /the zstd data is cut off/)
+    await assert.rejects(gather(decompressZstd(chunks(hello.subarray(0, 15), 4))), /the zstd data is cut off/)
     await assert.rejects(
-      gather(decompressZstd(pieces(Buffer.concat([hello, Buffer.from('garbage')]), 4))),
+      gather(decompressZstd(chunks(Buffer.concat([hello, Buffer.from('garbage')]), 4))),
       /the zstd data is damaged/,
     )
     await assert.rejects(
@@ -90,12 +90,12 @@ describe('compressed streams', () => {
 
   for (const program of ['bzip2', 'xz']) {
     const archive = async (data: Uint8Array, bytes = 4096): Promise<Buffer> =>
-      gather(await decompressArchive(pieces(data, bytes)))
+      gather(await decompressArchive(chunks(data, bytes)))
 
     it(`of ${program} become a layer only if the disk has room for the content twice`, async () => {
       const packed = execFileSync(program, ['-c'], { input: Buffer.alloc(1_000_000), maxBuffer: 1e8 })
       const layer = async (freeBytes: number): Promise<Buffer> =>
-        gather(await asLayer(pieces(packed, 5000), () => Promise.resolve(freeBytes)))
+        gather(await asLayer(chunks(packed, 5000), () => Promise.resolve(freeBytes)))
       assert.equal((await layer(2_300_000)).length, 1_000_000)
       await assert.rejects(layer(2_100_000), {
         kind: 'internal',
@@ -107,7 +107,7 @@ describe('compressed streams', () => {
       const data = Buffer.concat([randomBytes(300_000), Buffer.alloc(1_000_000)])
       const packed = execFileSync(program, ['-c'], { input: data, maxBuffer: 1e8 })
       assert.deepEqual(await archive(packed), data)
-      assert.deepEqual(await gather(await asLayer(pieces(packed, 5000), () => Promise.resolve(1e9))), data)
+      assert.deepEqual(await gather(await asLayer(chunks(packed, 5000), () => Promise.resolve(1e9))), data)
       assert.deepEqual(await archive(Buffer.concat([packed, packed]), 1 << 20), Buffer.concat([data, data]))
       await assert.rejects(archive(packed.subarray(0, 1000)), new RegExp(`the ${program} data is damaged or cut off`))
       const flipped = Buffer.from(packed)
@@ -118,11 +118,11 @@ describe('compressed streams', () => {
     it(`of ${program} end when their reader stops, or their source fails`, async () => {
       const bomb = execFileSync(program, ['-c'], { input: Buffer.alloc(30_000_000), maxBuffer: 1e9 })
       let bytes = 0
-      for await (const piece of await decompressArchive(pieces(bomb, 100)))
-        if ((bytes += piece.length) > 1_000_000) break
+      for await (const chunk of await decompressArchive(chunks(bomb, 100)))
+        if ((bytes += chunk.length) > 1_000_000) break
       assert.ok(bytes < 10_000_000)
       const failing = async function* (): AsyncGenerator<Uint8Array> {
-        yield* pieces(bomb.subarray(0, 40), 10)
+        yield* chunks(bomb.subarray(0, 40), 10)
         throw await Promise.resolve(new Error('the client went away'))
       }
       await assert.rejects(gather(await decompressArchive(failing())), /the client went away/)
@@ -133,7 +133,7 @@ describe('compressed streams', () => {
     const zipped = gzipSync('x'.repeat(1000))
     for (const data of [zipped, hello, Buffer.from('plain')])
       assert.deepEqual(
-        await gather(await asLayer(pieces(data, 3), () => Promise.reject(new Error('not asked for')))),
+        await gather(await asLayer(chunks(data, 3), () => Promise.reject(new Error('not asked for')))),
         data,
       )
   })
@@ -141,10 +141,10 @@ describe('compressed streams', () => {
   it('of zstd are made by Node.js or a program, or the need of it is explained', async () => {
     const data = Buffer.from('x'.repeat(1_000_000))
     // Node.js has an encoder from 22.15 on. Any other one shows that it would be used.
-    const made = await gather(compressZstd(pieces(data, 300_000), 0, () => createGzip()))
+    const made = await gather(compressZstd(chunks(data, 300_000), 0, () => createGzip()))
     assert.deepEqual(gunzipSync(made), data)
     await assert.rejects(
-      gather(compressZstd(pieces(data, 300_000), 19, null, 'no-such-program')),
+      gather(compressZstd(chunks(data, 300_000), 19, null, 'no-such-program')),
       /install the package zstd/,
     )
   })
@@ -152,7 +152,7 @@ describe('compressed streams', () => {
   it('of zstd are refused if they need more memory than zstd allows by default', async () => {
     // The frame header has a window of 2^41 bytes, the largest power of two that the format allows.
     await assert.rejects(
-      gather(decompressZstd(pieces(Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xf8, 1, 0, 0]), 9))),
+      gather(decompressZstd(chunks(Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xf8, 1, 0, 0]), 9))),
       /a window of more than 134217728 bytes/,
     )
   })

@@ -7,8 +7,8 @@ import { digestOf } from '#sys/digest.js'
 import { idSource } from '#base/id.js'
 import { seededRng } from '#base/rng.js'
 
-async function* of(...pieces: string[]): AsyncGenerator<Uint8Array> {
-  for (const piece of pieces) yield Promise.resolve(Buffer.from(piece))
+async function* of(...chunks: string[]): AsyncGenerator<Uint8Array> {
+  for (const chunk of chunks) yield Promise.resolve(Buffer.from(chunk))
 }
 
 describe('the content store', () => {

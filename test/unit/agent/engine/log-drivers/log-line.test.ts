@@ -33,12 +33,12 @@ describe('the decoder of log lines', () => {
     )
   })
 
-  it('returns an endless line in pieces', () => {
+  it('returns an endless line in chunks', () => {
     const decoder = new LogDecoder()
     const part = `${time} stdout P ${'x'.repeat(8192)}\n`
-    let pieces = 0
-    for (let i = 0; i < 300; i++) pieces += decoder.decode(Buffer.from(part)).length
-    assert.equal(pieces, 2)
+    let chunks = 0
+    for (let i = 0; i < 300; i++) chunks += decoder.decode(Buffer.from(part)).length
+    assert.equal(chunks, 2)
   })
 
   it('prints times in UTC with nanoseconds', () => {

@@ -118,8 +118,8 @@ describe('a log driver of others', () => {
     targets.push(target)
     return target
   }
-  const linesOf = (text: string, pieceBytesMax?: number): LogLine[] =>
-    new LogDecoder(pieceBytesMax).decode(Buffer.from(text))
+  const linesOf = (text: string, chunkBytesMax?: number): LogLine[] =>
+    new LogDecoder(chunkBytesMax).decode(Buffer.from(text))
 
   it('gets its own stream with the lines, and is told of its end', async () => {
     const target = open()

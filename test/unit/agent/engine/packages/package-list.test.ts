@@ -15,7 +15,7 @@ describe('the list of packages of an image', () => {
     },
     async *read(path) {
       const data = Buffer.from(contents[path] ?? '')
-      // Small pieces divide what is searched for.
+      // Small chunks divide what is searched for.
       for (let at = 0; at < data.length; at += 50) yield await Promise.resolve(data.subarray(at, at + 50))
     },
   })

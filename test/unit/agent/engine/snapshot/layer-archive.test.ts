@@ -23,9 +23,9 @@ describe('the layer of a running container', () => {
   /** Reads the layer, and replaces a folder with a link to the host's as soon as its header was read. */
   const layerWhile = async (replaced: string): Promise<string> => {
     let text = ''
-    for await (const piece of layerOf({ upper })) {
-      text += piece.toString('latin1')
-      if (!piece.toString('latin1').startsWith(`${replaced}/\0`)) continue
+    for await (const chunk of layerOf({ upper })) {
+      text += chunk.toString('latin1')
+      if (!chunk.toString('latin1').startsWith(`${replaced}/\0`)) continue
       renameSync(join(upper, replaced), join(folder, 'moved'))
       symlinkSync(host, join(upper, replaced))
     }

@@ -11,7 +11,7 @@ describe('packing a folder', () => {
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'skep-pack-'))))
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('returns many small files in few pieces, with their content intact', async () => {
+  it('returns many small files in few chunks, with their content intact', async () => {
     const contents = new Map<string, Buffer>()
     const sizes = [...Array.from({ length: 300 }, (_, n) => n * 7), 65_536, 70_000, 128 * 1024, 300_001, 0, 512]
     sizes.forEach((size, n) => contents.set(`f${String(n).padStart(3, '0')}`, Buffer.alloc(size, `${n} of ${size};`)))
@@ -26,8 +26,8 @@ describe('packing a folder', () => {
       [Symbol.dispose]: () => undefined,
     }
     const given: Buffer[] = []
-    for await (const piece of packPlace({ root, covers: new Map() }, place, '')) given.push(piece)
-    const total = given.reduce((sum, piece) => sum + piece.length, 0)
+    for await (const chunk of packPlace({ root, covers: new Map() }, place, '')) given.push(chunk)
+    const total = given.reduce((sum, chunk) => sum + chunk.length, 0)
     assert.equal(total % 512, 0)
     assert.ok(given.length <= 2 * Math.ceil(total / (64 * 1024)), `${given.length} pieces of ${total} bytes`)
     const reader = new TarReader(
@@ -37,9 +37,9 @@ describe('packing a folder', () => {
     )
     const found = new Map<string, Buffer>()
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
-      const pieces: Buffer[] = []
-      for (let piece = await reader.read(); piece; piece = await reader.read()) pieces.push(Buffer.from(piece))
-      found.set(entry.name, Buffer.concat(pieces))
+      const chunks: Buffer[] = []
+      for (let chunk = await reader.read(); chunk; chunk = await reader.read()) chunks.push(Buffer.from(chunk))
+      found.set(entry.name, Buffer.concat(chunks))
     }
     assert.deepEqual([...found.keys()].sort(), [...contents.keys(), 'empty/', 'link'].sort())
     for (const [name, content] of contents) assert.ok(found.get(name)?.equals(content), name)

@@ -38,9 +38,9 @@ describe('sparse files in archives', () => {
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
       const hash = createHash('sha256')
       let bytes = 0
-      for (let piece = await reader.read(); piece; piece = await reader.read()) {
-        hash.update(piece)
-        bytes += piece.length
+      for (let chunk = await reader.read(); chunk; chunk = await reader.read()) {
+        hash.update(chunk)
+        bytes += chunk.length
       }
       assert.equal(bytes, entry.size)
       found.push(`${entry.name} ${hash.digest('hex')}`)
