@@ -17,7 +17,10 @@ export type FileJob =
 /** The result of a job. */
 export type FileResult = AppliedLayer | Described | WrittenLayer | PackedArchive | PackedLayer | undefined | void
 
-/** Runs a job on the calling thread. `see` is called with the number of bytes that were read from a layer's archive. */
+/**
+ * Runs a job on the calling thread. `onProgress` is called with the number of bytes that were read from a layer's
+ * archive.
+ */
 export async function runFileJob(
   job: FileJob,
   onProgress: (bytes: number) => void,

@@ -140,7 +140,7 @@ export class ContentStore {
     }
   }
 
-  /** A path for a new blob that a thread writes. The caller removes the file, or passes it to `written`. */
+  /** A path for a new blob that a thread writes. The caller removes the file, or passes it to `toIngested`. */
   newPath(): string {
     return join(this.incoming, this.ids.hexId().slice(0, 24))
   }

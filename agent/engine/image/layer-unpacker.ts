@@ -22,8 +22,8 @@ export interface LayerFile {
 /** Unpacks layers. */
 export interface LayerUnpacker {
   /**
-   * See `applyLayer`. `see` is regularly called with the number of bytes read, and at the end. Throws `TarError` for a
-   * damaged archive, system errors, and the signal's reason. The caller then removes the folder.
+   * See `applyLayer`. `onProgress` is regularly called with the number of bytes read, and at the end. Throws `TarError`
+   * for a damaged archive, system errors, and the signal's reason. The caller then removes the folder.
    */
   unpack(layer: LayerFile, onProgress: (bytes: number) => void, signal: AbortSignal): Promise<AppliedLayer>
 }

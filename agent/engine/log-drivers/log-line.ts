@@ -65,7 +65,7 @@ export class LogDecoder {
   /** Whether output after `untilMs` was read. That output is omitted. */
   hasPassed = false
 
-  /** Output without a newline is given out in chunks of `pieceBytesMax`. */
+  /** Output without a newline is given out in chunks of `chunkBytesMax`. */
   constructor(
     private readonly chunkBytesMax = heldBytesMax,
     private readonly untilMs = Infinity,

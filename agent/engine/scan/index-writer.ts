@@ -20,8 +20,8 @@ const parts = 64
 const partBytesMax = 256 * 1024
 
 /**
- * Opens the index at `path`, which is made of the database if it is missing or older. `see` is called with the number
- * of records that were read. Throws `invalid` for an unreadable database.
+ * Opens the index at `path`, which is made of the database if it is missing or older. `onProgress` is called with the
+ * number of records that were read. Throws `invalid` for an unreadable database.
  */
 export async function openIndex(
   database: string,

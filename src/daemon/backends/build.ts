@@ -48,7 +48,7 @@ export function buildBackend(
       if (session === '' && (outputs.length > 0 || [...caches, ...sources].some(({ type }) => type === 'local')))
         throw invalid('outputs of a build and folders with caches need a session: the parameter session is missing')
       const { attestations = {} } = given.additions ?? {}
-      const job = { session, attestations, progress: new BuildProgress(clock), tell: () => Promise.resolve() }
+      const job = { session, attestations, progress: new BuildProgress(clock), sendStatus: () => Promise.resolve() }
       const files = contextFromSession
         ? await clientContext(
             { backend: exporters, ids },
@@ -75,16 +75,16 @@ export function buildBackend(
       await pullScanner(images, options.additions?.attestations ?? {}, pull, signal)
       const run = async (emit: Emit): Promise<string> => {
         const image = await builder.build(files?.archive ?? sent, request, pull, emit, signal, found.caches)
-        const tell = (event: Omit<StepEvent, 'lane'>, message: BuildMessage = {}): Promise<void> =>
+        const sendStatus = (event: Omit<StepEvent, 'lane'>, message: BuildMessage = {}): Promise<void> =>
           options.steps ? emit({ ...message, step: { lane: 'export', ...event } }) : Promise.resolve()
-        await tell({ starts: 'exporting to image' })
+        await sendStatus({ starts: 'exporting to image' })
         for (const name of [`writing image ${image}`, ...options.tags.map((tag) => `naming to ${fullName(tag)}`)])
-          await tell({}, { id: name, status: 'export complete' })
-        if (outputs.length > 0) await tell({ starts: 'exporting to client' })
+          await sendStatus({}, { id: name, status: 'export complete' })
+        if (outputs.length > 0) await sendStatus({ starts: 'exporting to client' })
         await exportImage(exporters, job, outputs, image, signal)
-        if (caches.length > 0) await tell({ starts: 'exporting cache' })
+        if (caches.length > 0) await sendStatus({ starts: 'exporting cache' })
         await exportCaches(exporters, job, caches, image, credentials, signal)
-        await tell({ ends: true })
+        await sendStatus({ ends: true })
         return image
       }
       return options.steps ? await buildkit.record({ ...options, outputs }, shown, run) : run(emit)

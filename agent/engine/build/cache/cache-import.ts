@@ -38,7 +38,7 @@ export function openRegistryCache(
       find && {
         name: canonicalName(reference),
         find,
-        bring: (layer, until) =>
+        downloadLayer: (layer, until) =>
           registries.receive(reference, credentials, until, (again, deps) =>
             downloadLayer(
               deps,

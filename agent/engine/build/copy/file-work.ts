@@ -146,7 +146,7 @@ export function digestWithWords(digest: string, words: readonly string[]): strin
     .digest('hex')
 }
 
-/** The words for exclusions, for `keyed`. */
+/** The words for exclusions, for `digestWithWords`. */
 export function wordsOf(excludes: readonly string[]): string[] {
   return excludes.length === 0 ? [] : [JSON.stringify(excludes)]
 }

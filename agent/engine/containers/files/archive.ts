@@ -29,17 +29,17 @@ export async function readArchive(
   path: string,
 ): Promise<{ stat: ContainerPathStat; chunks: AsyncIterable<Uint8Array> }> {
   const tree = await openContainerTree(context, container, ref)
-  const pieces = context.files.readTree(tree.plan, path)
+  const treeChunks = context.files.readTree(tree.plan, path)
   const close = async (): Promise<void> => {
-    await pieces.return(undefined)
+    await treeChunks.return(undefined)
     await tree[Symbol.asyncDispose]()
   }
   try {
-    const { value: stat } = await pieces.next()
+    const { value: stat } = await treeChunks.next()
     context.events.publish('container', 'archive-path', container.id, container.eventAttributes())
     const chunks = async function* (): AsyncGenerator<Uint8Array, void, undefined> {
       try {
-        yield* pieces as AsyncIterable<Uint8Array>
+        yield* treeChunks as AsyncIterable<Uint8Array>
       } finally {
         await close()
       }
