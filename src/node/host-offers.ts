@@ -20,8 +20,8 @@ export async function offersOf(
   const [volumeDrivers, networkDrivers, logPlugins, ipamPlugins, generic] = await Promise.all([
     parts.volumes.driverNames({ own: true }),
     parts.networks.pluginNames({ own: true }),
-    parts.plugins.listed('LogDriver'),
-    parts.plugins.listed('IpamDriver'),
+    parts.plugins.listResponding('LogDriver'),
+    parts.plugins.listResponding('IpamDriver'),
     genericResources(parts, config),
   ])
   const named = (type: string, names: readonly string[]) => names.map((name) => ({ type, name }))

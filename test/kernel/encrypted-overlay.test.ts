@@ -31,7 +31,7 @@ describe('encrypted overlay networks in the kernel', function () {
   this.timeout(60_000)
   let hosts: NetworkHost
   let nodes: EncryptedNode[]
-  let telling: Promise<void>
+  let forwarding: Promise<void>
   let stopped: boolean
   const servers: { close(): void }[] = []
 
@@ -65,8 +65,8 @@ describe('encrypted overlay networks in the kernel', function () {
     ]),
   ]
   /** The managers, which forward each node's information to all nodes. */
-  const tell = (): void => {
-    telling = telling.then(async () => {
+  const forwardToNodes = (): void => {
+    forwarding = forwarding.then(async () => {
       if (!stopped) for (const node of nodes) await node.apply('incremental', rows())
     })
   }
@@ -80,7 +80,7 @@ describe('encrypted overlay networks in the kernel', function () {
         new EncryptedNode(`n${n + 1}`, address, n === 0 ? hosts.host : hosts.client, hosts.folder, settings),
     ) as [EncryptedNode, EncryptedNode]
     nodes = [one, two]
-    for (const node of nodes) await node.start(tell)
+    for (const node of nodes) await node.start(forwardToNodes)
     for (const node of nodes) await node.apply('complete', rows())
     return [one, two]
   }
@@ -101,14 +101,14 @@ describe('encrypted overlay networks in the kernel', function () {
   beforeEach(() => {
     hosts = new NetworkHost()
     nodes = []
-    telling = Promise.resolve()
+    forwarding = Promise.resolve()
     stopped = false
   })
   afterEach(async () => {
     stopped = true
     for (const server of servers.splice(0)) server.close()
     for (const node of nodes) node.stop()
-    await telling.catch(() => undefined)
+    await forwarding.catch(() => undefined)
     for (const node of nodes) await node.clean()
     hosts[Symbol.dispose]()
   })
@@ -255,8 +255,8 @@ describe('encrypted overlay networks in the kernel', function () {
     await datagrams.begin()
     for (const node of nodes) node.stop()
     await datagrams.more(20)
-    await one.start(tell, ['s0'])
-    await two.start(tell, ['s1'])
+    await one.start(forwardToNodes, ['s0'])
+    await two.start(forwardToNodes, ['s1'])
     await datagrams.more(20)
     for (const node of nodes) await node.apply('complete', rows())
     await datagrams.more(20)
@@ -268,7 +268,7 @@ describe('encrypted overlay networks in the kernel', function () {
     const [one, two] = await begin()
     await one.container('s0', secret, '10.0.1.3')
     await two.container('s1', secret, '10.0.1.4')
-    await telling
+    await forwarding
     const ways = (): string[] =>
       inNetns(join(one.tunnelDir, 'netns'), () => {
         using links = Links.open()
@@ -281,7 +281,7 @@ describe('encrypted overlay networks in the kernel', function () {
     one.stop()
     await two.controller?.removeSandbox('s1')
     await two.cluster?.end()
-    await one.start(tell, ['s0'])
+    await one.start(forwardToNodes, ['s0'])
     assert.deepEqual(ways(), before, 'until the managers have sent the endpoints')
     await one.apply('complete', rows())
     assert.deepEqual(ways(), [])
@@ -310,7 +310,7 @@ describe('encrypted overlay networks in the kernel', function () {
     await two.cluster?.end()
     assert.deepEqual(two.keys, [])
     two.stop()
-    await two.start(tell)
+    await two.start(forwardToNodes)
     await two.apply('complete', rows())
     const b = await two.container('s1', secret, '10.0.1.4')
     assert.notDeepEqual(two.keys, before)

@@ -40,7 +40,7 @@ const programs: Record<'bzip2' | 'xz', Filter> = {
  * Decompresses a layer, if necessary. Throws `TarError` for a compression that layers do not support, and for damaged
  * data.
  */
-export async function decompressed(
+export async function decompressStream(
   source: AsyncIterable<Uint8Array>,
 ): Promise<{ compression: Compression; data: AsyncIterable<Uint8Array> }> {
   const { compression, whole, close } = await peekCompression(source)

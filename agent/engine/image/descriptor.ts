@@ -100,11 +100,11 @@ export function formatPlatform(platform: Platform): string {
 /** How well an image fits: 2 exactly, 1 with an unknown or lower variant, 0 not at all. */
 export function platformFit(wanted: Platform, offered: Platform): 0 | 1 | 2 {
   // Some tools write the names of `uname -m` into images.
-  const normal = ({ architecture, variant }: Platform): { architecture: string; variant: string } => {
+  const normalizeArchitecture = ({ architecture, variant }: Platform): { architecture: string; variant: string } => {
     const known = namedArchitecture(architecture, variant)
     return { architecture: known.architecture, variant: known.variant ?? (known.architecture === 'arm64' ? 'v8' : '') }
   }
-  const [asked, given] = [normal(wanted), normal(offered)]
+  const [asked, given] = [normalizeArchitecture(wanted), normalizeArchitecture(offered)]
   if (wanted.os !== offered.os || asked.architecture !== given.architecture) return 0
   const [want, have] = [asked.variant, given.variant]
   if (want === have) return 2

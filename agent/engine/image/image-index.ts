@@ -147,7 +147,7 @@ export class ImageIndexes {
   }
 
   /** Indexes that users see as this image. */
-  listPreferring(id: Digest): IndexRecord[] {
+  listIndexesShownAs(id: Digest): IndexRecord[] {
     return this.list().filter(({ descriptor }) => this.preferredImage(descriptor.digest)?.id === id)
   }
 }

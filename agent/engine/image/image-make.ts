@@ -8,7 +8,7 @@ import { byteString, osPath } from '../snapshot/paths.js'
 import type { LayerDraft } from '../snapshot/snapshotter.js'
 import { TarError } from '#base/tar/header.js'
 import { composeManifest } from './archive-plan.js'
-import { asLayer, Compression, decompressed } from './compression.js'
+import { asLayer, Compression, decompressStream } from './compression.js'
 import { readBlob, type Ingested } from './content-store.js'
 import { chainIds, MediaType, type Descriptor, type Digest, type Platform } from './descriptor.js'
 import { digestOf } from '#sys/digest.js'
@@ -181,7 +181,7 @@ async function moveLayer(
 
 async function mediaTypeOf(blob: Pick<Ingested, 'path'>): Promise<string> {
   const source = readBlob(blob.path)
-  const { compression } = await decompressed(source)
+  const { compression } = await decompressStream(source)
   source.destroy()
   if (compression === Compression.gzip) return MediaType.ociLayerGzip
   return compression === Compression.zstd ? MediaType.ociLayerZstd : MediaType.ociLayer

@@ -127,7 +127,7 @@ export class ImageStore {
     if (this.indexes.get(ref)) return ref
     const id = this.byIdPrefix(ref)?.id
     if (id === undefined) return this.targetOfName(ref) ?? this.find(ref).id
-    const shown = this.indexes.listPreferring(id)
+    const shown = this.indexes.listIndexesShownAs(id)
     // An image without an index may have names of its own.
     const named = shown.find(({ descriptor }) => this.isNamed(descriptor.digest))
     return (named ?? (this.isNamed(id) ? undefined : shown[0]))?.descriptor.digest ?? id
@@ -225,7 +225,7 @@ export class ImageStore {
    */
   otherPlatforms(id: Digest): ImageRecord[] {
     const found = new Map<Digest, ImageRecord>()
-    for (const { descriptor } of this.indexes.listPreferring(id))
+    for (const { descriptor } of this.indexes.listIndexesShownAs(id))
       for (const { record } of this.indexes.images(descriptor.digest)) found.set(record.id, record)
     found.delete(id)
     return [...found.values()].filter((record) => {

@@ -49,8 +49,8 @@ export function listImages(
   options: { all: boolean; filters: ImageFilters; sharedSize: boolean; manifests?: boolean },
 ): ImageSummary[] {
   const { filters } = options
-  const before = cut(store, filters.get('before'), Infinity, Math.min)
-  const since = cut(store, filters.get('since'), -Infinity, Math.max)
+  const before = pickCreatedMs(store, filters.get('before'), Infinity, Math.min)
+  const since = pickCreatedMs(store, filters.get('since'), -Infinity, Math.max)
   const nowMs = store.clock.nowMs()
   // If several times are given, use the earliest.
   const untilMs = Math.min(...filters.get('until').map((value) => untilFilterMs([value], nowMs) ?? Infinity))
@@ -208,7 +208,7 @@ function sharedBytes(store: ImageStore, record: ImageRecord, counts: Map<string,
   return total
 }
 
-function cut(
+function pickCreatedMs(
   store: ImageStore,
   refs: readonly string[],
   start: number,

@@ -4,7 +4,7 @@ import type { ByteString } from '../snapshot/paths.js'
 import { TarError } from '#base/tar/header.js'
 import { WhiteoutMode } from '../snapshot/tree-writer.js'
 import { unpackTar } from '../snapshot/unpack.js'
-import { decompressed } from './compression.js'
+import { decompressStream } from './compression.js'
 import type { Digest } from './descriptor.js'
 
 export interface ApplyOptions {
@@ -35,7 +35,7 @@ export async function applyLayer(
   folder: string,
   options: ApplyOptions = {},
 ): Promise<AppliedLayer> {
-  const { compression, data } = await decompressed(blob)
+  const { compression, data } = await decompressStream(blob)
   const known = compression === 'none' ? options.verified : undefined
   const hash = known === undefined ? createHash('sha256') : undefined
   const hashed = hash === undefined ? data : tap(data, (chunk) => void hash.update(chunk))

@@ -258,7 +258,7 @@ export class NetworkController implements Disposable {
 
   /** The network drivers of plugins that answer. `own` adds the plugins that this daemon runs. */
   async pluginNames({ own }: { own: boolean }): Promise<string[]> {
-    const found = (await this.deps.plugins?.listed('NetworkDriver')) ?? []
+    const found = (await this.deps.plugins?.listResponding('NetworkDriver')) ?? []
     return found.filter(({ managed }) => own || !managed).map(({ client }) => client.name)
   }
 

@@ -40,10 +40,10 @@ export class PluginClient {
   async call(method: string, body: unknown, timeoutMs: number): Promise<Record<string, unknown>> {
     for (let tries = 1; ; tries++) {
       try {
-        return await this.once(method, body, timeoutMs)
+        return await this.callOnce(method, body, timeoutMs)
       } catch (thrown) {
         // Nothing was sent, so it can be repeated. Other failed calls may have had an effect.
-        if (!isUnreachable(thrown)) throw this.explained(method, thrown)
+        if (!isUnreachable(thrown)) throw this.explainError(method, thrown)
         if (tries >= connectTries) {
           this.onLost()
           const reason = this.startFailure() ?? `${messageOf(thrown)}; is it running?`
@@ -55,7 +55,7 @@ export class PluginClient {
   }
 
   /** Adds the plugin's name to the error of a connection. */
-  private explained(method: string, thrown: unknown): unknown {
+  private explainError(method: string, thrown: unknown): unknown {
     if (thrown instanceof StatusError) return thrown
     const code = errnoOf(thrown) ?? ''
     if (code.startsWith('HPE_'))
@@ -85,11 +85,11 @@ export class PluginClient {
       if (answer.statusCode !== 200) await this.readWhole(method, answer)
       yield* answer as AsyncIterable<Buffer>
     } catch (thrown) {
-      throw this.explained(method, thrown)
+      throw this.explainError(method, thrown)
     }
   }
 
-  private async once(method: string, body: unknown, timeoutMs: number): Promise<Record<string, unknown>> {
+  private async callOnce(method: string, body: unknown, timeoutMs: number): Promise<Record<string, unknown>> {
     const abort = new AbortController()
     const timer = this.clock.setTimer(timeoutMs, () => abort.abort())
     try {
@@ -123,8 +123,9 @@ export class PluginClient {
   }
 
   private async readWhole(method: string, answer: IncomingMessage): Promise<Record<string, unknown>> {
-    const tooMuch = (): Error => internal(`plugin ${this.name} answered with more than ${answerBytesMax} bytes`)
-    const bytes = await readAtMost(answer as AsyncIterable<Buffer>, answerBytesMax, tooMuch)
+    const answerTooLargeError = (): Error =>
+      internal(`plugin ${this.name} answered with more than ${answerBytesMax} bytes`)
+    const bytes = await readAtMost(answer as AsyncIterable<Buffer>, answerBytesMax, answerTooLargeError)
     return this.read(method, answer.statusCode ?? 0, bytes.toString('utf8'))
   }
 

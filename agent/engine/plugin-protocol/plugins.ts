@@ -24,9 +24,9 @@ export type PluginInterface = keyof typeof interfaces
 export const usedCapabilities: ReadonlySet<string> = new Set(Object.keys(interfaces).map((name) => name.toLowerCase()))
 
 /** The time for a plugin to say what it is. */
-const activateMs = 10_000
+const activateTimeoutMs = 10_000
 /** How long a list of plugins leaves out one that did not answer. */
-const silenceMs = 10_000
+const skipSilentForMs = 10_000
 /** How long a list waits for the activation of a plugin. Healthy ones need a few milliseconds. */
 const listedWithinMs = 500
 
@@ -90,8 +90,8 @@ export class Plugins {
    */
   async find(name: string, wanted: PluginInterface): Promise<FoundPlugin> {
     const own = this.managed.find(name, wanted)
-    if (own) return this.ofOwn(own)
-    const known = await this.activated(name)
+    if (own) return this.fromManaged(own)
+    const known = await this.ensureActivated(name)
     if (!known.interfaces.includes(wanted))
       throw notFound(`plugin ${JSON.stringify(name)} is not ${interfaces[wanted]}`)
     return known.found
@@ -116,7 +116,7 @@ export class Plugins {
   }
 
   /** Like `all`, but leaves out a plugin whose activation takes long. It continues in the background. */
-  listed(wanted: PluginInterface): Promise<FoundPlugin[]> {
+  listResponding(wanted: PluginInterface): Promise<FoundPlugin[]> {
     return this.select(wanted, async (name) => {
       if (this.slow.has(name)) return undefined
       return withTimeout(this.clock, listedWithinMs, this.find(name, wanted), () => {
@@ -131,16 +131,16 @@ export class Plugins {
     find: (name: string) => Promise<FoundPlugin | undefined>,
   ): Promise<FoundPlugin[]> {
     const nowMs = this.clock.monotonicMs()
-    const isSilent = (name: string): boolean => nowMs < (this.silentSinceMs.get(name) ?? -Infinity) + silenceMs
+    const isSilent = (name: string): boolean => nowMs < (this.silentSinceMs.get(name) ?? -Infinity) + skipSilentForMs
     const names = (await pluginNames(this.folders)).filter((name) => !isSilent(name))
     const found = await Promise.all(names.map((name) => find(name).catch(() => undefined)))
     return [
-      ...this.managed.withInterface(wanted).map((one) => this.ofOwn(one)),
+      ...this.managed.withInterface(wanted).map((one) => this.fromManaged(one)),
       ...found.filter((plugin) => plugin !== undefined),
     ]
   }
 
-  private activated(name: string): Promise<ActivePlugin> {
+  private ensureActivated(name: string): Promise<ActivePlugin> {
     const known = this.active.get(name)
     if (known) return known
     const activation = this.activate(name)
@@ -165,12 +165,12 @@ export class Plugins {
     // It may have been replaced or moved.
     const onLost = (): void => void this.active.delete(name)
     const client = new PluginClient(name, address, this.clock, onLost)
-    const { Implements } = await client.call('Plugin.Activate', {}, activateMs)
+    const { Implements } = await client.call('Plugin.Activate', {}, activateTimeoutMs)
     return { found: { client }, interfaces: Array.isArray(Implements) ? (Implements as unknown[]) : [] }
   }
 
   /** Trusts the types in its configuration: Docker activates no plugin that it runs itself. */
-  private ofOwn(managed: ManagedPlugin): FoundPlugin {
+  private fromManaged(managed: ManagedPlugin): FoundPlugin {
     const known = this.own.get(managed)
     if (known) return known
     const address = { kind: 'unix', path: managed.socketPath, foreign: true } as const

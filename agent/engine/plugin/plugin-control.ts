@@ -15,7 +15,10 @@ import { endLeftover, onHost, type PluginRun, socketPath, unmountPlugin, type Pl
 const unused: ReadonlySet<string> = new Set(['graphdriver', 'secretprovider'])
 
 /** A plugin's processes, for its control. */
-export type Run = Pick<PluginRun, 'startedMs' | 'hasEnded' | 'onEnd' | 'ended' | 'look' | 'stop' | 'letGo'>
+export type Run = Pick<
+  PluginRun,
+  'startedMs' | 'hasEnded' | 'onEnd' | 'onExit' | 'checkSupervisor' | 'stop' | 'releaseOutput'
+>
 
 /** Starts plugins. See `PluginRun`. */
 export interface PluginRuns {
@@ -117,18 +120,18 @@ export class PluginControl {
     this.closed = true
     this.restartTimer?.cancel()
     return this.serial.run(async () => {
-      if (goOn && this.running) return this.running.letGo()
+      if (goOn && this.running) return this.running.releaseOutput()
       await this.stop()
       this.unmount()
     })
   }
 
-  exited(exitCode: number): void {
-    this.running?.ended(exitCode)
+  onExit(exitCode: number): void {
+    this.running?.onExit(exitCode)
   }
 
-  look(): void {
-    this.running?.look()
+  checkSupervisor(): void {
+    this.running?.checkSupervisor()
   }
 
   /** The plugin, if it is enabled and has this interface. */

@@ -17,7 +17,7 @@ import {
   type Reference,
 } from '#model/image-reference.js'
 import type { Credentials } from '#registry/credentials.js'
-import { bringPlugin, fetchPlugin, pushPlugin, type PluginContent } from '../image/registry/plugins.js'
+import { pullPluginContent, fetchPlugin, pushPlugin, type PluginContent } from '../image/registry/plugins.js'
 import { unmountAll } from '../kernel/mount.js'
 import type { ManagedPlugin, ManagedPlugins, PluginInterface } from '../plugin-protocol/plugins.js'
 import { Cgroups } from '../runtime/cgroup/cgroup.js'
@@ -29,7 +29,7 @@ import { makePlugin } from './make-plugin.js'
 import { admitPlugin, verifyPlugin, type PluginAdmissionDeps } from './plugin-admission.js'
 import { parsePluginConfig, privilegesOf, refusalOf } from './plugin-config.js'
 import { PluginControl, type PluginRuns } from './plugin-control.js'
-import { PluginPaths, contentKeys, shownPlugin, type PluginRecord } from './plugin-record.js'
+import { PluginPaths, contentKeys, toApiPlugin, type PluginRecord } from './plugin-record.js'
 import { endLeftover, PluginRun, type PluginRunDeps } from './plugin-run.js'
 import type { PluginStore } from './plugin-store.js'
 import { carriedSettings, changedSettings, initialSettings } from './settings.js'
@@ -37,7 +37,7 @@ import { carriedSettings, changedSettings, initialSettings } from './settings.js
 /** The prefix for keys of plugins' writable layers. */
 const rootfsPrefix = 'plugin-'
 /** How often supervisors are checked. */
-const roundMs = 5_000
+const supervisorCheckPeriodMs = 5_000
 
 /** A change, for `docker events`. */
 export interface PluginEvent {
@@ -110,7 +110,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
       runtime: new OciRuntime(deps.runtime, paths.runtimeRoot),
       exitWatch: new ExitWatch(
         paths.exitDir,
-        (id, exitCode) => this.controls.get(id)?.exited(exitCode),
+        (id, exitCode) => this.controls.get(id)?.onExit(exitCode),
         (err) => log.error('the watch for ended plugins failed; restart the daemon', { err }),
       ),
     }
@@ -124,7 +124,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     await Promise.all([...manager.controls.values()].map((control) => control.recover()))
     // Plugins that ended since they were found.
     manager.run.exitWatch.reportAll()
-    manager.keepLooking()
+    manager.scheduleSupervisorCheck()
     return manager
   }
 
@@ -146,7 +146,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   /** Sorted by name. */
   list(): Plugin[] {
-    return this.deps.store.all().map(shownPlugin)
+    return this.deps.store.all().map(toApiPlugin)
   }
 
   /** The enabled plugins that cannot be started. */
@@ -157,7 +157,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   }
 
   inspect(ref: string): Plugin {
-    return shownPlugin(this.deps.store.find(ref))
+    return toApiPlugin(this.deps.store.find(ref))
   }
 
   /** Layers that only plugins need, by their chain ids. */
@@ -216,7 +216,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     progress: Progress,
     signal: AbortSignal,
   ): Promise<void> {
-    await this.control(ref).exclusively(async (control) => {
+    await this.findControl(ref).exclusively(async (control) => {
       const { record } = control
       if (record.enabled) throw conflict(`plugin must be disabled before upgrading: plugin ${record.name} is enabled`)
       const { reference, sourceTag, config, content, pin } = await this.receive(remote, options, progress, signal)
@@ -228,7 +228,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
       try {
         control.unmount()
         const settings = carriedSettings(record.config, record.settings, config)
-        await this.keep({
+        await this.saveRecord({
           ...record,
           reference: canonicalName(reference),
           sourceTag,
@@ -276,7 +276,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   /** Starts it and waits until it listens. `timeoutSeconds` limits its calls, and 0 uses the default of each kind. */
   async enable(ref: string, timeoutSeconds: number): Promise<void> {
-    await this.control(ref).exclusively(async (control) => {
+    await this.findControl(ref).exclusively(async (control) => {
       const { id, name, enabled } = control.record
       if (enabled) throw conflict(`plugin already enabled: plugin ${name} is enabled`)
       await control.enable(timeoutSeconds)
@@ -286,7 +286,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   /** Stops it. Throws `conflict` while it has volumes, unless `force`. */
   async disable(ref: string, force: boolean): Promise<void> {
-    await this.control(ref).exclusively(async (control) => {
+    await this.findControl(ref).exclusively(async (control) => {
       const { id, name, enabled } = control.record
       if (!force && this.deps.users.usesDriver(name)) throw conflict(`plugin ${name} is in use`)
       if (!enabled) throw conflict(`plugin is already disabled: plugin ${name} found but disabled`)
@@ -298,7 +298,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   /** Removes it. Throws `conflict` while it is enabled or has volumes, unless `force`. */
   async remove(ref: string, force: boolean): Promise<void> {
-    await this.control(ref).exclusively(async (control) => {
+    await this.findControl(ref).exclusively(async (control) => {
       const { id, name, enabled, rootfs } = control.record
       if (!force && this.deps.users.usesDriver(name)) throw conflict(`plugin ${name} is in use`)
       if (!force && enabled) throw conflict(`plugin ${name} is enabled`)
@@ -322,10 +322,10 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   /** Applies `name[.field]=value` settings. Throws `internal` with Docker's text. */
   async set(ref: string, changes: readonly string[]): Promise<void> {
-    await this.control(ref).exclusively(async ({ record }) => {
+    await this.findControl(ref).exclusively(async ({ record }) => {
       if (record.enabled)
         throw new StatusError(ErrorKind.internal, 'cannot set on an active plugin, disable plugin before setting')
-      await this.keep({ ...record, settings: changedSettings(record.config, record.settings, changes) })
+      await this.saveRecord({ ...record, settings: changedSettings(record.config, record.settings, changes) })
     })
   }
 
@@ -363,7 +363,12 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
         descriptor.digest,
         top.digest,
       ])
-      return { reference, sourceTag, config, ...(await bringPlugin(deps, client, reference, found, progress, signal)) }
+      return {
+        reference,
+        sourceTag,
+        config,
+        ...(await pullPluginContent(deps, client, reference, found, progress, signal)),
+      }
     })
     if (received instanceof StatusError) throw received
     return received
@@ -409,11 +414,11 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
 
   private adopt(record: PluginRecord): void {
     this.pins.set(record.id, this.deps.images.pin(contentKeys(record.content)))
-    this.controls.set(record.id, new PluginControl(this.run, record, (changed) => this.keep(changed), this.runs))
+    this.controls.set(record.id, new PluginControl(this.run, record, (changed) => this.saveRecord(changed), this.runs))
   }
 
   /** Replaces the record. */
-  private async keep(record: PluginRecord): Promise<void> {
+  private async saveRecord(record: PluginRecord): Promise<void> {
     const pin = this.deps.images.pin(contentKeys(record.content))
     try {
       await this.deps.store.save(record)
@@ -427,7 +432,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     this.pins.set(record.id, pin)
   }
 
-  private control(ref: string): PluginControl {
+  private findControl(ref: string): PluginControl {
     const { id } = this.deps.store.find(ref)
     const control = this.controls.get(id)
     if (!control) throw new StatusError(ErrorKind.internal, `plugin ${ref} has a record and no control`)
@@ -439,34 +444,35 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
     const { images, store, log } = this.deps
     const { paths, exitWatch } = this.run
     const known = store.all()
-    const strangers = (folder: string, nameOf: (id: string) => string) =>
+    const listUnknown = (folder: string, nameOf: (id: string) => string) =>
       readdirSync(folder).filter((name) => !known.some(({ id }) => nameOf(id) === name))
-    const tolerant = async (id: string, remove: () => Promise<void>): Promise<void> => {
+    const removeOrWarn = async (id: string, remove: () => Promise<void>): Promise<void> => {
       try {
         await remove()
       } catch (err) {
         log.warn('cannot remove the remains of a plugin', { plugin: id, err })
       }
     }
-    for (const id of strangers(paths.runtimeRoot, (one) => one)) await tolerant(id, () => endLeftover(this.run, id))
-    for (const id of strangers(paths.exitDir, (one) => one)) if (/^[0-9a-f]{64}$/.test(id)) exitWatch.forget(id)
+    for (const id of listUnknown(paths.runtimeRoot, (one) => one))
+      await removeOrWarn(id, () => endLeftover(this.run, id))
+    for (const id of listUnknown(paths.exitDir, (one) => one)) if (/^[0-9a-f]{64}$/.test(id)) exitWatch.forget(id)
     for (const { key } of images.snapshots.writables()) {
       if (key.startsWith(rootfsPrefix) && !known.some(({ rootfs }) => rootfs === key))
-        await tolerant(key, () => images.snapshots.removeWritable(key))
+        await removeOrWarn(key, () => images.snapshots.removeWritable(key))
     }
-    for (const id of strangers(paths.dataDir, (one) => one)) {
-      await tolerant(id, () => {
+    for (const id of listUnknown(paths.dataDir, (one) => one)) {
+      await removeOrWarn(id, () => {
         // Unmount first, because deleting must not continue into other file systems.
-        unmountAll(paths.propagated(id))
+        unmountAll(paths.propagatedMount(id))
         return removeTree(join(paths.dataDir, id))
       })
     }
   }
 
-  private keepLooking(): void {
-    this.round = this.deps.clock.setTimer(roundMs, () => {
-      for (const control of this.controls.values()) control.look()
-      this.keepLooking()
+  private scheduleSupervisorCheck(): void {
+    this.round = this.deps.clock.setTimer(supervisorCheckPeriodMs, () => {
+      for (const control of this.controls.values()) control.checkSupervisor()
+      this.scheduleSupervisorCheck()
     })
   }
 }

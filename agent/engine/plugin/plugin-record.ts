@@ -24,7 +24,7 @@ export interface PluginRecord {
 }
 
 /** The plugin for the Engine API. */
-export function shownPlugin({ id, name, reference, enabled, config, settings }: PluginRecord): Plugin {
+export function toApiPlugin({ id, name, reference, enabled, config, settings }: PluginRecord): Plugin {
   return { Id: id, Name: name, Enabled: enabled, Settings: settings, PluginReference: reference, Config: config }
 }
 
@@ -76,7 +76,7 @@ export class PluginPaths {
     return join(this.dataRoot, 'plugins')
   }
   /** Mounts of the plugin in this folder appear on the host. */
-  propagated(id: string): string {
+  propagatedMount(id: string): string {
     return join(this.dataDir, id, 'propagated-mount')
   }
 }

@@ -82,7 +82,7 @@ export class PluginRun {
       mkdirSync(paths.sockets(id), { mode: 0o700 })
       mkdirSync(paths.streams(id), { mode: 0o700 })
       const rootfs = await deps.snapshots.mount(record.rootfs)
-      sharePropagated(paths.propagated(id), record)
+      sharePropagated(paths.propagatedMount(id), record)
       const supervised = await create(deps, record, rootfs)
       const process = identify(supervised.pid)
       const conmon = identify(supervised.conmonPid)
@@ -127,18 +127,18 @@ export class PluginRun {
   }
 
   /** Its supervisor recorded an exit code, or it was found dead. May be repeated. */
-  ended(exitCode: number): void {
+  onExit(exitCode: number): void {
     if (this.exitCode !== undefined) return
     this.exitCode = exitCode
     for (const listener of this.endListeners.splice(0)) listener()
   }
 
   /** Stops a plugin whose supervisor was killed, because nobody would record its exit. */
-  look(): void {
+  checkSupervisor(): void {
     if (this.hasEnded || isAlive(this.conmon) || this.deps.exitWatch.read(this.record.id) !== undefined) return
     this.deps.log.error('the supervisor of a plugin was killed: stopping the plugin', { plugin: this.record.name })
     sendSignal(this.process, signalNumber('KILL'))
-    this.ended(exitCodeKilled)
+    this.onExit(exitCodeKilled)
   }
 
   /** Asks it to exit, kills it if necessary, and removes everything but its mounts. */
@@ -151,7 +151,7 @@ export class PluginRun {
         await this.exitsWithin(stopTimeoutMs)
       }
     }
-    this.letGo()
+    this.releaseOutput()
     await endLeftover(this.deps, this.record.id)
   }
 
@@ -162,7 +162,7 @@ export class PluginRun {
   }
 
   /** It keeps running without this daemon. */
-  letGo(): void {
+  releaseOutput(): void {
     this.output?.destroy()
     this.output = undefined
   }
@@ -172,8 +172,8 @@ export class PluginRun {
     const endMs = clock.monotonicMs() + timeoutMs
     while (!this.hasEnded && clock.monotonicMs() < endMs) {
       const exitCode = exitWatch.read(this.record.id)
-      if (exitCode !== undefined) this.ended(exitCode)
-      else if (!isAlive(this.process) && !isAlive(this.conmon)) this.ended(exitCodeKilled)
+      if (exitCode !== undefined) this.onExit(exitCode)
+      else if (!isAlive(this.process) && !isAlive(this.conmon)) this.onExit(exitCodeKilled)
       else await delay(clock, exitCheckPeriodMs)
     }
     return this.hasEnded
@@ -230,7 +230,7 @@ export function unmountPlugin(
   { paths, snapshots }: Pick<PluginRunDeps, 'paths' | 'snapshots'>,
   record: PluginRecord,
 ): void {
-  unmountAll(paths.propagated(record.id))
+  unmountAll(paths.propagatedMount(record.id))
   snapshots.unmount(record.rootfs)
 }
 
@@ -263,7 +263,7 @@ export function onHost(
   if (path === streamsInPlugin) return { root: paths.streams(id), path: '' }
   const below = config.PropagatedMount.replace(/\/+$/, '')
   if (below !== '' && (path === below || path.startsWith(`${below}/`)))
-    return { root: paths.propagated(id), path: path.slice(below.length) }
+    return { root: paths.propagatedMount(id), path: path.slice(below.length) }
   return { root: must(snapshots.writable(rootfs), 'a plugin has its file system').merged, path }
 }
 
@@ -287,7 +287,7 @@ async function create(
     sockets: paths.sockets(id),
     streams: paths.streams(id),
     ...(isMetricsCollector(record) && { metrics: await deps.serveMetrics() }),
-    propagated: paths.propagated(id),
+    propagated: paths.propagatedMount(id),
     cgroupPath: deps.cgroups.ociPath(cgroupPath(deps.cgroupParent, id)),
     host: deps.host,
   })

@@ -155,7 +155,7 @@ export class VolumePlugins {
 
   /** Like `all`, but leaves out a plugin whose activation takes long: see `Plugins.listed`. */
   async listResponding(): Promise<VolumePlugin[]> {
-    return (await this.plugins.listed(interfaceName)).map((found) => this.driverOf(found))
+    return (await this.plugins.listResponding(interfaceName)).map((found) => this.driverOf(found))
   }
 
   private driverOf(found: FoundPlugin): VolumePlugin {

@@ -1,7 +1,7 @@
 import type { LayerCompression } from '#model/engine-api/build.js'
 import { MediaType, type Descriptor, type Digest, type Platform } from '../../image/descriptor.js'
 import { digestOf } from '#sys/digest.js'
-import { decompressed } from '../../image/compression.js'
+import { decompressStream } from '../../image/compression.js'
 import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import type { ImageStore } from '../../image/image-store.js'
 import { makeIndex, type IndexPart } from '../../image/index-make.js'
@@ -102,7 +102,7 @@ async function fixManifest(
         layers.push(layer)
         continue
       }
-      const { data } = await decompressed(store.content.read(layer.digest))
+      const { data } = await decompressStream(store.content.read(layer.digest))
       const blob = await store.content.ingest(compress(data, level))
       pins.push(store.pin([blob.digest]))
       await blob.commit()

@@ -84,7 +84,7 @@ export class ContainerLogs {
   }
 
   /** Removes temporary files of an earlier daemon for these containers. */
-  tidySegments(containers: readonly Container[]): void {
+  removeTemporaryFiles(containers: readonly Container[]): void {
     for (const container of containers) {
       const { segments } = this.of(container)
       // Only logs with a limit are rotated.

@@ -68,7 +68,7 @@ function readPluginManifest({ document, descriptor }: Fetched, reference: Refere
  * The content is kept until `pin` is disposed. After a failure, nothing is left. Throws errors of `RegistryClient.ask`,
  * and `invalid`.
  */
-export async function bringPlugin(
+export async function pullPluginContent(
   deps: ArrivalDeps,
   client: RegistryClient,
   reference: Reference,

@@ -220,7 +220,7 @@ export async function sendLayer(
   }
   if (target && known?.digest === target.digest) {
     for (const source of sourcesOf(memory, layer.diffId, name.domain, path)) {
-      if (!(await mounted(client, path, source, target.digest, signal))) continue
+      if (!(await tryToMountBlob(client, path, source, target.digest, signal))) continue
       line.say(`Mounted from ${source}`)
       return rememberBlob(target)
     }
@@ -236,7 +236,7 @@ export async function sendLayer(
 }
 
 /** If the registry refuses to mount the layer, it is sent instead. */
-async function mounted(
+async function tryToMountBlob(
   client: RegistryClient,
   path: string,
   source: string,

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { Transform } from 'node:stream'
 import { createGzip, gunzipSync, gzipSync } from 'node:zlib'
 import { decompress } from 'fzstd'
-import { asLayer, decompressed, decompressArchive, detectCompression } from '#engine/image/compression.js'
+import { asLayer, decompressStream, decompressArchive, detectCompression } from '#engine/image/compression.js'
 import { compressZstd } from '#engine/image/zstd-compress.js'
 import { decompressZstd } from '#engine/image/zstd.js'
 import { zstdStored } from '../../../../support/zstd-stored.js'
@@ -21,7 +21,7 @@ async function gather(source: AsyncIterable<Uint8Array>): Promise<Buffer> {
   return Buffer.concat(all)
 }
 const plain = async (data: Uint8Array, bytes = data.length): Promise<Buffer> =>
-  gather((await decompressed(chunks(data, bytes))).data)
+  gather((await decompressStream(chunks(data, bytes))).data)
 
 describe('compressed streams', () => {
   it('are detected by their first bytes', () => {

@@ -42,12 +42,12 @@ class FakeRun implements Run {
   onEnd(listener: () => void): void {
     this.listeners.push(listener)
   }
-  ended(): void {
+  onExit(): void {
     this.hasEnded = true
     for (const listener of this.listeners.splice(0)) listener()
   }
-  look(): void {}
-  letGo(): void {}
+  checkSupervisor(): void {}
+  releaseOutput(): void {}
   async stop(): Promise<void> {
     this.stopped = true
     this.hasEnded = true
@@ -128,7 +128,7 @@ describe('the control of a plugin', () => {
     for (const ranMs of [0, 9_000, 10_000, 0]) {
       await clock.advance(ranMs)
       const endedMs = clock.monotonicMs()
-      runs.at(-1)?.ended()
+      runs.at(-1)?.onExit()
       while (runs.at(-1)?.hasEnded) await clock.advance(100)
       waited.push((startedMs.at(-1) ?? 0) - endedMs)
     }
