@@ -5,7 +5,7 @@ import { readAttestations, type Attestations } from './additions.js'
 import { cacheSources, type CacheSource } from './cache-import.js'
 
 /** The location of a build's main context. */
-export type ContextPlace =
+export type ContextSource =
   /** A folder of the client, by its name in the session. */
   | { kind: 'local'; name: string }
   /** A repository or archive that the builder fetches by its address. */
@@ -22,7 +22,7 @@ export interface OciLayout {
 
 /** The attributes of the Dockerfile frontend. */
 export interface FrontendPlan {
-  context: ContextPlace
+  context: ContextSource
   /** The client's folder with the Dockerfile. Undefined if it is in the context. */
   dockerfileFolder?: string
   /** The path of the Dockerfile in its folder. */
@@ -77,7 +77,7 @@ export function readFrontend(
   const input = inputs.get('context')
   if (input?.startsWith('docker-image:') === true)
     throw unsupported('the result of a build as the main context is not supported: make it a named one')
-  const context = contextPlace(text('context') ?? input, text('contextkey'))
+  const context = parseContextSource(text('context') ?? input, text('contextkey'))
   if (context.kind !== 'local' && dockerfileFolder !== undefined)
     throw unsupported(
       'a Dockerfile from the client with a context from an address is not supported: have both in one place',
@@ -149,7 +149,7 @@ function requireCapabilities(wanted: string | undefined): void {
   }
 }
 
-function contextPlace(context: string | undefined, key: string | undefined): ContextPlace {
+function parseContextSource(context: string | undefined, key: string | undefined): ContextSource {
   if (context === undefined) return { kind: 'local', name: key ?? 'context' }
   if (context.startsWith(uploadPrefix)) return { kind: 'upload', path: context.slice(uploadPrefix.length - 1) }
   if (context.startsWith('local:')) return { kind: 'local', name: context.slice('local:'.length) }

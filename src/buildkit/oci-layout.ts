@@ -77,11 +77,11 @@ async function manifestOf(
       return { descriptor: { mediaType, digest: wanted, size: data.length }, data, document }
     const offered = listOf(document['manifests']).map(descriptorOf)
     // The variant may be missing.
-    const near = (one: string): boolean =>
+    const isCompatible = (one: string): boolean =>
       one === platform || one.startsWith(`${platform}/`) || platform.startsWith(`${one}/`)
     const fitting =
       offered.find((one) => one.platform === platform) ??
-      offered.find((one) => one.platform === undefined || near(one.platform))
+      offered.find((one) => one.platform === undefined || isCompatible(one.platform))
     if (!fitting)
       throw new StatusError(
         ErrorKind.notFound,

@@ -128,10 +128,10 @@ describe('changes of a container', () => {
     await snapshots.prepare('c', chain.at(-1))
     const merged = await snapshots.mount('c')
     for (const name of ['etc/hostname', 'etc/resolv.conf']) writeFileSync(join(merged, name), '')
-    const places = new Set(['/etc/hostname', '/etc/resolv.conf'])
+    const mountPoints = new Set(['/etc/hostname', '/etc/resolv.conf'])
     const names = async (): Promise<string[]> => {
       const { upper, lowers } = snapshots.view('c')
-      const reader = new TarReader(layerOf({ upper, mountPoints: places, lowers }))
+      const reader = new TarReader(layerOf({ upper, mountPoints, lowers }))
       const found: string[] = []
       for (let entry = await reader.next(); entry; entry = await reader.next()) found.push(entry.name)
       return found

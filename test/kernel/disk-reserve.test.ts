@@ -99,7 +99,7 @@ describe('the reserve of a disk on which archives are unpacked', function () {
     using root = HeldFolder.open(folder)
     const [source] = findSources({ root, covers: new Map() }, ['big.tgz'])
     assert.ok(source)
-    using _place = source.place
+    using _resolved = source.resolved
     const options = { target: '/', several: false, owner: { uid: 0, gid: 0 }, ownerGiven: false, unpack: true }
     await assert.rejects(copySources(disk, [source], options, signal), refusal)
     assert.equal(freeBytes(), 10 * megabyte)

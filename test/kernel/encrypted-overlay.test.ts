@@ -269,7 +269,7 @@ describe('encrypted overlay networks in the kernel', function () {
     await one.container('s0', secret, '10.0.1.3')
     await two.container('s1', secret, '10.0.1.4')
     await forwarding
-    const ways = (): string[] =>
+    const listRoutes = (): string[] =>
       inNetns(join(one.tunnelDir, 'netns'), () => {
         using links = Links.open()
         return links
@@ -277,14 +277,14 @@ describe('encrypted overlay networks in the kernel', function () {
           .flatMap(({ family, destination, source }) => (family === 6 && source !== undefined ? [destination] : []))
       })
     const before = two.keys.map((key) => `${tunnelAddressOf(key)}/128`)
-    assert.deepEqual(ways(), before)
+    assert.deepEqual(listRoutes(), before)
     one.stop()
     await two.controller?.removeSandbox('s1')
     await two.cluster?.end()
     await one.start(forwardToNodes, ['s0'])
-    assert.deepEqual(ways(), before, 'until the managers have sent the endpoints')
+    assert.deepEqual(listRoutes(), before, 'until the managers have sent the endpoints')
     await one.apply('complete', rows())
-    assert.deepEqual(ways(), [])
+    assert.deepEqual(listRoutes(), [])
   })
 
   it('recover when the program is killed', async () => {

@@ -288,13 +288,18 @@ describe('images', () => {
       else response.writeHead(404).end()
     })
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-    const place = `127.0.0.1:${(server.address() as AddressInfo).port}`
+    const registryAddress = `127.0.0.1:${(server.address() as AddressInfo).port}`
     try {
       const lines: ProgressMessage[] = []
-      const id = await images.import(`${place}/rootfs.tar`, { changes: [] }, (line) => lines.push(line), signal)
-      assert.equal((await images.inspect(id)).Comment, `Imported from ${place}/rootfs.tar`)
+      const id = await images.import(
+        `${registryAddress}/rootfs.tar`,
+        { changes: [] },
+        (line) => lines.push(line),
+        signal,
+      )
+      assert.equal((await images.inspect(id)).Comment, `Imported from ${registryAddress}/rootfs.tar`)
       assert.deepEqual((await images.inspect(id)).RootFS?.Layers, [digestOf(tarOf(...base))])
-      assert.deepEqual(lines[0], { status: `Downloading from http://${place}/rootfs.tar` })
+      assert.deepEqual(lines[0], { status: `Downloading from http://${registryAddress}/rootfs.tar` })
       await images.remove(id, { force: false, prune: true })
       const refused = async (address: string, error: object): Promise<void> => {
         await assert.rejects(
@@ -302,13 +307,13 @@ describe('images', () => {
           error,
         )
       }
-      await refused(`http://${place}/gone`, { kind: 'notFound', message: /answers 404 Not Found/ })
+      await refused(`http://${registryAddress}/gone`, { kind: 'notFound', message: /answers 404 Not Found/ })
       await refused('%2Fdata%2Ffile.tar', { kind: 'invalid', message: /invalid URL/ })
       server.closeAllConnections()
       await new Promise((resolve) => server.close(resolve))
-      await refused(place, {
+      await refused(registryAddress, {
         kind: 'unavailable',
-        message: new RegExp(`dial tcp ${place}: connect: connection refused`),
+        message: new RegExp(`dial tcp ${registryAddress}: connect: connection refused`),
       })
       nothingLeft()
     } finally {

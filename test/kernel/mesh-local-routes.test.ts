@@ -33,7 +33,7 @@ describe('published ports on the node of the task', function () {
     const fields = line?.trim().split(/[\s:]+/) ?? []
     return Number(fields[2]) + Number(fields[10])
   }
-  const nearRoutes = (): string[] => {
+  const listLocalRoutes = (): string[] => {
     using links = inNetns(mesh.nodes[1].hostNetns, () => Links.open())
     return links
       .routes()
@@ -54,7 +54,7 @@ describe('published ports on the node of the task', function () {
   it('lead to it by its own bridge as long as it has one', async () => {
     const [, two] = mesh.nodes
     await mesh.task()
-    assert.deepEqual(nearRoutes(), ['10.0.0.10/32'])
+    assert.deepEqual(listLocalRoutes(), ['10.0.0.10/32'])
     const before = byIngress()
     for (let n = 0; n < asked; n++) assert.equal(await ask(mesh.outside, '10.77.0.2', 8080), 'web asked by 10.77.0.200')
     assert(byIngress() < before + asked)
@@ -66,7 +66,7 @@ describe('published ports on the node of the task', function () {
       )
     assert(byIngress() > before + 4 * asked)
     await two.controller?.disconnect('web', 'skep_gwbridge')
-    assert.deepEqual(nearRoutes(), [])
+    assert.deepEqual(listLocalRoutes(), [])
   })
 
   it('answer clients whose address is one of the networks of the task', async () => {
@@ -85,14 +85,14 @@ describe('published ports on the node of the task', function () {
     const [, two] = mesh.nodes
     await mesh.task()
     await two.controller?.removeSandbox('web')
-    assert.deepEqual(nearRoutes(), [])
+    assert.deepEqual(listLocalRoutes(), [])
     await mesh.task()
-    assert.deepEqual(nearRoutes(), ['10.0.0.10/32'])
+    assert.deepEqual(listLocalRoutes(), ['10.0.0.10/32'])
     two.stop()
     await two.start([])
-    assert.deepEqual(nearRoutes(), ['10.0.0.10/32'], 'nothing changes before the managers have sent their tables')
+    assert.deepEqual(listLocalRoutes(), ['10.0.0.10/32'], 'nothing changes before the managers have sent their tables')
     await two.apply('complete', mesh.rows())
-    assert.deepEqual(nearRoutes(), [])
+    assert.deepEqual(listLocalRoutes(), [])
     await two.cluster?.end()
     assert.doesNotMatch(run(two.hostNetns, 'ip', 'rule'), /^89:/m)
   })

@@ -11,7 +11,7 @@ import { eventually } from '../support/eventually.js'
 import { NetworkHost } from '../support/network-host.js'
 
 const ids = { app: '1'.repeat(64), db: '2'.repeat(64), other: '3'.repeat(64) }
-const apart = { 'com.docker.network.bridge.enable_icc': 'false' }
+const withoutIcc = { 'com.docker.network.bridge.enable_icc': 'false' }
 const postgres = [
   { containerPort: 5432, protocol: 'tcp' as const },
   { containerPort: 53, protocol: 'udp' as const },
@@ -21,7 +21,7 @@ function tool(netns: string, ...command: string[]): string {
   return execFileSync('nsenter', [`--net=${netns}`, ...command], { encoding: 'utf8' })
 }
 
-interface Place {
+interface TestContainer {
   id: string
   path: string
   endpoint: EndpointInfo
@@ -46,7 +46,7 @@ for (const bridgeNetfilter of [false, true])
       name: string,
       network: string,
       settings: Partial<EndpointSettings> = {},
-    ): Promise<Place> {
+    ): Promise<TestContainer> {
       const sandbox = await networks.createSandbox(id)
       const endpoint = await networks.connect(id, network, { containerName: name, ...settings })
       assert(sandbox.path)
@@ -56,26 +56,27 @@ for (const bridgeNetfilter of [false, true])
      * Tries a connection, and returns whether it works, with the client's address. Waits only briefly for a closed
      * port.
      */
-    async function reaches(from: Place, to: Place, port: number, timeoutMs = 400): Promise<boolean> {
+    async function reaches(from: TestContainer, to: TestContainer, port: number, timeoutMs = 400): Promise<boolean> {
       const seen = await host.ask(from.path, to.endpoint.ipv4Address, port, timeoutMs)
       if (seen !== undefined) assert.equal(seen, `${port} ${from.endpoint.ipv4Address}`)
       return seen !== undefined
     }
-    const serve = (place: Place, port: number, address?: string): Promise<void> =>
-      host.serve(place.path, port, String(port), address)
+    const serve = (container: TestContainer, port: number, address?: string): Promise<void> =>
+      host.serve(container.path, port, String(port), address)
 
     for (const network of ['bridge', 'quiet', 'inside'])
       it(`opens the exposed ports of the one that is linked to, and nothing else: ${network}`, async () => {
         await open(network === 'bridge' ? { icc: false } : {})
         if (network !== 'bridge')
-          await networks.createNetwork({ name: network, options: apart, internal: network === 'inside' })
+          await networks.createNetwork({ name: network, options: withoutIcc, internal: network === 'inside' })
         const db = await start(ids.db, 'db', network, { exposedPorts: postgres })
         const app = await start(ids.app, 'app', network, {
           linkedTo: [network === 'bridge' ? ids.db : 'db'],
           exposedPorts: [{ containerPort: 80, protocol: 'tcp' }],
         })
         const other = await start(ids.other, 'other', network)
-        for (const place of [db, app, other]) await Promise.all([80, 5432, 6000].map((port) => serve(place, port)))
+        for (const container of [db, app, other])
+          await Promise.all([80, 5432, 6000].map((port) => serve(container, port)))
         assert(await reaches(app, db, 5432, 3_000), 'the linked port')
         host.serveUdp(db.path, 53, 'name')
         const client = host.udpSocket(app.path, 0)
@@ -85,7 +86,7 @@ for (const bridgeNetfilter of [false, true])
           client.send('?', 53, db.endpoint.ipv4Address)
           return answer === 'name'
         })
-        const closed: [string, Place, Place, number][] = [
+        const closed: [string, TestContainer, TestContainer, number][] = [
           ['a port that is not exposed', app, db, 6000],
           ['the other way', db, app, 80],
           ['a container without link', other, db, 5432],
@@ -96,7 +97,7 @@ for (const bridgeNetfilter of [false, true])
 
     it('carries IPv6 too, and answers for no address but those of links', async () => {
       await open()
-      await networks.createNetwork({ name: 'quiet', enableIpv6: true, options: apart })
+      await networks.createNetwork({ name: 'quiet', enableIpv6: true, options: withoutIcc })
       const db = await start(ids.db, 'db', 'quiet', { exposedPorts: postgres })
       const app = await start(ids.app, 'app', 'quiet', { linkedTo: ['db'] })
       const other = await start(ids.other, 'other', 'quiet')
@@ -144,7 +145,7 @@ for (const bridgeNetfilter of [false, true])
 
     it('follows names that change', async () => {
       await open()
-      await networks.createNetwork({ name: 'quiet', options: apart })
+      await networks.createNetwork({ name: 'quiet', options: withoutIcc })
       const db = await start(ids.db, 'old', 'quiet', { exposedPorts: postgres })
       const app = await start(ids.app, 'app', 'quiet', { linkedTo: ['db'] })
       await serve(db, 5432)
@@ -155,7 +156,7 @@ for (const bridgeNetfilter of [false, true])
 
     it('stays open over a crash of the daemon, and is right again after one', async () => {
       await open()
-      await networks.createNetwork({ name: 'quiet', enableIpv6: true, options: apart })
+      await networks.createNetwork({ name: 'quiet', enableIpv6: true, options: withoutIcc })
       const db = await start(ids.db, 'db', 'quiet', { exposedPorts: postgres })
       const app = await start(ids.app, 'app', 'quiet', { linkedTo: ['db'] })
       await start(ids.other, 'other', 'quiet', { linkedTo: ['db'] })
@@ -239,7 +240,7 @@ describe('links of containers that are kept apart', function () {
   it('open on networks of users by names, in whichever order the containers start', async () => {
     await host.network.createNetwork({
       name: 'quiet',
-      options: { ...apart, 'com.docker.network.bridge.name': 'quiet0' },
+      options: { ...withoutIcc, 'com.docker.network.bridge.name': 'quiet0' },
     })
     await create('app', 'quiet', ['db:store'])
     assert.deepEqual(opened(), [])

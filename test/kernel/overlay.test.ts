@@ -20,16 +20,16 @@ describe('overlay networks in the kernel', function () {
   let hosts: NetworkHost
   let one: ClusterNode
   let two: ClusterNode
-  const place = (task: string, address: string, node: ClusterNode, over = {}): TableRow => ({
+  const taskRow = (task: string, address: string, node: ClusterNode, over = {}): TableRow => ({
     action: 'update',
     endpoint: endpointRow('back', task, address, { nodeId: node.id as never, nodeAddress: node.address, ...over }),
   })
   const base = (): TableRow[] => [
     { action: 'update', network: clusterNetwork('back') },
     { action: 'update', service: serviceRow('back', 'web', '10.0.1.2') },
-    place('a', '10.0.1.3', one, { serviceId: '' }),
-    place('b', '10.0.1.4', two),
-    place('c', '10.0.1.5', two),
+    taskRow('a', '10.0.1.3', one, { serviceId: '' }),
+    taskRow('b', '10.0.1.4', two),
+    taskRow('c', '10.0.1.5', two),
   ]
   const both = async (kind: 'complete' | 'incremental', rows: TableRow[]): Promise<void> => {
     await one.apply(kind, rows)
@@ -94,7 +94,7 @@ describe('overlay networks in the kernel', function () {
     const e = await two.container('e', '10.0.9.4', network)
     await hosts.serve(e, 80, 'e')
     // The outer packets of this network use IPv4.
-    const broken = place('x', '10.0.1.9', two, { nodeAddress: 'fd00::2' })
+    const broken = taskRow('x', '10.0.1.9', two, { nodeAddress: 'fd00::2' })
     await one.apply('incremental', [broken, row('e', '10.0.9.4', two)])
     assert.deepEqual(one.cluster?.incomplete, ['network back'])
     const controller = one.controller ?? assert.fail()
@@ -116,7 +116,7 @@ describe('overlay networks in the kernel', function () {
     )
     assert.match((await hosts.ask(d, '10.0.9.4', 80)) ?? '', /^e /)
     await one.cluster?.waitUntilBalanced()
-    await one.apply('incremental', [place('x', '10.0.1.9', two)])
+    await one.apply('incremental', [taskRow('x', '10.0.1.9', two)])
     assert.deepEqual(one.cluster?.incomplete, [])
   })
 
@@ -128,7 +128,7 @@ describe('overlay networks in the kernel', function () {
       using nft = Nft.open()
       nft.run(vipTables.map((name) => `table inet ${name}\ndelete table inet ${name}`).join('\n'))
     })
-    await one.apply('incremental', [place('c', '10.0.1.5', two, { serving: false })])
+    await one.apply('incremental', [taskRow('c', '10.0.1.5', two, { serving: false })])
     assert.deepEqual(one.cluster?.incomplete, ['virtual IPs'])
     await one.cluster?.waitUntilBalanced()
     assert.deepEqual(one.cluster?.incomplete, [])
@@ -159,7 +159,7 @@ describe('overlay networks in the kernel', function () {
     const b = await two.container('b', '10.0.1.4')
     const c = await two.container('c', '10.0.1.5')
     await hosts.serve(c, 80, 'c')
-    await one.apply('incremental', [place('c', '10.0.1.5', two, { serving: false })])
+    await one.apply('incremental', [taskRow('c', '10.0.1.5', two, { serving: false })])
     await hosts.serve(b, 80, 'b')
     const socket = new Socket({ fd: inNetns(a, () => openSocket({ protocol: 'tcp', family: 4 })) })
     const echoed: string[] = []
@@ -168,11 +168,11 @@ describe('overlay networks in the kernel', function () {
     socket.connect(81, '10.0.1.2')
     socket.write('before')
     await eventually('the flow is there', () => echoed.join('') === 'before')
-    await one.apply('incremental', [place('b', '10.0.1.4', two, { serving: false }), place('c', '10.0.1.5', two)])
+    await one.apply('incremental', [taskRow('b', '10.0.1.4', two, { serving: false }), taskRow('c', '10.0.1.5', two)])
     socket.write(' after')
     await eventually('the flow goes on', () => echoed.join('') === 'before after')
     for (let i = 0; i < 20; i++) assert.match((await hosts.ask(a, '10.0.1.2', 80)) ?? '', /^c /)
-    await one.apply('incremental', [place('c', '10.0.1.5', two, { serving: false })])
+    await one.apply('incremental', [taskRow('c', '10.0.1.5', two, { serving: false })])
     assert.match(
       await ask(a, '10.0.1.2', 80),
       /ECONNREFUSED/,
@@ -188,7 +188,7 @@ describe('overlay networks in the kernel', function () {
     const c = await two.container('c', '10.0.1.5')
     hosts.serveUdp(b, 53, 'b')
     hosts.serveUdp(c, 53, 'c')
-    await one.apply('incremental', [place('c', '10.0.1.5', two, { serving: false })])
+    await one.apply('incremental', [taskRow('c', '10.0.1.5', two, { serving: false })])
     const client = hosts.udpSocket(a, 5000)
     const answers: string[] = []
     client.on('message', (message) => answers.push(message.toString()))
@@ -198,7 +198,7 @@ describe('overlay networks in the kernel', function () {
         return answers.at(-1) === text
       })
     await sendUntil('b')
-    await one.apply('incremental', [place('b', '10.0.1.4', two, { serving: false }), place('c', '10.0.1.5', two)])
+    await one.apply('incremental', [taskRow('b', '10.0.1.4', two, { serving: false }), taskRow('c', '10.0.1.5', two)])
     await sendUntil('c')
   })
 
@@ -234,7 +234,7 @@ describe('overlay networks in the kernel', function () {
     const a = await one.container('a', '10.0.1.3')
     const b = await two.container('b', '10.0.1.4')
     const echo = await echoServer(b, 80)
-    await one.apply('incremental', [place('c', '10.0.1.5', two, { serving: false })])
+    await one.apply('incremental', [taskRow('c', '10.0.1.5', two, { serving: false })])
     const socket = new Socket({ fd: inNetns(a, () => openSocket({ protocol: 'tcp', family: 4 })) })
     const echoed: string[] = []
     socket.on('data', (chunk) => echoed.push(chunk.toString()))

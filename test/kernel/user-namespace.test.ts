@@ -93,9 +93,9 @@ describe('containers with users of their own', function () {
   it('write volumes with the owners that they see, and share them with other containers', async () => {
     const HostConfig = { Binds: ['shared:/data'] }
     await run('echo one > /data/one; busybox chown 33:44 /data/one; mkdir /data/folder', { HostConfig })
-    const place = join(folder, dataName, 'volumes/shared/_data')
-    const { uid, gid } = lstatSync(join(place, 'one'))
-    assert.deepEqual([uid, gid, lstatSync(join(place, 'folder')).uid], [33, 44, 0])
+    const testedPath = join(folder, dataName, 'volumes/shared/_data')
+    const { uid, gid } = lstatSync(join(testedPath, 'one'))
+    assert.deepEqual([uid, gid, lstatSync(join(testedPath, 'folder')).uid], [33, 44, 0])
     const plain = await run('ls -ln /data/one', { HostConfig: { ...HostConfig, UsernsMode: 'host' } })
     assert.match(plain, / 33 +44 /)
   })
@@ -131,13 +131,13 @@ describe('containers with users of their own', function () {
       ['that binds under the type tmpfs', 'tmpfs', undefined],
     ] as const)
       it(`are not the host's root in a volume ${what}`, async () => {
-        const place = join(source, Subpath ?? '')
-        mkdirSync(place, { recursive: true })
-        chmodSync(place, 0o777)
-        writeFileSync(join(place, 'private'), 'text', { mode: 0o600 })
+        const testedPath = join(source, Subpath ?? '')
+        mkdirSync(testedPath, { recursive: true })
+        chmodSync(testedPath, 0o777)
+        writeFileSync(join(testedPath, 'private'), 'text', { mode: 0o600 })
         const Mounts = [volumeOf({ type, o: 'bind', device: source }, Subpath && { Subpath })]
         await run('! cat /host/private 2>/dev/null && touch /host/made', { HostConfig: { Mounts } })
-        assert.deepEqual(ownersOf(join(place, 'made')), [700_000, 800_000])
+        assert.deepEqual(ownersOf(join(testedPath, 'made')), [700_000, 800_000])
       })
 
     it('are started with a warning if it belongs to another user, as after 0.1.0', async () => {
@@ -174,16 +174,16 @@ describe('containers with users of their own', function () {
         HostConfig: { Mounts },
       })
       mkdirSync(join(source, 'plain'))
-      for (const [place, onHost, owners] of [
+      for (const [testedPath, onHost, owners] of [
         ['/host', source, [700_000, 800_000]],
         ['/bound', source, [700_000, 800_000]],
         ['/host/plain', join(folder, dataName, 'volumes/below/_data'), [0, 0]],
       ] as const) {
-        const name = `in-${basename(place)}`
+        const name = `in-${basename(testedPath)}`
         const archive = Readable.from([encodeHeader(tarEntry({ name, uid: 0, gid: 0 })), endOfArchive()])
-        await host.engine.writeArchive(id, place, archive, { keepKinds: false, ownedByUser: false }, never)
+        await host.engine.writeArchive(id, testedPath, archive, { keepKinds: false, ownedByUser: false }, never)
         assert.deepEqual(ownersOf(join(onHost, name)), owners)
-        const { chunks } = await host.engine.readArchive(id, `${place}/${name}`)
+        const { chunks } = await host.engine.readArchive(id, `${testedPath}/${name}`)
         assert.equal((await entriesOf(chunks)).get(name)?.uid, 0)
       }
       await remove(id)
@@ -216,9 +216,9 @@ describe('containers with users of their own', function () {
       yield Buffer.concat([content, paddingFor(content.length), endOfArchive()])
     }
     const options = { keepKinds: false, ownedByUser: false }
-    for (const place of ['/', '/data']) {
-      await host.engine.writeArchive(id, place, archive(), options, never)
-      const at = place === '/' ? '' : place
+    for (const testedPath of ['/', '/data']) {
+      await host.engine.writeArchive(id, testedPath, archive(), options, never)
+      const at = testedPath === '/' ? '' : testedPath
       assert.match(await exec(id, `ls -ln ${at}/deep/er; ls -ldn ${at}/deep`), / 33 +44 .* file\nd.* 0 +0 /s)
       const { chunks } = await host.engine.readArchive(id, `${at}/able`)
       const read = (await entriesOf(chunks)).get('able')

@@ -376,8 +376,8 @@ export class BuildRun {
       proxies: this.deps.proxies,
       ...(session !== undefined && { session: () => this.deps.sessions.find(session, this.signal) }),
     }
-    const { place } = await fetchGit(git, false, join(this.folder, String(this.folders++)), access, this.signal)
-    return new FolderSource(place, this.deps.files, this.signal)
+    const { contextPath } = await fetchGit(git, false, join(this.folder, String(this.folders++)), access, this.signal)
+    return new FolderSource(contextPath, this.deps.files, this.signal)
   }
 
   /**

@@ -42,7 +42,7 @@ export interface EngineSettings {
   seccompProfile: string
   /** Whether to run an init program in every container. */
   init: boolean
-  /** The path of the init program. By default, the usual places are searched. */
+  /** The path of the init program. By default, the usual paths are searched. */
   initPath?: string
   dns: DnsSettings
   /** Addresses for `host-gateway` in extra hosts. If empty, those of the default bridge. */

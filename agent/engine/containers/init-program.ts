@@ -2,7 +2,7 @@ import { accessSync, constants } from 'node:fs'
 import { invalid } from '#base/errors.js'
 
 /** Where distributions install small init programs. */
-const usualPlaces = [
+const usualPaths = [
   '/usr/bin/docker-init',
   '/usr/bin/tini-static',
   '/usr/bin/catatonit',
@@ -12,7 +12,7 @@ const usualPlaces = [
 
 /** The host's program for `--init`. Throws `invalid` with the package's name if there is none. */
 export function initProgramPath(configured: string | undefined): string {
-  const found = (configured === undefined ? usualPlaces : [configured]).find(isExecutable)
+  const found = (configured === undefined ? usualPaths : [configured]).find(isExecutable)
   if (found !== undefined) return found
   throw invalid(
     configured === undefined

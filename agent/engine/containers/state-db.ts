@@ -82,7 +82,7 @@ export class StateDb implements KeyValueStore {
  * closed by then.
  */
 class Writes {
-  private readonly underWay = new Set<Promise<unknown>>()
+  private readonly pendingWrites = new Set<Promise<unknown>>()
   private ended = false
 
   constructor(
@@ -96,19 +96,19 @@ class Writes {
     using space = this.reserve.claim(valueBytes + this.overheadBytes, kind)
     if (!space) throw cannotWrite(noSpaceText)
     const made = write()
-    this.underWay.add(made)
+    this.pendingWrites.add(made)
     try {
       await made
     } catch (thrown) {
       throw await writeFailure(thrown)
     } finally {
-      this.underWay.delete(made)
+      this.pendingWrites.delete(made)
     }
   }
 
   async end(): Promise<void> {
     this.ended = true
-    await Promise.allSettled(this.underWay)
+    await Promise.allSettled(this.pendingWrites)
   }
 }
 

@@ -5,7 +5,7 @@ import type { MountRequest } from '../kernel/mount.js'
 import { volumeFilesHere } from '../volume/volume-files.js'
 import { resolveInRoot, type Approach } from '../snapshot/resolve-in-root.js'
 
-/** Files below a folder may be unreachable while the folder itself answers, so they count as another place. */
+/** Files below a folder may be unreachable while the folder itself answers, so they count as another mount point. */
 function enter(folder: string, approach: Approach): string {
   const reached = resolveInRoot('/', folder, approach)
   approach(`${reached}/`)

@@ -108,7 +108,7 @@ export class FileProcessPool implements AsyncDisposable {
     await Promise.all(ending.map(({ process }) => process.ended))
   }
 
-  /** Runs a job in a process and then releases it. `silent` are the places that other jobs wait for. */
+  /** Runs a job in a process and then releases it. `silent` are the processes that wait for a mount point. */
   private async *runJob(
     member: Member,
     work: Work,
@@ -239,8 +239,8 @@ function resultOf(last: Extract<Answer, { kind: 'done' | 'failed' }>): unknown {
 
 const stoppingError = (): Error => internal('the daemon is stopping')
 
-function noAnswer(path: string, place: string, silenceMs?: number): StatusError {
-  const where = place === '' || place === path ? path : `${path}: ${place}`
+function noAnswer(path: string, mountPoint: string, silenceMs?: number): StatusError {
+  const where = mountPoint === '' || mountPoint === path ? path : `${path}: ${mountPoint}`
   const waited = silenceMs === undefined ? '' : ` (waited ${silenceMs / 1000} s)`
   return new StatusError(
     'deadline',
@@ -249,10 +249,10 @@ function noAnswer(path: string, place: string, silenceMs?: number): StatusError 
 }
 
 function allSilent(stuck: readonly Member[]): StatusError {
-  const places = [...new Set(stuck.map(({ process }) => process.place))]
+  const mountPoints = [...new Set(stuck.map(({ process }) => process.place))]
   return new StatusError(
     'exhausted',
-    `too many places do not answer: bring their disks or file servers back, or unmount them: ${places.slice(0, 8).join(', ')}`,
+    `too many places do not answer: bring their disks or file servers back, or unmount them: ${mountPoints.slice(0, 8).join(', ')}`,
   )
 }
 

@@ -4,9 +4,9 @@ import { readFrameSync, writeFrameSync } from './frames.js'
 import { fileJobs } from './jobs.js'
 import type { Answer, Request } from './protocol.js'
 
-/** Thrown to end a job before it uses a silent place. */
+/** Thrown to end a job before it uses a mount point that does not answer. */
 class TurnBack extends Error {
-  constructor(readonly place: string) {
+  constructor(readonly mountPoint: string) {
     super()
   }
 }
@@ -21,9 +21,9 @@ const output = openSync('/proc/self/fd/1', 'w')
 const sendAnswer = (answer: Answer): void => writeFrameSync(output, answer)
 
 async function runJob({ job, args, silent }: Request): Promise<Answer> {
-  const announceMount = (place: string): void => {
-    if (silent.includes(place)) throw new TurnBack(place)
-    sendAnswer({ kind: 'at', place })
+  const announceMount = (mountPoint: string): void => {
+    if (silent.includes(mountPoint)) throw new TurnBack(mountPoint)
+    sendAnswer({ kind: 'at', place: mountPoint })
   }
   try {
     const perform = fileJobs[job as keyof typeof fileJobs] as (...given: unknown[]) => unknown
@@ -33,7 +33,7 @@ async function runJob({ job, args, silent }: Request): Promise<Answer> {
     return { kind: 'done', result: undefined }
   } catch (thrown) {
     return thrown instanceof TurnBack
-      ? { kind: 'turned back', place: thrown.place }
+      ? { kind: 'turned back', place: thrown.mountPoint }
       : { kind: 'failed', failure: failureOf(thrown) }
   }
 }

@@ -128,9 +128,9 @@ export async function deleteAncestors(
   removed: ImageDeleteResponseItem[],
 ): Promise<void> {
   for (let parent = parentOf(store, record); parent; parent = parentOf(store, parent)) {
-    const inTheWay = conflictOf(store, users, parent, { soft: true, ownNamesGo: false })
+    const obstacle = conflictOf(store, users, parent, { soft: true, ownNamesGo: false })
     // The base of a build for another platform may be one of the images of a named index.
-    if (inTheWay !== undefined || store.namesOf(parent.id).length > 0 || store.indexes.containsImage(parent.id)) return
+    if (obstacle !== undefined || store.namesOf(parent.id).length > 0 || store.indexes.containsImage(parent.id)) return
     await deleteRecord(store, parent, removed)
   }
 }

@@ -11,11 +11,11 @@ export function isInChroot(): boolean {
   const openRoot = (): number => openSync('/', openPathOnly | constants.O_DIRECTORY)
   using namespace = MountNamespace.current()
   // Entering it, even again, leads to its root.
-  return placeOf(namespace.run(openRoot)) !== placeOf(openRoot())
+  return identifyFolder(namespace.run(openRoot)) !== identifyFolder(openRoot())
 }
 
 /** Where a folder is: the same one may be mounted twice. Closes the descriptor. */
-function placeOf(fd: number): string {
+function identifyFolder(fd: number): string {
   try {
     const [mount] = /^mnt_id:.*/m.exec(readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8')) ?? ['']
     return `${fstatSync(fd).ino} ${mount}`

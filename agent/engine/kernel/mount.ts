@@ -195,7 +195,7 @@ function unescapePath(escaped: string): string {
 
 /** Whether a process has this very file mounted, as containers do that were given the file instead of its folder. */
 export async function isFileMounted(path: string): Promise<boolean> {
-  const own = placeOf(realpathSync(path), listMounts())
+  const own = findMountSource(realpathSync(path), listMounts())
   if (!own) return false
   // Each container adds a supervisor and mounts to the host's namespace, so its long list is read only once.
   const namespaces = new Set<string>()
@@ -212,7 +212,7 @@ export async function isFileMounted(path: string): Promise<boolean> {
 }
 
 /** The path of a file in its own file system, which is the root of a mount of only this file. */
-function placeOf(path: string, mounts: readonly MountInfo[]): Pick<MountInfo, 'device' | 'root'> | undefined {
+function findMountSource(path: string, mounts: readonly MountInfo[]): Pick<MountInfo, 'device' | 'root'> | undefined {
   let found: MountInfo | undefined
   for (const mount of mounts) {
     const isAbove = mount.target === '/' || path === mount.target || path.startsWith(`${mount.target}/`)

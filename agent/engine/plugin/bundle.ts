@@ -18,7 +18,7 @@ export const streamsInPlugin = '/run/docker/logging'
 const metricsInPlugin = '/run/docker/metrics.sock'
 
 /** Paths of the host in a plugin's bundle. */
-export interface PluginPlaces {
+export interface PluginFolders {
   /** The mounted root filesystem. */
   rootfs: string
   /** Appears as `/run/docker/plugins`. */
@@ -38,7 +38,7 @@ export interface PluginPlaces {
  * devices and mounts that its user granted. As in Docker, plugins have no seccomp filter. Throws `invalid` for
  * impossible settings.
  */
-export function pluginBundle({ id, config, settings }: PluginRecord, places: PluginPlaces): OciSpec {
+export function pluginBundle({ id, config, settings }: PluginRecord, folders: PluginFolders): OciSpec {
   const { Network, Linux, PropagatedMount } = config
   const spec = buildBundle({
     config: { Entrypoint: config.Entrypoint, Cmd: settings.Args, WorkingDir: config.WorkDir },
@@ -48,9 +48,9 @@ export function pluginBundle({ id, config, settings }: PluginRecord, places: Plu
       ...(Linux.AllowAllDevices && { DeviceCgroupRules: ['a *:* rwm'] }),
     },
     user: { uid: 0, gid: 0, additionalGids: [], home: '/root' },
-    rootfs: places.rootfs,
+    rootfs: folders.rootfs,
     hostname: id.slice(0, 12),
-    cgroupPath: places.cgroupPath,
+    cgroupPath: folders.cgroupPath,
     namespaces: {
       network: Network.Type === 'host' ? 'host' : 'own',
       pid: config.PidHost ? 'host' : 'own',
@@ -64,7 +64,7 @@ export function pluginBundle({ id, config, settings }: PluginRecord, places: Plu
       Devices: settings.Devices.map(({ Path, Name }) => ({ PathOnHost: requireValue(Path, `device ${Name}`) })),
     }),
     initProgram: undefined,
-    host: places.host,
+    host: folders.host,
     deviceNumbers: () => ({ major: 0, minor: 0 }),
   })
   const bind = (source: string, destination: string, ...options: string[]): OciMount => ({
@@ -74,7 +74,7 @@ export function pluginBundle({ id, config, settings }: PluginRecord, places: Plu
     options: ['rbind', ...options],
   })
   const added: OciMount[] = [
-    ...(PropagatedMount === '' ? [] : [bind(places.propagated, PropagatedMount, 'rw', 'rshared')]),
+    ...(PropagatedMount === '' ? [] : [bind(folders.propagated, PropagatedMount, 'rw', 'rshared')]),
     ...settings.Mounts.map(({ Name, Source, Destination, Type, Options }) => ({
       destination: requireValue(Destination, `mount ${Name}: the destination`),
       source: requireValue(Source, `mount ${Name}: the source`),
@@ -82,9 +82,9 @@ export function pluginBundle({ id, config, settings }: PluginRecord, places: Plu
       options: Options,
     })),
     // A private mount, because what appeared on the host would be deleted with the folder.
-    bind(places.sockets, socketsInPlugin, 'rw', 'rprivate'),
-    ...(places.metrics === undefined ? [] : [bind(places.metrics, metricsInPlugin, 'ro')]),
-    ...(config.Interface.Types.some(isLogDriver) ? [bind(places.streams, streamsInPlugin, 'rw', 'rprivate')] : []),
+    bind(folders.sockets, socketsInPlugin, 'rw', 'rprivate'),
+    ...(folders.metrics === undefined ? [] : [bind(folders.metrics, metricsInPlugin, 'ro')]),
+    ...(config.Interface.Types.some(isLogDriver) ? [bind(folders.streams, streamsInPlugin, 'rw', 'rprivate')] : []),
     ...(Network.Type === ''
       ? []
       : [bind('/etc/hosts', '/etc/hosts', 'ro'), bind('/etc/resolv.conf', '/etc/resolv.conf', 'ro')]),

@@ -13,7 +13,7 @@ const unconfined = 'unconfined'
 const dockerProfile = 'docker-default'
 
 /** Where the host keeps what belongs to AppArmor. */
-export interface AppArmorPlaces {
+export interface AppArmorPaths {
   /** The kernel's list of profiles. */
   loaded: string
   enabled: string
@@ -22,7 +22,7 @@ export interface AppArmorPlaces {
   environment: NodeJS.ProcessEnv
 }
 
-const usualPlaces: AppArmorPlaces = {
+const usualPaths: AppArmorPaths = {
   loaded: '/sys/kernel/security/apparmor/profiles',
   enabled: '/sys/module/apparmor/parameters/enabled',
   texts: '/etc/apparmor.d',
@@ -32,7 +32,7 @@ const usualPlaces: AppArmorPlaces = {
 /** The AppArmor profiles of containers. On a host without AppArmor, containers have none. */
 export class AppArmor {
   private constructor(
-    private readonly places: AppArmorPlaces,
+    private readonly paths: AppArmorPaths,
     /** The program that loads profiles. Undefined if containers have no profiles. */
     private readonly parser: string | undefined,
     /** Why containers are not confined although the kernel could do it. */
@@ -40,21 +40,21 @@ export class AppArmor {
   ) {}
 
   /** For hosts without AppArmor. */
-  static readonly none = new AppArmor(usualPlaces, undefined)
+  static readonly none = new AppArmor(usualPaths, undefined)
 
   /** Loads the default profile, also over one of an earlier version. */
-  static async open(places = usualPlaces): Promise<AppArmor> {
-    const isEnabled = existsSync(places.enabled) && readFileSync(places.enabled, 'utf8').startsWith('Y')
-    if (!isEnabled || !existsSync(places.loaded)) return new AppArmor(places, undefined)
-    const parser = await findProgram('apparmor_parser', places.environment)
+  static async open(paths = usualPaths): Promise<AppArmor> {
+    const isEnabled = existsSync(paths.enabled) && readFileSync(paths.enabled, 'utf8').startsWith('Y')
+    if (!isEnabled || !existsSync(paths.loaded)) return new AppArmor(paths, undefined)
+    const parser = await findProgram('apparmor_parser', paths.environment)
     if (parser === undefined)
-      return new AppArmor(places, undefined, 'apparmor_parser is not installed; install the package apparmor')
-    const appArmor = new AppArmor(places, parser)
+      return new AppArmor(paths, undefined, 'apparmor_parser is not installed; install the package apparmor')
+    const appArmor = new AppArmor(paths, parser)
     try {
       await appArmor.load()
       return appArmor
     } catch (thrown) {
-      return new AppArmor(places, undefined, messageOf(thrown))
+      return new AppArmor(paths, undefined, messageOf(thrown))
     }
   }
 
@@ -96,12 +96,12 @@ export class AppArmor {
 
   private async isLoaded(name: string): Promise<boolean> {
     // Lines such as `skep-default (enforce)`.
-    return (await readFile(this.places.loaded, 'utf8')).split('\n').some((line) => line.startsWith(`${name} (`))
+    return (await readFile(this.paths.loaded, 'utf8')).split('\n').some((line) => line.startsWith(`${name} (`))
   }
 
   private async load(): Promise<void> {
     const daemonProfile = readOwnProfile()
-    const input = profileText({ daemonProfile, has: (file) => existsSync(join(this.places.texts, file)) })
+    const input = profileText({ daemonProfile, has: (file) => existsSync(join(this.paths.texts, file)) })
     // Without its cache, because /etc may be read-only.
     const { code, stderr } = await exec(this.parser ?? '', ['--skip-cache', '--replace'], { input })
     if (code !== 0) throw new Error(`the profile ${defaultProfile} cannot be loaded: ${stderr.trim()}`)

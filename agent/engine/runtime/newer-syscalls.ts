@@ -60,7 +60,7 @@ const allow = 0x7fff_0000
 /** SECCOMP_RET_ERRNO with ENOSYS. */
 const absent = 0x0005_0000 | 38
 
-/** Places in the kernel's `struct seccomp_data`. */
+/** Offsets in the kernel's `struct seccomp_data`. */
 const [callOffset, architectureOffset] = [0, 4]
 
 /**

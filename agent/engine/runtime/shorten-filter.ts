@@ -60,9 +60,9 @@ function toSteps(program: readonly Instruction[]): Step[] {
 }
 
 function toInstructions(steps: readonly Step[]): Instruction[] {
-  const places = new Map(steps.map((step, at) => [step, at]))
+  const stepIndexes = new Map(steps.map((step, at) => [step, at]))
   return steps.map(({ code, operand, next }, at) => {
-    const [ifTrue = 0, ifFalse = 0] = next.map((step) => must(places.get(step), 'reached steps are kept') - at - 1)
+    const [ifTrue = 0, ifFalse = 0] = next.map((step) => must(stepIndexes.get(step), 'reached steps are kept') - at - 1)
     return code === Code.jump ? [code, 0, 0, ifTrue] : [code, ifTrue, ifFalse, operand]
   })
 }

@@ -113,9 +113,9 @@ async function commandOf(name: ScannerName, database: string, environment: NodeJ
 
 /** The program finds no settings of the host's users, which could hide vulnerabilities. */
 function runner([program = '', ...first]: readonly string[], work: string, signal: AbortSignal): RunScanner {
-  const places = { HOME: work, TMPDIR: work, XDG_CONFIG_DIRS: work, NO_COLOR: '1' }
+  const baseEnv = { HOME: work, TMPDIR: work, XDG_CONFIG_DIRS: work, NO_COLOR: '1' }
   return async (args, env) => {
-    const ended = await exec(program, [...first, ...args], { cwd: work, env: { ...places, ...env }, signal })
+    const ended = await exec(program, [...first, ...args], { cwd: work, env: { ...baseEnv, ...env }, signal })
     if (ended.code === 0) return ended.stderr
     // The cause follows the log. After a crash, Go's runtime adds its stacks.
     const at = Math.max(0, ended.stderr.search(/\b(ERROR|FATAL)\b|^(panic|fatal error):/m))

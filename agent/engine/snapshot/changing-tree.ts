@@ -17,7 +17,7 @@ export class ChangingTree implements Disposable {
   }
 
   /** A path for calls that do not follow links. Valid until the next call. */
-  place(path: ByteString): ByteString | undefined {
+  hostPath(path: ByteString): ByteString | undefined {
     return readIfPresent(() => this.paths.of(path))
   }
 
@@ -27,8 +27,8 @@ export class ChangingTree implements Disposable {
   }
 
   stat(path: ByteString): BigIntStats | undefined {
-    const place = this.place(path)
-    return place === undefined ? undefined : lstatSync(osPath(place), { bigint: true, throwIfNoEntry: false })
+    const hostPath = this.hostPath(path)
+    return hostPath === undefined ? undefined : lstatSync(osPath(hostPath), { bigint: true, throwIfNoEntry: false })
   }
 
   /** Empty if it is not a folder. */

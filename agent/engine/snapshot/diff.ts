@@ -18,7 +18,7 @@ export interface Change {
 }
 
 /** A folder that is being compared. */
-interface Place {
+interface ComparedFolder {
   /** Relative to the root, which is ''. */
   path: ByteString
   /** The folders of lower layers that are visible at the same path. */
@@ -35,26 +35,28 @@ export async function changesOf(view: LayerView, mountPoints: ReadonlySet<ByteSt
   const changes = new Map<ByteString, ChangeKind>()
   const slice = new TimeSlice()
   using upper = new ChangingTree(view.upper)
-  const todo: Place[] = [{ path: '', lowers: view.lowers.map(byteString) }]
-  for (let place = todo.pop(); place; place = todo.pop()) {
-    const folder = place.path === '' ? undefined : upper.place(place.path)
+  const todo: ComparedFolder[] = [{ path: '', lowers: view.lowers.map(byteString) }]
+  for (let compared = todo.pop(); compared; compared = todo.pop()) {
+    const folder = compared.path === '' ? undefined : upper.hostPath(compared.path)
     const opaque = folder !== undefined && ignoreVanished(() => hidesLower(folder))
-    const names = upper.names(place.path)
-    const pathOf = (name: ByteString): ByteString => (place.path === '' ? name : `${place.path}/${name}`)
+    const names = upper.names(compared.path)
+    const pathOf = (name: ByteString): ByteString => (compared.path === '' ? name : `${compared.path}/${name}`)
     if (opaque) {
       const kept = new Set(names)
-      for (const name of lowerNames(place.lowers)) if (!kept.has(name)) mark(changes, pathOf(name), ChangeKind.deleted)
+      for (const name of lowerNames(compared.lowers))
+        if (!kept.has(name)) mark(changes, pathOf(name), ChangeKind.deleted)
     }
     for (const name of names) {
       const hidden = markedByFile(name)
       if (hidden !== undefined) {
-        if (!names.includes(hidden) && lookUp(place.lowers, hidden)) mark(changes, pathOf(hidden), ChangeKind.deleted)
+        if (!names.includes(hidden) && lookUp(compared.lowers, hidden))
+          mark(changes, pathOf(hidden), ChangeKind.deleted)
         continue
       }
       const path = pathOf(name)
       const stat = upper.stat(path)
       if (!stat) continue
-      const below = lookUp(place.lowers, name)
+      const below = lookUp(compared.lowers, name)
       if (!below && isMountPoint(upper, path, stat, mountPoints)) continue
       if (isWhiteout(stat)) {
         if (below) mark(changes, path, ChangeKind.deleted)
@@ -87,8 +89,8 @@ export function isMountPoint(
   if (!mountPoints.has(`/${path}`)) return false
   if (stat.isDirectory()) return tree.names(path).length === 0
   if (!stat.isSymbolicLink()) return stat.isFile() && stat.size === 0n
-  const place = tree.place(path)
-  return place !== undefined && ignoreVanished(() => readlinkSync(osPath(place), 'latin1')) === mountTable
+  const hostPath = tree.hostPath(path)
+  return hostPath !== undefined && ignoreVanished(() => readlinkSync(osPath(hostPath), 'latin1')) === mountTable
 }
 
 /**
@@ -103,14 +105,14 @@ export function holdsMountPointsOnly(
   lowers: readonly string[],
 ): boolean {
   if (path.includes('/') || mountPoints.size === 0) return false
-  const place = tree.place(path)
-  if (place === undefined || ignoreVanished(() => isOpaque(place))) return false
-  const isPlace = (name: ByteString): boolean => {
+  const hostPath = tree.hostPath(path)
+  if (hostPath === undefined || ignoreVanished(() => isOpaque(hostPath))) return false
+  const isOnlyMountPoint = (name: ByteString): boolean => {
     const inside = tree.stat(`${path}/${name}`)
     return inside !== undefined && isMountPoint(tree, `${path}/${name}`, inside, mountPoints)
   }
   const names = tree.names(path)
-  if (names.length === 0 || !names.every(isPlace)) return false
+  if (names.length === 0 || !names.every(isOnlyMountPoint)) return false
   const below = lookUp(lowers.map(byteString), path)
   return below !== undefined && below.stat.isDirectory() && sameFolder(stat, below.stat)
 }

@@ -56,7 +56,7 @@ export interface Tree {
 }
 
 /** The result of a path lookup in a tree. */
-export interface Place extends Disposable {
+export interface ResolvedPath extends Disposable {
   /** The absolute path in the tree, with links resolved except in its last part. The root is `/`. */
   path: ByteString
   stat: BigIntStats
@@ -70,7 +70,7 @@ export interface Place extends Disposable {
  * Looks up a path in a tree. Links are resolved with the tree's root as `/`, so none leads outside. `follow` applies to
  * the last part. Throws `notFound`, and `invalid` for a loop of links.
  */
-export function findPlace(tree: Tree, path: ByteString, follow: boolean): Place {
+export function resolveInTree(tree: Tree, path: ByteString, follow: boolean): ResolvedPath {
   const held: { folder: HeldFolder; name: ByteString }[] = []
   const release = (): void => {
     for (const { folder } of held.splice(0)) folder[Symbol.dispose]()
@@ -126,9 +126,9 @@ export function findPlace(tree: Tree, path: ByteString, follow: boolean): Place 
 
 /**
  * Looks up `path` below the host's folder `root`, with `root` as `/` for links, and then `part` below that, whose links
- * must not lead out of it. Throws like `findPlace`, and `invalid` for such a link.
+ * must not lead out of it. Throws like `resolveInTree`, and `invalid` for such a link.
  */
-export function placeBelow(root: string, path: string, part = ''): Place {
+export function resolveBelow(root: string, path: string, part = ''): ResolvedPath {
   const held: Disposable[] = []
   const release = (): void => {
     for (const one of held.splice(0)) one[Symbol.dispose]()
@@ -138,14 +138,14 @@ export function placeBelow(root: string, path: string, part = ''): Place {
     return one
   }
   try {
-    const base = hold(findPlace({ root: hold(HeldFolder.open(root)), covers: new Map() }, byteString(path), true))
+    const base = hold(resolveInTree({ root: hold(HeldFolder.open(root)), covers: new Map() }, byteString(path), true))
     if (part === '') return { ...base, [Symbol.dispose]: release }
     if (!base.folder) throw notFoundError(byteString(part))
     const refuseEscape = (): never => {
       const shown = resolve(root, `.${textOf(base.path)}`)
       throw invalid(`path concatenation escapes the base directory, base: ${shown}, subpath: ${part}`)
     }
-    const found = hold(findPlace({ root: base.folder, covers: new Map(), refuseEscape }, byteString(part), true))
+    const found = hold(resolveInTree({ root: base.folder, covers: new Map(), refuseEscape }, byteString(part), true))
     return { ...found, path: join(base.path, found.path), [Symbol.dispose]: release }
   } catch (thrown) {
     release()
@@ -171,8 +171,8 @@ export function folderBelow(root: HeldFolder, path: ByteString): HeldFolder | un
 }
 
 /** A path for calls that do not follow links, valid while the result is held. */
-export function pathOf({ folder, leaf }: Place): ByteString {
-  return folder?.child('.') ?? must(leaf, 'a place is a folder or in one')
+export function pathOf({ folder, leaf }: ResolvedPath): ByteString {
+  return folder?.child('.') ?? must(leaf, 'a resolved path is a folder or in one')
 }
 
 const notFoundError = (path: ByteString) => notFound(`no such file or directory: ${textOf(path)}`)

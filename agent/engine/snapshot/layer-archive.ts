@@ -31,7 +31,7 @@ export interface LayerChanges {
 }
 
 /** An entry of a layer's archive, or a file that is not a folder, which `openEntry` takes. */
-type LayerItem = { entry: TarEntry } | { path: ByteString; place: ByteString; stat: BigIntStats }
+type LayerItem = { entry: TarEntry } | { path: ByteString; hostPath: ByteString; stat: BigIntStats }
 
 /**
  * The archive of a container's changes, as a layer of an image. The container may run. `packed` is complete when the
@@ -44,7 +44,7 @@ export async function* layerOf(
   const linked = new Map<string, ByteString>()
   const slice = new TimeSlice()
   for (const item of layerItems(changes, packed)) {
-    yield* packEntry('entry' in item ? item : openEntry(item.path, item.place, item.stat, linked))
+    yield* packEntry('entry' in item ? item : openEntry(item.path, item.hostPath, item.stat, linked))
     const pause = slice.pause()
     if (pause) await pause
   }
@@ -68,7 +68,8 @@ export async function writeLayerArchive(
     if (pause) await pause
     signal.throwIfAborted()
     if (!archive) continue
-    const opened: OpenedEntry | undefined = 'entry' in item ? item : openEntry(item.path, item.place, item.stat, linked)
+    const opened: OpenedEntry | undefined =
+      'entry' in item ? item : openEntry(item.path, item.hostPath, item.stat, linked)
     if (!opened) continue
     const { entry, fd } = opened
     try {
@@ -90,7 +91,7 @@ export async function writeLayerArchive(
 
 /**
  * Walks through the upper folder of an overlay, with overlayfs's marks converted to whiteouts. Names are sorted, so
- * equal changes give equal archives. The place of an item is valid until the next one.
+ * equal changes give equal archives. The host path of an item is valid until the next one.
  */
 function* layerItems(
   { upper, mountPoints = noPaths, lowers = [], newestMs }: LayerChanges,
@@ -117,20 +118,20 @@ function* layerItems(
       omit(path)
       continue
     }
-    const place = tree.place(path)
-    if (place === undefined) continue
+    const hostPath = tree.hostPath(path)
+    if (hostPath === undefined) continue
     if (!stat.isDirectory()) {
       if (stat.isFile()) packed.bytes += Number(stat.size)
-      yield { path, place, stat }
+      yield { path, hostPath, stat }
       continue
     }
     if (holdsMountPointsOnly(tree, path, stat, mountPoints, lowers)) {
       omit(path)
       continue
     }
-    const entry = ignoreVanished(() => entryOf(path, place, stat))
+    const entry = ignoreVanished(() => entryOf(path, hostPath, stat))
     if (!entry) continue
-    const opaque = ignoreVanished(() => isOpaque(place))
+    const opaque = ignoreVanished(() => isOpaque(hostPath))
     yield { entry }
     if (opaque) yield { entry: tarEntry({ name: `${path}/${opaqueMark}`, mode: 0o600 }) }
     for (const name of namesIn(path)) todo.push(`${path}/${name}`)

@@ -29,14 +29,14 @@ import { osPath, textOf, type ByteString } from './paths.js'
 import { shown } from '#base/tar/reader.js'
 
 /**
- * The place of a file's content on this host: a whole file, or a part of the source archives that starts at `at`, as if one
- * archive followed the other.
+ * The location of a file's content on this host: a whole file, or a part of the source archives that starts at `at`, as
+ * if one archive followed the other.
  */
 export type Content = { path: ByteString } | { at: number }
 
-/** A file of a new layer. The same node at several places is one file with several names. */
+/** A file of a new layer. The same node at several paths is one file with several names. */
 export interface LayerNode {
-  /** Its name is not used, because that is the node's place. */
+  /** Its name is not used, because the node's position in the tree gives the name. */
   entry: TarEntry
   /** For files with content. */
   content?: Content
@@ -65,7 +65,7 @@ export interface PresentLayer {
 }
 
 /** Where a layer is written. */
-export interface LayerPlace {
+export interface LayerTarget {
   /** An empty folder. */
   folder: ByteString
   archivePath: string
@@ -86,7 +86,7 @@ const chunkBytes = 1024 * 1024
  */
 export async function writeLayer(
   root: LayerNode,
-  { folder, archivePath, source, present = [] }: LayerPlace,
+  { folder, archivePath, source, present = [] }: LayerTarget,
   signal: AbortSignal,
 ): Promise<WrittenLayer> {
   using archive = new HashedFile(archivePath)
@@ -94,23 +94,23 @@ export async function writeLayer(
   const size = sizeOf(root)
   const similar = present.filter(({ sizeBytes }) => sizeBytes === size)
   // The archive comes first only if it will probably save writing the files, because it takes longer apart from them.
-  const isApart = similar.length > 0
+  const writesFilesLater = similar.length > 0
   const { entries, bytes } = await writeTree(
     root,
-    new LayerWriter(isApart ? undefined : folder, archive, reader),
+    new LayerWriter(writesFilesLater ? undefined : folder, archive, reader),
     signal,
   )
   archive.write(endOfArchive())
   const written = archive.finish()
   const isPresent = similar.some(({ diffId }) => diffId === written.digest)
-  if (isApart && !isPresent) await writeTree(root, new LayerWriter(folder, undefined, reader), signal)
+  if (writesFilesLater && !isPresent) await writeTree(root, new LayerWriter(folder, undefined, reader), signal)
   return { archive: written, entries, bytes, isPresent }
 }
 
 /** Creates only the files of a layer in the empty folder `folder`. See `writeLayer`. */
 export async function writeFiles(
   root: LayerNode,
-  { folder, source }: Required<Pick<LayerPlace, 'folder' | 'source'>>,
+  { folder, source }: Required<Pick<LayerTarget, 'folder' | 'source'>>,
   signal: AbortSignal,
 ): Promise<void> {
   using reader = new ContentReader(source)

@@ -318,16 +318,16 @@ export class OverlaySnapshotter implements Snapshotter {
    * such a mount, which only has to exist during this call.
    */
   private mountForUsers(record: WritableRecord, merged: string, lowers: string[], user: FileUsers): void {
-    const place = join(this.root, mappedName)
-    mkdirSync(place, { recursive: true, mode: 0o700 })
+    const mappedRoot = join(this.root, mappedName)
+    mkdirSync(mappedRoot, { recursive: true, mode: 0o700 })
     try {
-      mountMapped(this.root, place, user.fd)
+      mountMapped(this.root, mappedRoot, user.fd)
       try {
-        const below = lowers.map((folder) => join(place, folder.slice(this.root.length)))
+        const below = lowers.map((folder) => join(mappedRoot, folder.slice(this.root.length)))
         // overlayfs makes files as the user who mounts it.
-        creatingFor(user.root, () => this.mountOverlay(record, merged, below, place))
+        creatingFor(user.root, () => this.mountOverlay(record, merged, below, mappedRoot))
       } finally {
-        unmountAll(place)
+        unmountAll(mappedRoot)
       }
     } catch (thrown) {
       throw internal(

@@ -1,7 +1,7 @@
 import { lstatSync, type BigIntStats } from 'node:fs'
 import { invalid } from '#base/errors.js'
 import { TimeSlice } from '#sys/time-slice.js'
-import { HeldFolder, type Place, type Tree } from './held-folder.js'
+import { HeldFolder, type ResolvedPath, type Tree } from './held-folder.js'
 import { entryOf, openEntry, packEntry, ignoreVanished } from './pack-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'
 import { encodeHeader, endOfArchive } from '#base/tar/writer.js'
@@ -28,16 +28,16 @@ interface Level {
  * included, under its own names. Links stay links. The tree may change: a file has the size that its header says.
  * Entries for which `skip` returns true are omitted with everything below them. With `timeMs`, all files have this time.
  */
-export async function* packPlace(
+export async function* packResolvedPath(
   tree: Tree,
-  place: Place,
+  resolved: ResolvedPath,
   name: ByteString,
   skip?: (name: ByteString) => boolean,
   timeMs?: number,
 ): AsyncGenerator<Buffer, void, undefined> {
   let room = Buffer.allocUnsafeSlow(gatheredBytes)
   let used = 0
-  for await (const chunk of packChunks(tree, place, name, skip, timeMs)) {
+  for await (const chunk of packChunks(tree, resolved, name, skip, timeMs)) {
     if (used + chunk.length > room.length) {
       if (used > 0) yield room.subarray(0, used)
       room = Buffer.allocUnsafeSlow(gatheredBytes)
@@ -51,7 +51,7 @@ export async function* packPlace(
 
 async function* packChunks(
   tree: Tree,
-  place: Place,
+  resolved: ResolvedPath,
   name: ByteString,
   skip?: (name: ByteString) => boolean,
   timeMs?: number,
@@ -60,13 +60,13 @@ async function* packChunks(
   const slice = new TimeSlice()
   const levels: Level[] = []
   try {
-    if (place.folder) {
-      const own = name === '' ? undefined : entryOf(name, place.folder.child('.'), place.stat, tree.users)
+    if (resolved.folder) {
+      const own = name === '' ? undefined : entryOf(name, resolved.folder.child('.'), resolved.stat, tree.users)
       if (own) yield encodeHeader(own)
       // A separate descriptor, because this one is closed here, and the other by its owner.
-      levels.push(level(place.folder.folder('.'), place.path === '/' ? '' : place.path, name))
-    } else if (place.leaf !== undefined) {
-      yield* packEntry(openEntry(name, place.leaf, place.stat, linked, tree.users))
+      levels.push(level(resolved.folder.folder('.'), resolved.path === '/' ? '' : resolved.path, name))
+    } else if (resolved.leaf !== undefined) {
+      yield* packEntry(openEntry(name, resolved.leaf, resolved.stat, linked, tree.users))
     }
     for (let at = levels.at(-1); at; at = levels.at(-1)) {
       const next = at.names.pop()

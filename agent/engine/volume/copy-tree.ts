@@ -55,8 +55,8 @@ export async function copyIntoEmpty(source: string, folder: string, part: string
       names.map((name) => Buffer.from(name)),
       (path) =>
         inFolder(path, async (target) => {
-          const place = pathInFolder(target, Buffer.from('.')).toString()
-          if ((await readdir(place)).length === 0) await copyTree(source, place)
+          const targetPath = pathInFolder(target, Buffer.from('.')).toString()
+          if ((await readdir(targetPath)).length === 0) await copyTree(source, targetPath)
         }),
     )
   } finally {

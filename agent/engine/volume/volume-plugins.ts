@@ -111,8 +111,8 @@ export class VolumePlugin {
   /** Our own drivers have separate file systems. */
   private toHostPath(path: string): string {
     if (path === '' || !this.managed) return path
-    const place = this.managed.onHost(path)
-    return join(place.root, place.path)
+    const onHost = this.managed.onHost(path)
+    return join(onHost.root, onHost.path)
   }
 }
 

@@ -237,14 +237,14 @@ export class VolumeStore {
   async acquire(
     name: string,
     containerId: string,
-    place?: { destination: string; readWrite: boolean; propagation: string },
+    location?: { destination: string; readWrite: boolean; propagation: string },
   ): Promise<VolumeFolder> {
     const { folder, isNew, driver } = await this.hold(name, containerId)
     if (isNew) {
       const seen = {
-        destination: place?.destination ?? join(folder.root, folder.path),
+        destination: location?.destination ?? join(folder.root, folder.path),
         propagation: '',
-        'read/write': String(place?.readWrite ?? true),
+        'read/write': String(location?.readWrite ?? true),
       }
       this.listener({ action: 'mount', name, attributes: { container: containerId, driver, ...seen } })
     }
@@ -406,12 +406,12 @@ export class VolumeStore {
     if (record.driver !== localDriver)
       return (await this.pluginOf(record.driver, `mount ${name}`)).mount(name, containerId)
     const folder = this.folder(name)
-    const place = { root: folder, path: '' }
+    const location = { root: folder, path: '' }
     const wanted = parseMountOptions(record.options)
-    if (wanted && isMounted(folder)) return place
+    if (wanted && isMounted(folder)) return location
     await this.files.makeFolder(folder)
     if (wanted) await mountVolume(wanted, folder, { files: this.files, lookup: lookupHost })
-    return place
+    return location
   }
 
   /** The kernel's unwritten data for an unreachable server may delay this. The folder is already free then. */

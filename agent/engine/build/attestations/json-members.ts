@@ -82,7 +82,7 @@ function skipSpace(data: Buffer, from: number): number {
   return at
 }
 
-/** The place after a string that starts at `from`, or -1 if it is damaged. */
+/** The offset after a string that starts at `from`, or -1 if it is damaged. */
 function endOfString(data: Buffer, from: number): number {
   for (let at = from + 1; at < data.length; at++) {
     const byte = data[at] as number

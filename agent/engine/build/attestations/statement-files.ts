@@ -15,7 +15,7 @@ const fileNames: readonly [RegExp, string][] = [
 ]
 
 /** Where the files of statements are. */
-export interface StatementPlace {
+export interface StatementLocation {
   /** The folder of the platform, or ''. */
   folder: string
   /** Stands before each name (BuildKit's attribute `attestation-prefix`). */
@@ -36,19 +36,24 @@ export class StatementFiles implements ResultFiles {
   ) {}
 
   /** `image` has the files that the statements are about. */
-  static async of(image: ImageFiles, predicates: readonly Predicate[], place: StatementPlace): Promise<StatementFiles> {
-    const subjects = predicates.length === 0 ? [] : await subjectsOf(image, place.folder)
+  static async of(
+    image: ImageFiles,
+    predicates: readonly Predicate[],
+    fileLocation: StatementLocation,
+  ): Promise<StatementFiles> {
+    const subjects = predicates.length === 0 ? [] : await subjectsOf(image, fileLocation.folder)
     const files = new Map<string, Buffer>()
     for (const predicate of predicates) {
       const [, plain = 'statement.json'] = fileNames.find(([type]) => type.test(predicate.type)) ?? []
-      const named = place.platform === undefined ? plain : plain.replace(/(?=\.json$)/, `.${place.platform}`)
-      let path = posix.join(place.folder, place.prefix + named)
+      const named =
+        fileLocation.platform === undefined ? plain : plain.replace(/(?=\.json$)/, `.${fileLocation.platform}`)
+      let path = posix.join(fileLocation.folder, fileLocation.prefix + named)
       // A scanner may write several.
       for (let n = 1; files.has(path); n++)
-        path = posix.join(place.folder, place.prefix + named.replace(/(?=\.)/, `-${n}`))
+        path = posix.join(fileLocation.folder, fileLocation.prefix + named.replace(/(?=\.)/, `-${n}`))
       files.set(path, statementData(predicate, subjects))
     }
-    return new StatementFiles(new Map([...files].sort(([a], [b]) => (a < b ? -1 : 1))), place.modifiedMs)
+    return new StatementFiles(new Map([...files].sort(([a], [b]) => (a < b ? -1 : 1))), fileLocation.modifiedMs)
   }
 
   async *entries(): AsyncGenerator<BuiltFile, void, undefined> {

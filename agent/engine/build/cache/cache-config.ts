@@ -53,16 +53,16 @@ export function composeCache(
   { ociMediaTypes, imageManifest }: CacheFormat,
 ): { config: CacheDocument; manifest: CacheDocument } {
   const layers: { blob: Digest; parent: number }[] = []
-  const places = new Map<string, number>()
-  const placeOf = (chain: readonly ImageLayer[]): number => {
+  const layerIndexes = new Map<string, number>()
+  const indexOfLayer = (chain: readonly ImageLayer[]): number => {
     let parent = -1
     let path = ''
     for (const { diffId } of chain) {
       path += `${diffId} `
-      const known = places.get(path)
+      const known = layerIndexes.get(path)
       if (known === undefined) {
         layers.push({ blob: findSentLayer(sent, diffId).digest, parent })
-        places.set(path, layers.length - 1)
+        layerIndexes.set(path, layers.length - 1)
       }
       parent = known ?? layers.length - 1
     }
@@ -70,7 +70,7 @@ export function composeCache(
   }
   const distinct = new Map(steps.map((step) => [step.key, step]))
   const records = [...distinct.values()].map(({ key, layers: chain, createdAt }) => ({
-    layers: [{ layer: placeOf(chain), createdAt }],
+    layers: [{ layer: indexOfLayer(chain), createdAt }],
     digest: key,
   }))
   const config = documentOf(cacheConfigType, { layers, records })

@@ -23,7 +23,7 @@ export interface CacheOptions extends CacheFormat {
 /** Writes a blob, unless it is there. Returns its digest and size. */
 export type WriteBlob = (data: AsyncIterable<Uint8Array>) => Promise<Pick<Descriptor, 'digest' | 'size'>>
 
-/** A place for the parts of a cache. */
+/** A destination for the parts of a cache. */
 interface CacheTarget {
   layer(layer: ImageLayer): Promise<Descriptor>
   config(document: CacheDocument): Promise<unknown>

@@ -19,7 +19,7 @@ export function answerParts({ version, json, text, status }: CallAnswer): Record
   }
 }
 
-/** A place in a Dockerfile as BuildKit writes it: a range for each line. */
+/** A location in a Dockerfile as BuildKit writes it: a range for each line. */
 export function locationOf({ first, last }: LineRange): unknown {
   const ranges = Array.from({ length: Math.max(last - first, 0) + 1 }, (_, n) => ({
     start: { line: first + n },

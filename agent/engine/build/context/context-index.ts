@@ -261,26 +261,26 @@ export class ContextIndex {
   /** Follows links with the archive's root as `/`. */
   private follow(path: ByteString): { node: Node } | undefined {
     // The path from the root.
-    const way: Node[] = [this.root]
+    const ancestors: Node[] = [this.root]
     const pending = path.split('/').reverse()
     let links = 0
     for (let part = pending.pop(); part !== undefined; part = pending.pop()) {
       if (part === '' || part === '.') continue
       if (part === '..') {
-        if (way.length > 1) way.pop()
+        if (ancestors.length > 1) ancestors.pop()
         continue
       }
-      const node = way.at(-1)?.children?.get(part)
+      const node = ancestors.at(-1)?.children?.get(part)
       if (!node) return undefined
       if (node.type === TarType.symlink) {
         if (++links > linksMax) throw invalid(`too many symbolic links in ${textOf(path)}`)
-        if (node.linkName.startsWith('/')) way.length = 1
+        if (node.linkName.startsWith('/')) ancestors.length = 1
         pending.push(...node.linkName.split('/').reverse())
         continue
       }
-      way.push(node)
+      ancestors.push(node)
     }
-    const node = way.at(-1)
+    const node = ancestors.at(-1)
     return node && { node }
   }
 }

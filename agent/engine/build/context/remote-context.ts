@@ -3,8 +3,8 @@ import { mkdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { detectCompression } from '../../image/compression.js'
-import { HeldFolder, findPlace } from '../../snapshot/held-folder.js'
-import { packPlace } from '../../snapshot/pack.js'
+import { HeldFolder, resolveInTree } from '../../snapshot/held-folder.js'
+import { packResolvedPath } from '../../snapshot/pack.js'
 import { byteString } from '../../snapshot/paths.js'
 import { tarEntry, encodeHeader, endOfArchive, paddingFor } from '#base/tar/writer.js'
 import type { Emit } from '../build-options.js'
@@ -35,8 +35,8 @@ export async function remoteContext(
 ): Promise<{ archive: AsyncIterable<Uint8Array>; dockerfile: string }> {
   const git = gitAddress(remote)
   if (git) {
-    const { place } = await fetchGit(git, options.keepGitDir, folder, options, signal)
-    return { archive: packFolder(place), dockerfile }
+    const { contextPath: resolved } = await fetchGit(git, options.keepGitDir, folder, options, signal)
+    return { archive: packFolder(resolved), dockerfile }
   }
   if (!/^https?:\/\//.test(remote))
     throw invalid(
@@ -61,8 +61,8 @@ export async function remoteContext(
 
 async function* packFolder(folder: string): AsyncGenerator<Uint8Array, void, undefined> {
   using root = HeldFolder.open(folder)
-  using place = findPlace({ root, covers: new Map() }, byteString('/'), true)
-  yield* packPlace({ root, covers: new Map() }, place, '')
+  using resolved = resolveInTree({ root, covers: new Map() }, byteString('/'), true)
+  yield* packResolvedPath({ root, covers: new Map() }, resolved, '')
 }
 
 async function* packSingleFile(name: string, content: Buffer): AsyncGenerator<Uint8Array, void, undefined> {

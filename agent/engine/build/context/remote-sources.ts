@@ -83,8 +83,8 @@ export async function fetchUrl(
 }
 
 /**
- * Fetches the current content for a git address into a folder below `folder`. `place` is the requested part: the whole
- * repository, or a folder in it, whose links may lead anywhere in the repository.
+ * Fetches the current content for a git address into a folder below `folder`. `contextPath` is the requested part: the
+ * whole repository, or a folder in it, whose links may lead anywhere in the repository.
  */
 export async function fetchGit(
   address: GitAddress,
@@ -92,14 +92,14 @@ export async function fetchGit(
   folder: string,
   access: GitAccess,
   signal: AbortSignal,
-): Promise<{ commit: string; folder: string; place: string }> {
+): Promise<{ commit: string; folder: string; contextPath: string }> {
   await using environment = await gitEnvironment(address.remote, access)
   const commit = await resolveCommit(address, environment.variables, signal)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   const files = join(folder, 'repository')
   await checkOut(address, commit, files, address.keepGitDir ?? keepGitDir, environment.variables, signal)
-  const place = resolveInRoot(files, address.folder)
-  if (lstatSync(place, { throwIfNoEntry: false })?.isDirectory() !== true)
+  const contextPath = resolveInRoot(files, address.folder)
+  if (lstatSync(contextPath, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw invalid(`the repository has no folder ${JSON.stringify(address.folder)}`)
-  return { commit, folder: files, place }
+  return { commit, folder: files, contextPath }
 }

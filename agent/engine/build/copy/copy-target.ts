@@ -1,6 +1,6 @@
 import { ErrorKind, invalid, kindOf } from '#base/errors.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
-import { findPlace, type Place, type Tree } from '../../snapshot/held-folder.js'
+import { resolveInTree, type ResolvedPath, type Tree } from '../../snapshot/held-folder.js'
 import { byteString, type ByteString } from '../../snapshot/paths.js'
 import { octalMode, parseChmod } from './chmod.js'
 import type { CopyOptions } from './sources.js'
@@ -62,10 +62,10 @@ export function parentMode(chmod = ''): number {
   return octalMode(chmod) ?? 0o755
 }
 
-/** The place at this path, with links followed. Undefined if there is nothing. */
-export function lookUp(tree: Tree, path: ByteString): Place | undefined {
+/** The file or folder at this path, with links followed. Undefined if there is nothing. */
+export function lookUp(tree: Tree, path: ByteString): ResolvedPath | undefined {
   try {
-    return findPlace(tree, path, true)
+    return resolveInTree(tree, path, true)
   } catch (thrown) {
     if (kindOf(thrown) === ErrorKind.notFound) return undefined
     throw thrown

@@ -101,7 +101,7 @@ export const filesHere: BuildFiles = {
     try {
       await copySources(root, sources, { ...options, ...(skip && { skip }) }, signal)
     } finally {
-      for (const { place } of sources) place[Symbol.dispose]()
+      for (const { resolved } of sources) resolved[Symbol.dispose]()
     }
   },
 
@@ -119,7 +119,7 @@ export const filesHere: BuildFiles = {
     using root = HeldFolder.open(from)
     const sources = findSources({ root, covers: new Map() }, patterns, keepParents)
     try {
-      const kind = sources.length > 1 ? 'multi' : sources[0]?.place.folder ? 'dir' : 'file'
+      const kind = sources.length > 1 ? 'multi' : sources[0]?.resolved.folder ? 'dir' : 'file'
       return {
         kind,
         matches: sources.length,
@@ -129,7 +129,7 @@ export const filesHere: BuildFiles = {
         ),
       }
     } finally {
-      for (const { place } of sources) place[Symbol.dispose]()
+      for (const { resolved } of sources) resolved[Symbol.dispose]()
     }
   },
 

@@ -34,7 +34,7 @@ export interface LayerTarget {
   folder: string
   /** The layer's archive, which is created. */
   archivePath: string
-  /** See `LayerPlace`. */
+  /** See `LayerTarget`. */
   present?: readonly PresentLayer[]
 }
 
@@ -109,13 +109,14 @@ export async function copyToLayer(
 function realPath(tree: Tree, path: ByteString): ByteString | undefined {
   const parts = path.split('/').filter((part) => part !== '')
   for (let exist = parts.length; ; exist--) {
-    using place = lookUp(tree, parts.slice(0, exist).join('/'))
-    if (!place) continue
+    using resolved = lookUp(tree, parts.slice(0, exist).join('/'))
+    if (!resolved) continue
     const missing = parts.slice(exist)
-    if (!place.folder) throw invalid(`cannot copy to non-directory: /${textOf(parts.slice(0, exist).join('/'))}`)
+    if (!resolved.folder) throw invalid(`cannot copy to non-directory: /${textOf(parts.slice(0, exist).join('/'))}`)
     const [next] = missing
-    if (next !== undefined && lstatSync(osPath(place.folder.child(next)), { throwIfNoEntry: false })) return undefined
-    return [place.path === '/' ? '' : place.path, ...missing].join('/')
+    if (next !== undefined && lstatSync(osPath(resolved.folder.child(next)), { throwIfNoEntry: false }))
+      return undefined
+    return [resolved.path === '/' ? '' : resolved.path, ...missing].join('/')
   }
 }
 
@@ -136,14 +137,14 @@ async function readSources(
   const found = findSources({ root, covers: new Map() }, patterns, keepParents)
   const read = []
   try {
-    for (const { name, parents, place } of found) {
-      const path = `${byteString(from)}${place.path === '/' ? '' : place.path}`
-      const node = await readNode(path, place.stat, options, signal)
+    for (const { name, parents, resolved } of found) {
+      const path = `${byteString(from)}${resolved.path === '/' ? '' : resolved.path}`
+      const node = await readNode(path, resolved.stat, options, signal)
       if (!node) return undefined
       read.push({ name, node, ...(parents && { parents }) })
     }
   } finally {
-    for (const { place } of found) place[Symbol.dispose]()
+    for (const { resolved } of found) resolved[Symbol.dispose]()
   }
   return read
 }

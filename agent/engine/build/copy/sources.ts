@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { invalid } from '#base/errors.js'
 import { decompressArchive } from '../../image/compression.js'
-import { HeldFolder, type Place, type Tree } from '../../snapshot/held-folder.js'
-import { packPlace } from '../../snapshot/pack.js'
+import { HeldFolder, type ResolvedPath, type Tree } from '../../snapshot/held-folder.js'
+import { packResolvedPath } from '../../snapshot/pack.js'
 import { byteString, osPath, textOf, type ByteString } from '../../snapshot/paths.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
 import { DiskReserve } from '../../snapshot/disk-reserve.js'
@@ -19,7 +19,7 @@ import type { Owner } from './owner.js'
 /** A source of COPY or ADD: an open file or folder in a tree. */
 export interface Source {
   tree: Tree
-  place: Place
+  resolved: ResolvedPath
   /** Its original name. */
   name: ByteString
   /** Set if `--parents` keeps them. */
@@ -72,12 +72,12 @@ export function findSources(tree: Tree, patterns: readonly string[], keepParents
     for (const pattern of patterns) {
       const paths = isPattern(pattern) ? findMatches(tree, byteString(pattern)) : [byteString(pattern)]
       for (const path of paths) {
-        const place = lookUp(tree, path)
-        if (!place) throw notFoundError(textOf(path))
+        const resolved = lookUp(tree, path)
+        if (!resolved) throw notFoundError(textOf(path))
         const parts = path.split('/').filter((part) => part !== '' && part !== '.')
         found.push({
           tree,
-          place,
+          resolved,
           name: parts.at(-1) ?? '',
           ...(keepParents && {
             parents: parentsOf(path, byteString(pattern), (folder) => {
@@ -92,7 +92,7 @@ export function findSources(tree: Tree, patterns: readonly string[], keepParents
     }
     return found
   } catch (thrown) {
-    for (const { place } of found) place[Symbol.dispose]()
+    for (const { resolved } of found) resolved[Symbol.dispose]()
     throw thrown
   }
 }
@@ -127,11 +127,11 @@ export async function hashSources(
   signal: AbortSignal,
 ): Promise<string> {
   const hash = createHash('sha256')
-  for (const { tree, place, name, parents } of sources) {
-    const reader = new TarReader(packPlace(tree, place, place.folder ? '' : name, skip))
+  for (const { tree, resolved, name, parents } of sources) {
+    const reader = new TarReader(packResolvedPath(tree, resolved, resolved.folder ? '' : name, skip))
     const shown = parents?.map(({ name: folder, mode, uid, gid }) => [folder, mode, ...(owners ? [uid, gid] : [])])
     // The archive lacks the directory itself, which `--parents` copies and a mount shows.
-    const { mode: ownMode, uid: ownUid, gid: ownGid } = place.stat
+    const { mode: ownMode, uid: ownUid, gid: ownGid } = resolved.stat
     const own = [ownMode, ...(owners ? [ownUid, ownGid] : [])].map(Number)
     hash.update(JSON.stringify({ own, parents: shown && [...shown, name] }))
     for (let entry = await reader.next(); entry; entry = await reader.next()) {
@@ -160,8 +160,8 @@ export async function copySources(
   const tree: Tree = { root, covers: new Map() }
   const { path: target, wantsFolder } = copyTarget(
     tree,
-    sources.map(({ place, parents }) => ({
-      isFolder: place.folder !== undefined,
+    sources.map(({ resolved, parents }) => ({
+      isFolder: resolved.folder !== undefined,
       keepsParents: parents !== undefined,
     })),
     options,
@@ -186,14 +186,16 @@ export async function copySources(
   const keptFolder = (name: ByteString, attributes: Partial<TarEntry>): TarEntry =>
     copied(tarEntry({ ...attributes, name, type: TarType.directory }))
   for (const source of sources) {
-    const { place, name, parents } = source
+    const { resolved, name, parents } = source
     const folder = pathBelow(target, parents)
     for (const [n, { mode, uid, gid }] of parents?.entries() ?? []) {
       const above = pathBelow(target, parents?.slice(0, n + 1))
       await makeFolder(above, keptFolder(above, { mode, uid, gid }))
     }
     const archive =
-      options.unpack && place.leaf !== undefined && place.stat.isFile() ? await openArchive(place.leaf) : undefined
+      options.unpack && resolved.leaf !== undefined && resolved.stat.isFile()
+        ? await openArchive(resolved.leaf)
+        : undefined
     if (archive) {
       await makeFolder(folder)
       await addAll(
@@ -205,10 +207,10 @@ export async function copySources(
         slice,
         signal,
       )
-    } else if (place.folder) {
+    } else if (resolved.folder) {
       const into = parents ? pathBelow(folder, [{ name }]) : folder
       const isNew = into !== '' && !isPresent(tree, into)
-      const { mode, uid, gid, mtimeNs } = place.stat
+      const { mode, uid, gid, mtimeNs } = resolved.stat
       const own = {
         mode: Number(mode) & 0o7777,
         uid: Number(uid),
@@ -216,7 +218,7 @@ export async function copySources(
         mtimeSeconds: Number(mtimeNs) / 1e9,
       }
       await makeFolder(into, parents && name !== '' ? keptFolder(into, own) : undefined)
-      const reader = new TarReader(packPlace(source.tree, place, '', skip))
+      const reader = new TarReader(packResolvedPath(source.tree, resolved, '', skip))
       const mergeEntry = (entry: TarEntry): TarEntry => {
         if (!isNew) requireSameKind(writer, entry)
         return copied(entry)
@@ -227,7 +229,7 @@ export async function copySources(
       const into = wantsFolder ? folder : parentOf(target)
       await makeFolder(into)
       const reader = new TarReader(
-        packPlace(source.tree, place, wantsFolder ? name : (target.split('/').at(-1) ?? name)),
+        packResolvedPath(source.tree, resolved, wantsFolder ? name : (target.split('/').at(-1) ?? name)),
       )
       await addAll(writer, reader, into, await reader.next(), copied, slice, signal)
     }
@@ -249,8 +251,8 @@ function requireSameKind(writer: TreeWriter, { name, type }: TarEntry): void {
 }
 
 function isPresent(tree: Tree, path: ByteString): boolean {
-  using place = lookUp(tree, path)
-  return place !== undefined
+  using resolved = lookUp(tree, path)
+  return resolved !== undefined
 }
 
 export function parentOf(path: ByteString): ByteString {
@@ -309,12 +311,12 @@ async function openArchive(path: ByteString): Promise<{ reader: TarReader; first
 
 function findMatches(tree: Tree, pattern: ByteString): ByteString[] {
   const names = (folder: ByteString): ByteString[] | undefined => {
-    using place = lookUp(tree, folder)
-    return place?.folder?.names()
+    using resolved = lookUp(tree, folder)
+    return resolved?.folder?.names()
   }
   const exists = (path: ByteString): boolean => {
-    using place = lookUp(tree, path)
-    return place !== undefined
+    using resolved = lookUp(tree, path)
+    return resolved !== undefined
   }
   return matchingPaths(pattern, names, exists)
 }

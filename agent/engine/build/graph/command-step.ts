@@ -8,7 +8,7 @@ import type { ImageRecord } from '../../image/image-record.js'
 import { topChain } from '../../image/image-store.js'
 import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
 import type { RunMount } from '../dockerfile/mount-options.js'
-import { makeFoldersAbove, missingPlaces, removeEmptyPlaces } from '../run/mount-places.js'
+import { makeFoldersAbove, findMissingMountPoints, removeEmptyMountPoints } from '../run/mount-places.js'
 import { createRequest, runToEnd } from '../run/run-command.js'
 import { devicesFor } from '../run/run-devices.js'
 import { RunMounts } from '../run/run-mounts.js'
@@ -56,8 +56,8 @@ export async function commandStep(
       const below = one.stage.image
       await snapshots.prepare(key, below && topChain(below), { ephemeral: true })
       keys.set(one, key)
-      const place = resolveInRoot(await snapshots.mount(key, users), one.mount.selector || '/')
-      writable.push({ Type: 'bind' as const, Source: place, Target: one.mount.target })
+      const sourcePath = resolveInRoot(await snapshots.mount(key, users), one.mount.selector || '/')
+      writable.push({ Type: 'bind' as const, Source: sourcePath, Target: one.mount.target })
     }
     const missing: string[] = []
     const devices =
@@ -91,16 +91,16 @@ export async function commandStep(
       { temporary: true, withoutImageVolumes: true },
     )
     try {
-      const places: string[] = []
+      const missingPoints: string[] = []
       if (all.length > 0) {
         const folder = await snapshots.mount(id)
-        places.push(
-          ...missingPlaces(
+        missingPoints.push(
+          ...findMissingMountPoints(
             folder,
             all.map(({ Target: target = '' }) => target),
           ),
         )
-        makeFoldersAbove(folder, places)
+        makeFoldersAbove(folder, missingPoints)
       }
       if (prepared.secretEnv.length > 0) engine.find(id).secretEnv = prepared.secretEnv
       const exitCode = await runToEnd(engine, id, emit, signal)
@@ -108,7 +108,7 @@ export async function commandStep(
       if (!(command.exitCodes.length === 0 ? [0] : command.exitCodes).includes(exitCode))
         throw new BuildCommandError(command.words.join(' '), exitCode)
       const { upper, lowers } = snapshots.view(id)
-      removeEmptyPlaces(upper, places)
+      removeEmptyMountPoints(upper, missingPoints)
       if (isRootKept)
         await stage.commit(resultLine(line, 0), { key: id, upper, lowers, mountPoints, isContainer: true })
     } finally {

@@ -46,7 +46,7 @@ export async function applyChange(change: FileChange, around: ChangeSurroundings
       return
     }
     case 'mkfile': {
-      const path = placeIn(root, change.path)
+      const path = hostPathIn(root, change.path)
       if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory())
         throw invalid(`mkfile ${change.path}: is a directory`)
       // Replaced and never opened: a device or pipe may be there.
@@ -58,7 +58,7 @@ export async function applyChange(change: FileChange, around: ChangeSurroundings
       return
     }
     case 'symlink': {
-      const path = placeIn(root, change.path)
+      const path = hostPathIn(root, change.path)
       if (lstatSync(path, { throwIfNoEntry: false })) throw invalid(`symlink ${change.path}: file exists`)
       symlinkSync(change.target, path)
       finish(path, owner, change.timestampMs)
@@ -72,7 +72,7 @@ function finish(path: string, owner: Owner | undefined, timestampMs: number | un
 }
 
 /** The host's path of a file whose folder exists. The last part may be a link, which is not followed. */
-function placeIn(root: string, path: string): string {
+function hostPathIn(root: string, path: string): string {
   const whole = posix.join('/', path)
   const folder = resolveInRoot(root, posix.dirname(whole))
   if (lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true)
@@ -89,14 +89,14 @@ function makeFolders(root: string, path: string, parents: boolean, mode: number)
     .filter((part) => part !== '')
   for (const [n] of parts.entries()) {
     const shown = parts.slice(0, n + 1).join('/')
-    const place = resolveInRoot(root, shown)
-    const present = lstatSync(place, { throwIfNoEntry: false })
+    const resolvedPath = resolveInRoot(root, shown)
+    const present = lstatSync(resolvedPath, { throwIfNoEntry: false })
     if (present?.isDirectory()) continue
     if (present) throw invalid(`mkdir /${shown}: not a directory`)
     if (!parents && n < parts.length - 1) throw invalid(`mkdir ${path}: no such file or directory`)
-    mkdirSync(place)
-    chmodSync(place, mode & 0o777)
-    made.push(place)
+    mkdirSync(resolvedPath)
+    chmodSync(resolvedPath, mode & 0o777)
+    made.push(resolvedPath)
   }
   return made
 }
@@ -109,8 +109,8 @@ async function remove(
   const paths = wildcards ? matches(root, path) : [path]
   for (const one of paths) {
     const whole = posix.join('/', one)
-    const place = join(resolveInRoot(root, posix.dirname(whole)), posix.basename(whole))
-    if (lstatSync(place, { throwIfNoEntry: false })) await removeTree(place)
+    const resolvedPath = join(resolveInRoot(root, posix.dirname(whole)), posix.basename(whole))
+    if (lstatSync(resolvedPath, { throwIfNoEntry: false })) await removeTree(resolvedPath)
     else if (!mayBeMissing) throw invalid(`rm ${path}: no such file or directory`)
   }
 }
@@ -118,8 +118,8 @@ async function remove(
 function matches(root: string, pattern: string): string[] {
   using folder = HeldFolder.open(root)
   const found = findSources({ root: folder, covers: new Map() }, [pattern])
-  for (const { place } of found) place[Symbol.dispose]()
-  return found.map(({ place }) => place.path)
+  for (const { resolved: resolvedPath } of found) resolvedPath[Symbol.dispose]()
+  return found.map(({ resolved: resolvedPath }) => resolvedPath.path)
 }
 
 async function copy(change: FileCopy, { root, from, owner, files, signal }: ChangeSurroundings): Promise<void> {
@@ -136,7 +136,7 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
     const isPresent = existsSync(resolveInRoot(root, target))
     // Like `cp`: a folder goes into one that exists, unless only its content is wanted.
     const inside = found.isDirectory() && !contentOnly && isPresent && one !== '/'
-    const place = inside ? posix.join(target, basename(one)) : target
+    const resolvedPath = inside ? posix.join(target, basename(one)) : target
     const options = {
       ...{ root, from, excludes, unpack, several: false, owner: owner ?? { uid: 0, gid: 0 } },
       ...{ ownerGiven: owner !== undefined, keepOwners: owner === undefined },
@@ -145,7 +145,7 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
     if (includes.length > 0)
       await files.copy(
         {
-          ...{ ...options, target: `${place}/`, keepParents: true },
+          ...{ ...options, target: `${resolvedPath}/`, keepParents: true },
           patterns: includes.map((pattern) => `${one === '/' ? '' : one}/./${asPattern(pattern)}`),
         },
         signal,
@@ -154,7 +154,7 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
       await files.copy(
         {
           ...{ ...options, patterns: [literalPattern(one)], keepParents: false },
-          target: found.isDirectory() && place !== '/' ? `${place}/` : place,
+          target: found.isDirectory() && resolvedPath !== '/' ? `${resolvedPath}/` : resolvedPath,
         },
         signal,
       )

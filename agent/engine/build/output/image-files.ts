@@ -3,8 +3,8 @@ import { ErrorKind, internal, invalid, kindOf } from '#base/errors.js'
 import type { BuiltFile } from '#model/built-file.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { entryOf } from '../../snapshot/pack-file.js'
-import { HeldFolder, findPlace, type Tree } from '../../snapshot/held-folder.js'
-import { packPlace, setTime } from '../../snapshot/pack.js'
+import { HeldFolder, resolveInTree, type Tree } from '../../snapshot/held-folder.js'
+import { packResolvedPath, setTime } from '../../snapshot/pack.js'
 import { osPath, textOf, type ByteString } from '../../snapshot/paths.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import type { HeldFiles } from '../copy/copy-source.js'
@@ -96,9 +96,9 @@ export class ImageFiles implements AsyncDisposable {
   /** The content of a file, by its path from `entries`. */
   async *read(path: string): AsyncGenerator<Uint8Array, void, undefined> {
     this.requireOpen()
-    using place = findPlace(this.tree, this.ownPath(path), false)
-    if (place.leaf === undefined || !place.stat.isFile()) throw invalid(`${path} is not a file`)
-    const file = createReadStream(osPath(place.leaf), { highWaterMark: 256 * 1024 })
+    using resolved = resolveInTree(this.tree, this.ownPath(path), false)
+    if (resolved.leaf === undefined || !resolved.stat.isFile()) throw invalid(`${path} is not a file`)
+    const file = createReadStream(osPath(resolved.leaf), { highWaterMark: 256 * 1024 })
     for await (const chunk of file as AsyncIterable<Buffer>) {
       this.signal.throwIfAborted()
       yield chunk
@@ -110,8 +110,8 @@ export class ImageFiles implements AsyncDisposable {
     this.requireOpen()
     if (this.folder !== '' && !path.startsWith(`${this.folder}/`)) return false
     try {
-      using place = findPlace(this.tree, this.ownPath(path), false)
-      return place.leaf !== undefined && place.stat.isFile()
+      using resolved = resolveInTree(this.tree, this.ownPath(path), false)
+      return resolved.leaf !== undefined && resolved.stat.isFile()
     } catch (thrown) {
       if (kindOf(thrown) === ErrorKind.notFound) return false
       throw thrown
@@ -121,8 +121,8 @@ export class ImageFiles implements AsyncDisposable {
   /** All files as a tar archive. */
   async *archive(): AsyncGenerator<Uint8Array, void, undefined> {
     this.requireOpen()
-    using place = findPlace(this.tree, '/', false)
-    for await (const chunk of packPlace(this.tree, place, this.folder, undefined, this.timeMs)) {
+    using resolved = resolveInTree(this.tree, '/', false)
+    for await (const chunk of packResolvedPath(this.tree, resolved, this.folder, undefined, this.timeMs)) {
       this.signal.throwIfAborted()
       yield chunk
     }

@@ -7,7 +7,7 @@ import { byteString, osPath } from '../../snapshot/paths.js'
  * The mount points that the runtime will create, innermost first. They are not changes of the command. `root` is the
  * file system before the command runs. The paths are absolute within it and without links.
  */
-export function missingPlaces(root: string, targets: readonly string[]): string[] {
+export function findMissingMountPoints(root: string, targets: readonly string[]): string[] {
   const missing = new Set<string>()
   for (const target of targets) {
     const parts = target.split('/').filter((part) => part !== '')
@@ -20,11 +20,11 @@ export function missingPlaces(root: string, targets: readonly string[]): string[
 }
 
 /** Creates the missing folders that contain mount points: the runtime would set their sticky bit. */
-export function makeFoldersAbove(root: string, places: readonly string[]): void {
-  const above = places.filter((place) => places.some((other) => other.startsWith(`${place}/`)))
-  for (const place of above.sort((a, b) => a.length - b.length)) {
-    mkdirSync(`${root}${place}`)
-    chmodSync(`${root}${place}`, 0o755)
+export function makeFoldersAbove(root: string, mountPoints: readonly string[]): void {
+  const above = mountPoints.filter((mountPoint) => mountPoints.some((other) => other.startsWith(`${mountPoint}/`)))
+  for (const mountPoint of above.sort((a, b) => a.length - b.length)) {
+    mkdirSync(`${root}${mountPoint}`)
+    chmodSync(`${root}${mountPoint}`, 0o755)
   }
 }
 
@@ -32,10 +32,10 @@ export function makeFoldersAbove(root: string, places: readonly string[]): void 
  * Removes the empty mount points from a writable layer. Links are not followed, because the command may have created
  * one that leads to a folder of the host.
  */
-export function removeEmptyPlaces(upper: string, places: readonly string[]): void {
+export function removeEmptyMountPoints(upper: string, mountPoints: readonly string[]): void {
   using root = HeldFolder.open(upper)
-  for (const place of places) {
-    const path = byteString(place)
+  for (const mountPoint of mountPoints) {
+    const path = byteString(mountPoint)
     const slash = path.lastIndexOf('/')
     using above = folderBelow(root, path.slice(1, Math.max(1, slash)))
     if (above) removeIfEmpty(osPath(above.child(path.slice(slash + 1))))

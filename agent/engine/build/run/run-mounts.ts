@@ -100,10 +100,10 @@ export class RunMounts implements AsyncDisposable {
     const source = await this.around.sourceOf(wanted.from)
     const held = await source.hold(this.around.users)
     this.undo.push(() => held[Symbol.asyncDispose]())
-    const place = resolveInRoot(held.root, wanted.source === '' ? '/' : wanted.source)
-    if (!existsSync(place))
+    const mountPath = resolveInRoot(held.root, wanted.source === '' ? '/' : wanted.source)
+    if (!existsSync(mountPath))
       throw invalid(`bind mount: ${wanted.source}: not found in ${wanted.from ?? 'the build context'}`)
-    if (wanted.readOnly) this.mounts.push({ Type: 'bind', Source: place, Target: wanted.target, ReadOnly: true })
+    if (wanted.readOnly) this.mounts.push({ Type: 'bind', Source: mountPath, Target: wanted.target, ReadOnly: true })
     else
       this.mounts.push({ Type: 'bind', Source: this.mountThrowaway(held.root, wanted.source), Target: wanted.target })
   }
@@ -155,7 +155,7 @@ export class RunMounts implements AsyncDisposable {
           signal,
         )
       } finally {
-        for (const { place } of sources) place[Symbol.dispose]()
+        for (const { resolved: mountPath } of sources) mountPath[Symbol.dispose]()
       }
     }
     this.mounts.push({ Type: 'bind', Source: folder.path, Target: wanted.target, ReadOnly: wanted.readOnly })
@@ -209,9 +209,9 @@ export class RunMounts implements AsyncDisposable {
     const path = join(folder, 'agent.sock')
     chownSync(path, uid, gid)
     chmodSync(path, mode ?? 0o600)
-    const place = target === '' ? `${sshTarget}${this.env.length}` : target
-    this.mounts.push({ Type: 'bind', Source: path, Target: place })
-    if (this.env.length === 0) this.env.push(`SSH_AUTH_SOCK=${place}`)
+    const mountPath = target === '' ? `${sshTarget}${this.env.length}` : target
+    this.mounts.push({ Type: 'bind', Source: path, Target: mountPath })
+    if (this.env.length === 0) this.env.push(`SSH_AUTH_SOCK=${mountPath}`)
   }
 
   /** Scripts whose first line names their interpreter. */

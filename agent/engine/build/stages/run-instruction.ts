@@ -7,7 +7,7 @@ import { shortId } from '#base/short-id.js'
 import { isEmulated } from '../../runtime/emulation.js'
 import type { Instruction } from '../dockerfile/dockerfile.js'
 import { parseRunMount } from '../dockerfile/mount-options.js'
-import { makeFoldersAbove, missingPlaces, removeEmptyPlaces } from '../run/mount-places.js'
+import { makeFoldersAbove, findMissingMountPoints, removeEmptyMountPoints } from '../run/mount-places.js'
 import { devicesFor, parseRunDevice, type RunDevice } from '../run/run-devices.js'
 import { createRequest, hostInputs, runToEnd } from '../run/run-command.js'
 import { mountInputs, RunMounts } from '../run/run-mounts.js'
@@ -106,11 +106,11 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
   let remove = true
   try {
     const targets = prepared.mounts.map(({ Target: target = '' }) => target)
-    const places: string[] = []
+    const missingPoints: string[] = []
     if (targets.length > 0) {
       const root = await store.snapshots.mount(id)
-      places.push(...missingPlaces(root, targets))
-      makeFoldersAbove(root, places)
+      missingPoints.push(...findMissingMountPoints(root, targets))
+      makeFoldersAbove(root, missingPoints)
     }
     if (prepared.secretEnv.length > 0) engine.find(id).secretEnv = prepared.secretEnv
     await emit({ stream: ` ---> Running in ${shortId(id)}\n` })
@@ -122,7 +122,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
     }
     remove = options.remove
     const { upper, lowers } = store.snapshots.view(id)
-    removeEmptyPlaces(upper, places)
+    removeEmptyMountPoints(upper, missingPoints)
     await stage.commit(line, { key: id, upper, lowers, mountPoints, isContainer: true, kept: !remove })
   } finally {
     if (remove) await engine.remove(id, { force: true, volumes: true, link: false })

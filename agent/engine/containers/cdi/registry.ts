@@ -82,7 +82,7 @@ export class CdiRegistry {
       return { stamp, spec: await this.files.readDevices(path) }
     } catch (thrown) {
       if (errnoOf(thrown) === 'ENOENT') return undefined
-      // The parser shows the place in lines of their own.
+      // The parser shows the position in lines of their own.
       return { stamp, problem: (messageOf(thrown).split('\n')[0] ?? '').replace(/:$/, '') }
     }
   }

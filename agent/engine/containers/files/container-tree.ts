@@ -1,5 +1,5 @@
 import type { ProcessIdentity } from '../../kernel/process.js'
-import { findPlace, HeldFolder, type Tree } from '../../snapshot/held-folder.js'
+import { resolveInTree, HeldFolder, type Tree } from '../../snapshot/held-folder.js'
 import { byteString } from '../../snapshot/paths.js'
 import type { VolumeFolder } from '../../volume/volume-folder.js'
 import { kindOf, unavailable } from '#base/errors.js'
@@ -85,7 +85,7 @@ const rootOf = (process: ProcessIdentity) => ({ root: `/proc/${process.pid}/root
 
 function isThere(tree: Tree, path: string): boolean {
   try {
-    findPlace(tree, byteString(path), true)[Symbol.dispose]()
+    resolveInTree(tree, byteString(path), true)[Symbol.dispose]()
     return true
   } catch {
     return false

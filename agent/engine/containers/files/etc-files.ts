@@ -29,7 +29,7 @@ export async function writeEtcFiles(
     if (idMapping) giveEtcFiles(context, id, rootOwner(idMapping))
   }
   const readOnly = container.record.hostConfig.ReadonlyRootfs ?? false
-  return placesOf(context, container, owner).map(({ source, target }) => etcMount(source, target, readOnly))
+  return listEtcMounts(context, container, owner).map(({ source, target }) => etcMount(source, target, readOnly))
 }
 
 /** Gives a container's files to its root while it runs, who may edit them, and afterwards to the host's. */
@@ -53,7 +53,7 @@ export function keptEtcFiles(
   } catch {
     // The container whose network it shared was removed, with its files.
   }
-  return placesOf(context, container, owner).filter(({ source, target }) => {
+  return listEtcMounts(context, container, owner).filter(({ source, target }) => {
     if (existsSync(source)) return true
     if (inImage(target)) return false
     writeFileSync(source, '')
@@ -61,7 +61,11 @@ export function keptEtcFiles(
   })
 }
 
-function placesOf({ paths }: EngineContext, container: Container, owner: string): { source: string; target: string }[] {
+function listEtcMounts(
+  { paths }: EngineContext,
+  container: Container,
+  owner: string,
+): { source: string; target: string }[] {
   return [
     { source: paths.resolvConf(owner), target: '/etc/resolv.conf' },
     { source: paths.hostname(owner), target: '/etc/hostname' },

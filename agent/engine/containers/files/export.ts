@@ -1,6 +1,6 @@
 import { lstatSync } from 'node:fs'
 import { HeldFolder } from '../../snapshot/held-folder.js'
-import { packPlace } from '../../snapshot/pack.js'
+import { packResolvedPath } from '../../snapshot/pack.js'
 import type { Container } from '../container.js'
 import { openContainerTree } from './container-tree.js'
 import type { EngineContext } from '../context.js'
@@ -18,9 +18,9 @@ export async function exportContainer(
     try {
       using root = HeldFolder.open(tree.plan.root)
       const stat = lstatSync(root.child('.'), { bigint: true })
-      const place = { path: '/', stat, folder: root, [Symbol.dispose]: () => undefined }
+      const resolvedRoot = { path: '/', stat, folder: root, [Symbol.dispose]: () => undefined }
       const { users } = tree.plan
-      yield* packPlace({ root, covers: new Map(), ...(users && { users }) }, place, '')
+      yield* packResolvedPath({ root, covers: new Map(), ...(users && { users }) }, resolvedRoot, '')
     } finally {
       await tree[Symbol.asyncDispose]()
     }

@@ -34,11 +34,11 @@ export async function writeResolvConf(
     options: DnsOptions?.length ? DnsOptions : (dns.options ?? []),
   }
   const isNamed = endpoints.some(({ interfaceName, networkName }) => interfaceName !== '' && networkName !== 'bridge')
-  const place = {
+  const networkSetting = {
     network: NetworkMode === 'host' ? ('host' as const) : isNamed ? ('names' as const) : ('bridge' as const),
     ipv6: endpoints.some(({ ipv6Address }) => ipv6Address !== ''),
   }
-  const { text, resolver } = planResolvConf(readHost(context), settings, place, resolverAddress)
+  const { text, resolver } = planResolvConf(readHost(context), settings, networkSetting, resolverAddress)
   if (resolver) await context.network.serveNames(container.id, resolver)
   write(context.paths.resolvConf(container.id), text)
 }

@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readSync } from 'node:fs'
 import { errnoOf, kindOf } from '#base/errors.js'
-import { placeBelow } from '../../snapshot/held-folder.js'
+import { resolveBelow } from '../../snapshot/held-folder.js'
 import { osPath } from '../../snapshot/paths.js'
 
 const fileBytesMax = 4 * 1024 * 1024
@@ -11,8 +11,8 @@ const fileBytesMax = 4 * 1024 * 1024
  */
 export function readInRoot(root: string, path: string): string {
   try {
-    using place = placeBelow(root, path)
-    return place.leaf === undefined ? '' : readFile(osPath(place.leaf))
+    using resolved = resolveBelow(root, path)
+    return resolved.leaf === undefined ? '' : readFile(osPath(resolved.leaf))
   } catch (thrown) {
     // An image may contain a FIFO with this name, which would block on opening.
     if (kindOf(thrown) === 'notFound' || ['ENOENT', 'ENOTDIR', 'ELOOP', 'ENXIO'].includes(errnoOf(thrown) ?? ''))

@@ -6,8 +6,15 @@ import type { ContainerPathStat } from '#model/engine-api/container.js'
 import type { IdMapping } from '#model/id-mapping.js'
 import { unpackArchive, type ArchiveJob } from '../../image/archive-unpacker.js'
 import { identify, type ProcessIdentity } from '../../kernel/process.js'
-import { findPlace, HeldFolder, pathOf, placeBelow, type Place, type Tree } from '../../snapshot/held-folder.js'
-import { packPlace } from '../../snapshot/pack.js'
+import {
+  resolveInTree,
+  HeldFolder,
+  pathOf,
+  resolveBelow,
+  type ResolvedPath,
+  type Tree,
+} from '../../snapshot/held-folder.js'
+import { packResolvedPath } from '../../snapshot/pack.js'
 import { byteString, osPath, textOf, type ByteString } from '../../snapshot/paths.js'
 
 /** The location of a container's files on the host, as plain data. */
@@ -38,8 +45,8 @@ type Approach = (path: string) => void
 /** The file at a path in a container. Throws `notFound`. */
 export function statPath(plan: TreePlan, path: string, approach?: Approach): ContainerPathStat {
   using tree = openTree(plan, approach)
-  using place = lookUpWhole(tree, path, plan.name)
-  return describe(tree, path, place)
+  using resolved = lookUpWhole(tree, path, plan.name)
+  return describe(tree, path, resolved)
 }
 
 /** The file at a path in a container, then the chunks of its archive. Throws `notFound`. */
@@ -49,11 +56,11 @@ export async function* readTree(
   approach?: Approach,
 ): AsyncGenerator<ContainerPathStat | Uint8Array, void, undefined> {
   using tree = openTree(plan, approach)
-  using place = lookUpWhole(tree, path, plan.name)
-  yield describe(tree, path, place)
-  approach?.(`${textOf(place.path)}/`)
-  const users = usersAt(plan, textOf(place.path))
-  yield* packPlace({ ...tree, ...(users && { users }) }, place, byteString(baseName(path)))
+  using resolved = lookUpWhole(tree, path, plan.name)
+  yield describe(tree, path, resolved)
+  approach?.(`${textOf(resolved.path)}/`)
+  const users = usersAt(plan, textOf(resolved.path))
+  yield* packResolvedPath({ ...tree, ...(users && { users }) }, resolved, byteString(baseName(path)))
 }
 
 /**
@@ -69,13 +76,13 @@ export async function writeTree(
   approach?: Approach,
 ): Promise<void> {
   using tree = openTree(plan, approach)
-  using place = lookUp(tree, `${path}/`, plan.name)
-  if (!place.folder) throw invalid('extraction point is not a directory')
-  refuseReadOnly(plan, textOf(place.path))
+  using resolved = lookUp(tree, `${path}/`, plan.name)
+  if (!resolved.folder) throw invalid('extraction point is not a directory')
+  refuseReadOnly(plan, textOf(resolved.path))
   if (!archive) return
-  approach?.(`${textOf(place.path)}/`)
-  const users = usersAt(plan, textOf(place.path))
-  await unpackArchive({ ...archive, folder: place.folder.child('.'), ...(users && { users }) }, signal)
+  approach?.(`${textOf(resolved.path)}/`)
+  const users = usersAt(plan, textOf(resolved.path))
+  await unpackArchive({ ...archive, folder: resolved.folder.child('.'), ...(users && { users }) }, signal)
 }
 
 function openTree({ name, root: path, process, covers }: TreePlan, approach?: Approach): Tree & Disposable {
@@ -92,7 +99,7 @@ function openTree({ name, root: path, process, covers }: TreePlan, approach?: Ap
     const sources = covers.map(({ target, source, path: folder = '', subpath = '' }): [ByteString, string] => {
       if (folder === '' && subpath === '') return [byteString(target), source]
       approach?.(target)
-      const part = placeBelow(source, folder, subpath)
+      const part = resolveBelow(source, folder, subpath)
       held.push(part)
       return [byteString(target), textOf(pathOf(part))]
     })
@@ -126,19 +133,19 @@ function refuseReadOnly({ writable: { root, mounts } }: TreePlan, path: string):
 }
 
 /** The same for the requested path: with a slash or a dot at its end, it must be a folder. */
-function lookUpWhole(tree: Tree, path: string, container: string): Place {
-  const place = lookUp(tree, path, container)
-  if (place.folder || !endsInFolder.test(path)) return place
-  place[Symbol.dispose]()
+function lookUpWhole(tree: Tree, path: string, container: string): ResolvedPath {
+  const resolved = lookUp(tree, path, container)
+  if (resolved.folder || !endsInFolder.test(path)) return resolved
+  resolved[Symbol.dispose]()
   throw invalid(`cannot copy ${path} of container ${container}: not a directory`)
 }
 
 const endsInFolder = /(^|\/)\.?$/
 
-function lookUp(tree: Tree, path: string, container: string): Place {
+function lookUp(tree: Tree, path: string, container: string): ResolvedPath {
   try {
     // As in other programs, a slash or dot at the end means the target of a link.
-    return findPlace(tree, byteString(path), endsInFolder.test(path))
+    return resolveInTree(tree, byteString(path), endsInFolder.test(path))
   } catch (thrown) {
     if (!(thrown instanceof StatusError) || thrown.kind !== ErrorKind.notFound) throw thrown
     throw new StatusError(
@@ -149,11 +156,11 @@ function lookUp(tree: Tree, path: string, container: string): Place {
   }
 }
 
-function describe(tree: Tree, path: string, { stat, path: resolved }: Place): ContainerPathStat {
+function describe(tree: Tree, path: string, { stat, path: resolved }: ResolvedPath): ContainerPathStat {
   let linkTarget = ''
   if (stat.isSymbolicLink()) {
     try {
-      using target = findPlace(tree, resolved, true)
+      using target = resolveInTree(tree, resolved, true)
       linkTarget = textOf(target.path)
     } catch {
       // The link is broken: clients that follow it get the error when they request its target.
@@ -166,8 +173,8 @@ function describe(tree: Tree, path: string, { stat, path: resolved }: Place): Co
 
 /** The target of a link, not resolved further. */
 function nextOf(tree: Tree, link: ByteString): ByteString {
-  using place = findPlace(tree, link, false)
-  const target = readlinkSync(osPath(place.leaf ?? ''), 'buffer').toString('latin1')
+  using resolved = resolveInTree(tree, link, false)
+  const target = readlinkSync(osPath(resolved.leaf ?? ''), 'buffer').toString('latin1')
   return posix.resolve('/', posix.dirname(link), target)
 }
 

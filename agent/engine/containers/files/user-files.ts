@@ -3,7 +3,7 @@ import { errnoOf } from '#base/errors.js'
 import type { ContainerPathStat } from '#model/engine-api/container.js'
 import { mountMapped } from '../../kernel/mapped-mount.js'
 import { diskUsage } from '../../snapshot/disk-usage.js'
-import { placeBelow } from '../../snapshot/held-folder.js'
+import { resolveBelow } from '../../snapshot/held-folder.js'
 import { textOf } from '../../snapshot/paths.js'
 import { parseCdiSpec, type CdiSpec } from '../cdi/spec-file.js'
 import { readInRoot } from './rootfs-path.js'
@@ -77,10 +77,10 @@ export const userFilesHere: UserFiles = {
     return Promise.resolve(stat && { isFolder: stat.isDirectory(), uid: stat.uid })
   },
   findBelow: async (folder, path, part) => {
-    using place = await Promise.resolve(placeBelow(folder, path, part))
-    const { dev, ino, birthtimeNs } = place.stat
+    using resolved = await Promise.resolve(resolveBelow(folder, path, part))
+    const { dev, ino, birthtimeNs } = resolved.stat
     // The inode number of a removed file is reused, but with another time.
-    return { path: textOf(place.path), inode: `${dev}:${ino}:${birthtimeNs}` }
+    return { path: textOf(resolved.path), inode: `${dev}:${ino}:${birthtimeNs}` }
   },
   readDevices: async (path) => parseCdiSpec(readFileSync(path, 'utf8'), path.endsWith('.json') ? 'json' : 'yaml'),
   readBelow: async (folder, paths) => Promise.resolve(paths.map((path) => readInRoot(folder, path))),

@@ -17,7 +17,7 @@ import { initProgramPath } from '../init-program.js'
 import { linkEnvironment } from '../net/links.js'
 
 /** The results of the earlier set-up steps. */
-export interface SpecParts {
+export interface SetUpResults {
   /** The absolute path of the mounted root file system. */
   rootfs: string
   mounts: BundleMount[]
@@ -31,11 +31,15 @@ export interface SpecParts {
  * The OCI specification of a container that is starting. Errors at this point are not the request's fault, so it
  * rejects with `internal`, as Docker does.
  */
-export async function containerSpec(context: EngineContext, container: Container, parts: SpecParts): Promise<OciSpec> {
+export async function containerSpec(
+  context: EngineContext,
+  container: Container,
+  results: SetUpResults,
+): Promise<OciSpec> {
   const { DeviceRequests } = container.record.hostConfig
   try {
     const profile = await context.appArmor.require(container.record.hostConfig)
-    const spec = specOf(context, container, parts, profile)
+    const spec = specOf(context, container, results, profile)
     return DeviceRequests?.length ? await withRequestedDevices(spec, DeviceRequests, context.cdi, hostDevice) : spec
   } catch (thrown) {
     throw internal(messageOf(thrown), thrown)
@@ -45,12 +49,12 @@ export async function containerSpec(context: EngineContext, container: Container
 function specOf(
   context: EngineContext,
   container: Container,
-  parts: SpecParts,
+  results: SetUpResults,
   appArmorProfile: string | undefined,
 ): OciSpec {
   const { config, hostConfig } = container.record
-  const targets = parts.mounts.map(({ target }) => target)
-  creatingFor(parts.user?.root, () => makeWorkingFolder(parts.rootfs, targets, config.WorkingDir))
+  const targets = results.mounts.map(({ target }) => target)
+  creatingFor(results.user?.root, () => makeWorkingFolder(results.rootfs, targets, config.WorkingDir))
   return buildBundle({
     config: {
       ...config,
@@ -59,24 +63,24 @@ function specOf(
     hostConfig,
     user: resolveUser(
       config.User ?? '',
-      readInRoot(parts.rootfs, '/etc/passwd'),
-      readInRoot(parts.rootfs, '/etc/group'),
+      readInRoot(results.rootfs, '/etc/passwd'),
+      readInRoot(results.rootfs, '/etc/group'),
       hostConfig.GroupAdd ?? [],
     ),
-    rootfs: parts.rootfs,
+    rootfs: results.rootfs,
     hostname: config.Hostname ?? '',
-    cgroupPath: parts.cgroupPath,
+    cgroupPath: results.cgroupPath,
     namespaces: {
-      network: parts.network,
+      network: results.network,
       pid: namespaceOf(context, 'pid', hostConfig.PidMode),
       ipc: namespaceOf(context, 'ipc', hostConfig.IpcMode),
       uts: namespaceOf(context, 'uts', hostConfig.UTSMode),
       cgroup: hostConfig.CgroupnsMode === 'host' ? 'host' : 'own',
-      ...(parts.user && { user: parts.user }),
+      ...(results.user && { user: results.user }),
     },
     shm: sharedMemoryOf(context, container),
     ...(appArmorProfile !== undefined && { appArmorProfile }),
-    mounts: parts.mounts,
+    mounts: results.mounts,
     devices: hostDevices(hostConfig),
     initProgram: wantsInit(context, hostConfig) ? initProgramPath(context.settings.initPath) : undefined,
     seccompProfile: context.settings.seccompProfile,

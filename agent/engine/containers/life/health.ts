@@ -85,7 +85,7 @@ const endChecksMax = 50
 
 class Checks implements HealthChecks {
   private timer: Timer | undefined
-  private underWay: Promise<void> | undefined
+  private currentCheck: Promise<void> | undefined
   private session: ExecSession | undefined
   /** Kills the current check and stops reading its output. */
   private giveUp: () => void = () => undefined
@@ -107,13 +107,15 @@ class Checks implements HealthChecks {
   async end(): Promise<void> {
     const { context } = this
     this.stop()
-    for (let checks = 0; this.underWay && checks < endChecksMax; checks++) {
+    for (let checks = 0; this.currentCheck && checks < endChecksMax; checks++) {
       // Do not kill the runtime before it has started the program, which would continue and keep the pipes open.
       if (this.session && execProcess(context, this.session)) killExec(context, this.session, signalNumber('KILL'))
-      await withTimeout(context.clock, endRecheckMs, this.underWay, () => new Error('not over')).catch(() => undefined)
+      await withTimeout(context.clock, endRecheckMs, this.currentCheck, () => new Error('not over')).catch(
+        () => undefined,
+      )
     }
     this.giveUp()
-    await this.underWay
+    await this.currentCheck
   }
 
   private schedule(): void {
@@ -121,10 +123,10 @@ class Checks implements HealthChecks {
     const starting = container.record.state.health?.status === 'starting' && this.inStartPeriod()
     const delayMs = starting ? Math.min(plan.startIntervalMs, plan.intervalMs) : plan.intervalMs
     this.timer = context.clock.setTimer(delayMs, () => {
-      this.underWay = this.probe()
+      this.currentCheck = this.probe()
         .catch((err: unknown) => context.log.warn('cannot run a health check', { container: container.id, err }))
         .then(() => {
-          this.underWay = undefined
+          this.currentCheck = undefined
           // Since then, the container may have restarted with new checks, or the engine is closed.
           if (!this.stopped) this.schedule()
         })

@@ -43,7 +43,7 @@ export class StagedMounts {
 
   /** The same folder under another path. */
   root(rootfs: string): string {
-    const target = this.place(true)
+    const target = this.makeMountPoint(true)
     bindMount(rootfs, target)
     return target
   }
@@ -54,7 +54,7 @@ export class StagedMounts {
    * if given, because containers must be able to read their secrets: file systems in memory cannot do it before Linux 6.3.
    */
   async stageMapped(source: string, isFolder: boolean, copy?: string): Promise<string> {
-    const target = this.place(isFolder)
+    const target = this.makeMountPoint(isFolder)
     if (await this.files.mountMapped(source, target, this.namespace.path)) return target
     if (isFolder || copy === undefined) return source
     this.copy(source, copy)
@@ -70,7 +70,7 @@ export class StagedMounts {
     chmodSync(copy, mode & 0o7777)
   }
 
-  private place(isFolder: boolean): string {
+  private makeMountPoint(isFolder: boolean): string {
     const path = join(this.folder, String(this.count++))
     if (isFolder) mkdirSync(path)
     else closeSync(openSync(path, 'wx', 0o600))

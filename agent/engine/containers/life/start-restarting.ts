@@ -16,25 +16,25 @@ const releaseSlotAfterMs = 5_000
  * namespaces it joins or that it has links to. Failed starts are retried. Resolves when each was tried once.
  */
 export async function startRestarting(context: EngineContext): Promise<void> {
-  const places = new Semaphore(startsAtOnce)
+  const slots = new Semaphore(startsAtOnce)
   const waiting = context.store.all().filter(({ status, restartTimer }) => status === 'restarting' && !restartTimer)
   const tried = new Map<string, Promise<void>>()
   for (const container of startOrder(waiting)) {
     const needed = neededContainers(container.record).flatMap((id) => tried.get(id) ?? [])
     tried.set(
       container.id,
-      Promise.all(needed).then(() => start(context, container, places)),
+      Promise.all(needed).then(() => start(context, container, slots)),
     )
   }
   await Promise.all(tried.values())
 }
 
-async function start(context: EngineContext, container: Container, places: Semaphore): Promise<void> {
+async function start(context: EngineContext, container: Container, slots: Semaphore): Promise<void> {
   let done: Promise<void> = Promise.resolve()
-  const place = places.run(() => {
+  const slot = slots.run(() => {
     done = restart(context, container, true)
     return withTimeout(context.clock, releaseSlotAfterMs, done, () => new Error('it waits'))
   }, context.ending)
-  await place.catch(() => undefined)
+  await slot.catch(() => undefined)
   await done
 }

@@ -60,9 +60,10 @@ export function chooseNetworks(
       : Object.fromEntries(asked.sort(([a], [b]) => Number(b === main) - Number(a === main)))
   if (!MacAddress) return networks
   // Older clients send one address for the container.
-  const place = networks[main] ?? (asked.length === 1 ? asked[0]?.[1] : undefined)
-  if (!place) throw invalid('HostConfig.NetworkMode must match the identity of a network in NetworkSettings.Networks')
-  place.MacAddress ||= MacAddress
+  const mainEndpoint = networks[main] ?? (asked.length === 1 ? asked[0]?.[1] : undefined)
+  if (!mainEndpoint)
+    throw invalid('HostConfig.NetworkMode must match the identity of a network in NetworkSettings.Networks')
+  mainEndpoint.MacAddress ||= MacAddress
   return networks
 }
 

@@ -54,7 +54,7 @@ export interface VolumeInfo {
 }
 
 /** A volume's mount point in a container, for `docker events`. */
-export interface VolumePlace {
+export interface VolumeMountPoint {
   destination: string
   readWrite: boolean
   propagation: string
@@ -73,7 +73,7 @@ export interface VolumeProvider {
     labels?: Record<string, string>
   }): Promise<VolumeInfo>
   /** Mounts it for a container and returns the folder. May be repeated. Throws `notFound`. */
-  acquire(name: string, containerId: string, place?: VolumePlace): Promise<VolumeFolder>
+  acquire(name: string, containerId: string, mountPoint?: VolumeMountPoint): Promise<VolumeFolder>
   /** Whether it is a folder in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean
   /** Whether only containers put files into it, so that it cannot show files of the host. */

@@ -149,7 +149,7 @@ export class Registries implements Disposable {
     const sources = new Set(images.flatMap(({ content }) => mountSources(this.deps.memory, content, reference)))
     const scopes = [`repository:${path}:pull,push`, ...[...sources].map((source) => `repository:${source}:pull`)]
     try {
-      return await this.atPlaces(
+      return await this.tryEndpoints(
         domain,
         credentials,
         scopes,
@@ -160,7 +160,7 @@ export class Registries implements Disposable {
             pushed.push(await pushImage(deps, client, content, name, progress, signal))
           return must(pushed.at(-1), 'there are images to push')
         },
-        this.endpoints.of(domain).filter((place) => !place.mirror),
+        this.endpoints.of(domain).filter((endpoint) => !endpoint.mirror),
       )
     } catch (thrown) {
       throw explain(thrown)
@@ -187,16 +187,16 @@ export class Registries implements Disposable {
     signal: AbortSignal,
     work: (client: RegistryClient, deps: PushDeps) => Promise<T>,
   ): Promise<T> {
-    const places = this.endpoints.of(reference.domain).filter((place) => !place.mirror)
+    const candidates = this.endpoints.of(reference.domain).filter((endpoint) => !endpoint.mirror)
     const deps = { store: this.deps.store, memory: this.deps.memory, uploads: this.uploads }
     try {
-      return await this.atPlaces(
+      return await this.tryEndpoints(
         reference.domain,
         credentials,
         [`repository:${reference.path}:pull,push`],
         signal,
         (client) => work(client, deps),
-        places,
+        candidates,
       )
     } catch (thrown) {
       throw explain(thrown)
@@ -253,12 +253,12 @@ export class Registries implements Disposable {
     const first = slash < 0 ? '' : term.slice(0, slash)
     const named = /[.:]/.test(first) || first === 'localhost'
     const [domain, words] = named ? [first, term.slice(slash + 1)] : [hubDomain, term]
-    const places = named
+    const candidates = named
       ? this.endpoints.of(domain)
-      : [hubIndex, ...this.endpoints.of(domain).filter((place) => place.mirror)]
+      : [hubIndex, ...this.endpoints.of(domain).filter((endpoint) => endpoint.mirror)]
     let unreached: unknown
     try {
-      return await this.atPlaces(
+      return await this.tryEndpoints(
         domain,
         credentials,
         ['registry:catalog:*'],
@@ -273,7 +273,7 @@ export class Registries implements Disposable {
             return searchCatalogue(client, domain, words, limit, signal)
           }
         },
-        places,
+        candidates,
       )
     } catch (thrown) {
       throw explain(named ? thrown : (unreached ?? thrown))
@@ -286,9 +286,9 @@ export class Registries implements Disposable {
    */
   async logIn(server: string, credentials: Credentials, signal: AbortSignal): Promise<{ identityToken: string }> {
     const domain = domainOf(server)
-    const places = this.endpoints.of(domain).filter((place) => !place.mirror)
+    const candidates = this.endpoints.of(domain).filter((endpoint) => !endpoint.mirror)
     try {
-      return await this.atPlaces(
+      return await this.tryEndpoints(
         domain,
         credentials,
         [],
@@ -308,7 +308,7 @@ export class Registries implements Disposable {
           }
           return { identityToken: client.authorizer.refreshToken ?? '' }
         },
-        places,
+        candidates,
       )
     } catch (thrown) {
       throw explain(thrown)
@@ -336,28 +336,28 @@ export class Registries implements Disposable {
     work: (client: RegistryClient) => Promise<T>,
   ): Promise<T> {
     try {
-      return await this.atPlaces(reference.domain, credentials, [`repository:${reference.path}:pull`], signal, work)
+      return await this.tryEndpoints(reference.domain, credentials, [`repository:${reference.path}:pull`], signal, work)
     } catch (thrown) {
       throw explainRead(thrown, withDefaultTag(reference))
     }
   }
 
-  private async atPlaces<T>(
+  private async tryEndpoints<T>(
     domain: string,
     credentials: Credentials,
     scopes: readonly string[],
     signal: AbortSignal,
     work: (client: RegistryClient) => Promise<T>,
-    places: readonly Endpoint[] = this.endpoints.of(domain),
+    candidates: readonly Endpoint[] = this.endpoints.of(domain),
   ): Promise<T> {
-    for (const [i, place] of places.entries()) {
+    for (const [i, endpoint] of candidates.entries()) {
       try {
-        const done = await work(new RegistryClient(this.client, place, credentials, scopes))
-        this.endpoints.reached(domain, place)
+        const done = await work(new RegistryClient(this.client, endpoint, credentials, scopes))
+        this.endpoints.reached(domain, endpoint)
         return done
       } catch (thrown) {
         signal.throwIfAborted()
-        if (i + 1 >= places.length || !shouldTryNext(place, thrown)) throw thrown
+        if (i + 1 >= candidates.length || !shouldTryNext(endpoint, thrown)) throw thrown
       }
     }
     throw new StatusError(ErrorKind.internal, `the registry ${domain} has no address`)
@@ -365,8 +365,8 @@ export class Registries implements Disposable {
 }
 
 /** A mirror may fail in any way. For a registry with two protocols, only an unsupported first one counts. */
-function shouldTryNext(place: Endpoint, thrown: unknown): boolean {
-  if (place.mirror)
+function shouldTryNext(endpoint: Endpoint, thrown: unknown): boolean {
+  if (endpoint.mirror)
     return explain(thrown) !== thrown || (thrown instanceof StatusError && thrown.kind !== ErrorKind.cancelled)
   return thrown instanceof ConnectionError && thrown.neverConnected
 }

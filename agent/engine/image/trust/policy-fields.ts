@@ -4,7 +4,7 @@ const fileBytesMax = 1024 * 1024
 
 export type Fields = Record<string, unknown>
 
-/** Throws for anything but an object, and with `known` for other fields than these. `at` is its place in errors. */
+/** Throws for anything but an object, and with `known` for other fields than these. `at` is its location in errors. */
 export function fieldsOf(value: unknown, at: string, known?: readonly string[]): Fields {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) throw new Error(`${at} must be an object`)
   const fields = value as Fields
@@ -34,10 +34,10 @@ export function readSmallFile(path: string): string {
   return readFileSync(path, 'utf8')
 }
 
-/** A file that a policy names by its path, or contains in base64. `place` names it in errors. */
+/** A file that a policy names by its path, or contains in base64. `origin` names it in errors. */
 export interface Source {
   text: string
-  place: string
+  origin: string
 }
 
 /**
@@ -51,8 +51,8 @@ export function sourcesOf(fields: Fields, name: string, at: string): Source[] | 
   if (given.length > 1) throw new Error(`${at} may have only one of ${given.join(' and ')}`)
   return textsOf(fields[field], `${at}.${field}`).map((source) =>
     field.startsWith(`${name}Path`)
-      ? { text: readSmallFile(source), place: source }
-      : { text: Buffer.from(source, 'base64').toString('utf8'), place: `${at}.${field}` },
+      ? { text: readSmallFile(source), origin: source }
+      : { text: Buffer.from(source, 'base64').toString('utf8'), origin: `${at}.${field}` },
   )
 }
 

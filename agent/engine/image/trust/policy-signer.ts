@@ -9,12 +9,12 @@ const [keyFields, logFields] = [sourceFields('key'), sourceFields('rekorPublicKe
 /** The fields of `sigstoreSigned` that say whose signatures count. */
 export const signerFields: readonly string[] = [...keyFields, ...logFields, 'fulcio', 'pki']
 
-/** Reads whose signatures a requirement accepts. `at` is its place in errors. */
+/** Reads whose signatures a requirement accepts. `at` is its location in errors. */
 export function signerRule(fields: Fields, at: string): SignerRule {
-  const keys = sourcesOf(fields, 'key', at)?.map(({ text, place }) => readKey(text, place))
+  const keys = sourcesOf(fields, 'key', at)?.map(({ text, origin }) => readKey(text, origin))
   const given = [keys && 'a key', 'fulcio' in fields && 'fulcio', 'pki' in fields && 'pki'].filter(Boolean)
   if (given.length !== 1) throw new Error(`${at} needs one of ${[...keyFields, 'fulcio', 'pki'].join(', ')}`)
-  const logs = sourcesOf(fields, 'rekorPublicKey', at)?.map(({ text, place }) => readKey(text, place))
+  const logs = sourcesOf(fields, 'rekorPublicKey', at)?.map(({ text, origin }) => readKey(text, origin))
   if (keys) return { signer: { type: 'keys', keys }, ...(logs && { logs }) }
   if ('fulcio' in fields) return fulcioRule(fields['fulcio'], `${at}.fulcio`, logs)
   if (logs) throw new Error(`${at} may not have both pki and ${logFields.find((name) => name in fields)}`)
@@ -33,7 +33,7 @@ function fulcioRule(value: unknown, at: string, logs: SignerRule['logs']): Signe
   const [ca, root] = [certificatesOf(fields, 'ca', at), sourcesOf(fields, 'trustedRoot', at)?.[0]]
   if ((ca === undefined) === (root === undefined))
     throw new Error(`${at} needs either caPath, caData, trustedRootPath or trustedRootData`)
-  const trusted: Partial<TrustedRoot> = root ? readTrustedRoot(root.text, root.place) : {}
+  const trusted: Partial<TrustedRoot> = root ? readTrustedRoot(root.text, root.origin) : {}
   const known = logs ?? trusted.logs
   if (!known) throw new Error(`${at} needs a rekorPublicKeyPath beside it, for the times of signatures`)
   return {
@@ -65,10 +65,10 @@ function certificatesOf(fields: Fields, name: string, at: string): Certificate[]
   return sourcesOf(fields, name, at)?.flatMap(readCertificates)
 }
 
-function readCertificates({ text, place }: Source): Certificate[] {
+function readCertificates({ text, origin }: Source): Certificate[] {
   try {
     return Certificate.readAll(text)
   } catch (thrown) {
-    throw new Error(`${place} cannot be read: ${messageOf(thrown)}`, { cause: thrown })
+    throw new Error(`${origin} cannot be read: ${messageOf(thrown)}`, { cause: thrown })
   }
 }

@@ -31,8 +31,8 @@ export interface ImagePolicy {
 
 /**
  * Reads a policy in the format that Podman and others share (containers-policy.json(5) of the project containers/image),
- * with the transport `docker`. Throws `invalid` with the place of a mistake, because a rule that is not understood must
- * not let images through.
+ * with the transport `docker`. Throws `invalid` with the location of a mistake, because a rule that is not understood
+ * must not let images through.
  */
 export function readPolicy(path: string): ImagePolicy {
   try {

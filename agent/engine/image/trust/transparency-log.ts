@@ -56,18 +56,18 @@ function logWith(body: Buffer, proof: InclusionProof, logs: readonly TrustedKey[
   )
 }
 
-/** The root of a tree of this size that has a leaf at this place. Undefined if the proof does not fit the size. */
+/** The root of a tree of this size that has a leaf at this index. Undefined if the proof does not fit the size. */
 function rootOf(leaf: Buffer, { index, size, hashes }: InclusionProof): Buffer | undefined {
   if (index >= size) return undefined
-  let [place, last, hash] = [index, size - 1, leaf]
+  let [position, last, hash] = [index, size - 1, leaf]
   for (const sibling of hashes) {
     if (last === 0) return undefined
-    if (place % 2 === 1 || place === last) {
+    if (position % 2 === 1 || position === last) {
       hash = sha256(Buffer.from([1]), sibling, hash)
       // A last node without a sibling rises until it has one.
-      while (place % 2 === 0 && place > 0) [place, last] = [place / 2, Math.floor(last / 2)]
+      while (position % 2 === 0 && position > 0) [position, last] = [position / 2, Math.floor(last / 2)]
     } else hash = sha256(Buffer.from([1]), hash, sibling)
-    place = Math.floor(place / 2)
+    position = Math.floor(position / 2)
     last = Math.floor(last / 2)
   }
   return last === 0 ? hash : undefined

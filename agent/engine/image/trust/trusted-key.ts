@@ -10,13 +10,13 @@ export interface TrustedKey {
   period?: Period
 }
 
-/** Reads a public key in PEM, or in DER. `place` names it in errors. */
-export function readKey(source: string | Buffer, place: string): TrustedKey {
+/** Reads a public key in PEM, or in DER. `origin` names it in errors. */
+export function readKey(source: string | Buffer, origin: string): TrustedKey {
   try {
     const key = createPublicKey(typeof source === 'string' ? source : { key: source, format: 'der', type: 'spki' })
     return { key, fingerprint: createHash('sha256').update(spkiOf(key)).digest('hex') }
   } catch (thrown) {
-    throw new Error(`${place} is not a public key in PEM format`, { cause: thrown })
+    throw new Error(`${origin} is not a public key in PEM format`, { cause: thrown })
   }
 }
 

@@ -16,9 +16,9 @@ export interface TrustedRoot {
 
 /**
  * Reads the file `trusted_root.json` of an instance of Sigstore (github.com/sigstore/protobuf-specs,
- * sigstore_trustroot.proto). `place` names it in errors.
+ * sigstore_trustroot.proto). `origin` names it in errors.
  */
-export function readTrustedRoot(text: string, place: string): TrustedRoot {
+export function readTrustedRoot(text: string, origin: string): TrustedRoot {
   try {
     const root = objectOf(JSON.parse(text))
     if (!String(root['mediaType']).startsWith(rootType)) throw new Error(`its mediaType is not ${rootType}`)
@@ -31,7 +31,7 @@ export function readTrustedRoot(text: string, place: string): TrustedRoot {
       throw new Error('it needs certificateAuthorities and tlogs')
     return { authorities, logs, timestamps: chainsOf(root['timestampAuthorities']) }
   } catch (thrown) {
-    throw new Error(`${place} is not a trust root of Sigstore: ${messageOf(thrown)}`, { cause: thrown })
+    throw new Error(`${origin} is not a trust root of Sigstore: ${messageOf(thrown)}`, { cause: thrown })
   }
 }
 

@@ -2,7 +2,7 @@ const magic = 0x061561
 const pageHeadBytes = 26
 const hashPages = [2, 13]
 const overflowPage = 7
-const [inPlace, elsewhere] = [1, 3]
+const [inlineItem, overflowItem] = [1, 3]
 
 const isLittle = (file: Buffer): boolean => file.length >= 512 && file.readUInt32LE(12) === magic
 
@@ -54,8 +54,8 @@ export function* berkeleyValues(file: Buffer): Generator<Buffer, void, undefined
       const isCounter = file.subarray(start + key + 1, start + keyEnd).every((byte) => byte === 0)
       const type = file[start + value]
       if (isCounter) continue
-      if (type === inPlace) yield file.subarray(start + value + 1, start + key)
-      else if (type === elsewhere) yield longValue(start + value)
+      if (type === inlineItem) yield file.subarray(start + value + 1, start + key)
+      else if (type === overflowItem) yield longValue(start + value)
       else throw new Error(`page ${page} has a value of the unknown type ${type}`)
     }
   }

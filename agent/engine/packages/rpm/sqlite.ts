@@ -44,15 +44,19 @@ class Pages {
       if (type !== leafPage && type !== innerPage) throw new Error(`page ${page} is not part of a table`)
       const pointers = at + (type === innerPage ? 12 : 8)
       if (pointers + 2 * cells > start + this.pageBytes) throw new Error(`page ${page} is damaged`)
-      const places = Array.from({ length: cells }, (_, n) => start + this.file.readUInt16BE(pointers + 2 * n))
-      if (type === leafPage) for (const place of places) yield columnsOf(this.content(place))
-      else left.push(this.file.readUInt32BE(at + 8), ...places.map((place) => this.file.readUInt32BE(place)).reverse())
+      const cellOffsets = Array.from({ length: cells }, (_, n) => start + this.file.readUInt16BE(pointers + 2 * n))
+      if (type === leafPage) for (const position of cellOffsets) yield columnsOf(this.content(position))
+      else
+        left.push(
+          this.file.readUInt32BE(at + 8),
+          ...cellOffsets.map((position) => this.file.readUInt32BE(position)).reverse(),
+        )
     }
   }
 
   /** The record of a row, of which the end may be on pages of its own. */
-  private content(place: number): Buffer {
-    const [length, afterLength] = varint(this.file, place)
+  private content(position: number): Buffer {
+    const [length, afterLength] = varint(this.file, position)
     const [, start] = varint(this.file, afterLength)
     if (length > this.file.length) throw new Error('a row is longer than the file')
     const most = this.usable - 35
@@ -83,9 +87,9 @@ function columnsOf(record: Buffer): Value[] {
   const [headLength, first] = varint(record, 0)
   const columns: Value[] = []
   let at = headLength
-  for (let place = first; place < headLength; ) {
-    const [type, next] = varint(record, place)
-    place = next
+  for (let position = first; position < headLength; ) {
+    const [type, next] = varint(record, position)
+    position = next
     const length = type >= 12 ? Math.floor((type - 12) / 2) : ([0, 1, 2, 3, 4, 6, 8, 8][type] ?? 0)
     if (at + length > record.length) throw new Error('a row is damaged')
     if (type >= 12) columns.push(record.subarray(at, at + length))

@@ -63,14 +63,14 @@ function paddingFor(token: Token | undefined): Token {
 }
 
 const compareTokens: Compare<Token> = (a, b) => {
-  const place = placeOf(a) - placeOf(b)
-  if (place !== 0) return place
+  const kindOrder = rankOfKind(a) - rankOfKind(b)
+  if (kindOrder !== 0) return kindOrder
   if (a.isNumber && b.isNumber) return compareDigits(a.value, b.value)
   return rankOf(a) - rankOf(b) || compareText(a.value, b.value)
 }
 
 /** `.text` comes before `-text`, then come `-1` and `.1`. */
-function placeOf({ hyphen, isNumber }: Token): number {
+function rankOfKind({ hyphen, isNumber }: Token): number {
   return isNumber ? (hyphen ? 2 : 3) : hyphen ? 1 : 0
 }
 

@@ -118,7 +118,7 @@ export class DockerfileCheck {
       const triggers = below
         ? below.instructions.filter(({ keyword }) => keyword === 'ONBUILD').map(({ text }) => text)
         : (image?.config?.OnBuild ?? [])
-      // The place of a trigger is the stage that it runs in.
+      // The location of a trigger is the stage that it runs in.
       const { line, lastLine } = stage.from
       this.checkInstructions([...triggers.map((one) => ({ ...parseTrigger(one), line, lastLine }))], around, own)
       this.checkInstructions(stage.instructions, around, own)

@@ -49,7 +49,7 @@ const everywhere = '*'
 
 /**
  * Reads the trust policy and the trust stores in a folder of Notation (notaryproject/specifications,
- * trust-store-trust-policy.md). Throws `invalid` with the place of a mistake.
+ * trust-store-trust-policy.md). Throws `invalid` with the location of a mistake.
  */
 export function readNotationPolicy(folder: string): NotationPolicy {
   const path = policyFiles.map((name) => join(folder, name)).find((one) => existsSync(one))
@@ -92,16 +92,16 @@ export function notationRule(policy: NotationPolicy, reference: Reference): Nota
 
 function ruleOf(fields: Fields, at: string, folder: string, revocations: RevocationLists): NotationRule | 'skip' {
   const name = textOf(fields, 'name', at)
-  const place = `${at}.signatureVerification`
-  const verification = fieldsOf(fields['signatureVerification'], place, ['level', 'override', 'verifyTimestamp'])
-  const wanted = textOf(verification, 'level', place)
+  const fieldPath = `${at}.signatureVerification`
+  const verification = fieldsOf(fields['signatureVerification'], fieldPath, ['level', 'override', 'verifyTimestamp'])
+  const wanted = textOf(verification, 'level', fieldPath)
   if (wanted === 'skip') return 'skip'
   const base = levels[wanted]
-  if (!base) throw new Error(`${place}.level is ${JSON.stringify(wanted)}: strict, permissive, audit or skip`)
-  const level = { ...base, ...overrides(verification['override'], `${place}.override`) }
+  if (!base) throw new Error(`${fieldPath}.level is ${JSON.stringify(wanted)}: strict, permissive, audit or skip`)
+  const level = { ...base, ...overrides(verification['override'], `${fieldPath}.override`) }
   const stamps = verification['verifyTimestamp'] ?? 'always'
   if (stamps !== 'always' && stamps !== 'afterCertExpiry')
-    throw new Error(`${place}.verifyTimestamp is ${JSON.stringify(stamps)}: always or afterCertExpiry`)
+    throw new Error(`${fieldPath}.verifyTimestamp is ${JSON.stringify(stamps)}: always or afterCertExpiry`)
   const stores = storesOf(textsOf(fields['trustStores'], `${at}.trustStores`), folder)
   if (stores.ca.length + stores.signingAuthority.length === 0)
     throw new Error(`${at}.trustStores needs a store of the type ca or signingAuthority`)

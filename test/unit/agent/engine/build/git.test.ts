@@ -84,14 +84,14 @@ describe('git repositories for builds', () => {
     const [head, first] = [git('rev-parse', 'HEAD'), git('rev-parse', 'v1^{}')]
     const whole = await get(at(''))
     assert.deepEqual(
-      [whole.commit, readFileSync(join(whole.place, 'file'), 'utf8'), existsSync(join(whole.folder, '.git'))],
+      [whole.commit, readFileSync(join(whole.contextPath, 'file'), 'utf8'), existsSync(join(whole.folder, '.git'))],
       [head, 'second', false],
     )
     assert.equal((await get(at('#v1'))).commit, first)
     assert.equal((await get(at('?tag=v1'))).commit, first)
     assert.equal((await get(at(`#${first}`))).commit, first)
     assert.equal((await get(at(`?branch=main&commit=${head.slice(0, 8)}`))).commit, head)
-    assert.equal(readFileSync(join((await get(at('#main:sub'))).place, 'file'), 'utf8'), 'below')
+    assert.equal(readFileSync(join((await get(at('#main:sub'))).contextPath, 'file'), 'utf8'), 'below')
     assert.ok(existsSync(join((await get(at('?keep-git-dir=true'))).folder, '.git')))
     assert.ok(existsSync(join((await get(at(''), undefined, true)).folder, '.git')))
     await assert.rejects(get(at(`?tag=v1&commit=${head}`)), {
@@ -102,7 +102,7 @@ describe('git repositories for builds', () => {
   })
 
   it('cannot lead out of their folder through links', async () => {
-    assert.equal(readFileSync(join((await get(at('#main:inner'))).place, 'file'), 'utf8'), 'below')
+    assert.equal(readFileSync(join((await get(at('#main:inner'))).contextPath, 'file'), 'utf8'), 'below')
     await assert.rejects(get(at('#main:out')), { kind: 'invalid', message: /the repository has no folder "out"/ })
     await assert.rejects(get(at('#main:file')), { kind: 'invalid', message: /no folder "file"/ })
   })
@@ -143,7 +143,10 @@ describe('git repositories for builds', () => {
       process.env['PATH'] = `${programs}:${PATH}`
       assert.equal(
         readFileSync(
-          join((await get(`ssh://git@example.test${join(folder, 'served/a.git')}#main:sub`, session)).place, 'file'),
+          join(
+            (await get(`ssh://git@example.test${join(folder, 'served/a.git')}#main:sub`, session)).contextPath,
+            'file',
+          ),
           'utf8',
         ),
         'below',

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync, lstatSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { makeFoldersAbove, missingPlaces, removeEmptyPlaces } from '#engine/build/run/mount-places.js'
+import { makeFoldersAbove, findMissingMountPoints, removeEmptyMountPoints } from '#engine/build/run/mount-places.js'
 
 describe('the mount points of a RUN', () => {
   let folder: string
@@ -19,17 +19,17 @@ describe('the mount points of a RUN', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   const targets = ['/m/a/b', '/m/a/file', '/etc/full/x']
-  const makePlaces = (): string[] => {
-    const places = missingPlaces(layer, targets)
+  const makeMountPoints = (): string[] => {
+    const mountPoints = findMissingMountPoints(layer, targets)
     for (const path of ['m/a/b', 'etc/full/x']) mkdirSync(join(layer, path), { recursive: true })
     writeFileSync(join(layer, 'm/a/file'), '')
-    return places
+    return mountPoints
   }
 
   it('are removed after the command, unless it wrote something there', () => {
-    const places = makePlaces()
+    const mountPoints = makeMountPoints()
     writeFileSync(join(layer, 'etc/full/y'), '')
-    removeEmptyPlaces(layer, places)
+    removeEmptyMountPoints(layer, mountPoints)
     assert.deepEqual(
       ['m', 'etc', 'etc/full/x', 'etc/full/y'].map((path) => existsSync(join(layer, path))),
       [false, true, false, true],
@@ -37,8 +37,8 @@ describe('the mount points of a RUN', () => {
   })
 
   it('are in folders with the usual mode, which stay if the command wrote something there', () => {
-    const places = missingPlaces(layer, targets)
-    makeFoldersAbove(layer, places)
+    const mountPoints = findMissingMountPoints(layer, targets)
+    makeFoldersAbove(layer, mountPoints)
     const above = ['m', 'm/a', 'etc/full']
     assert.deepEqual(
       above.map((path) => lstatSync(join(layer, path)).mode & 0o7777),
@@ -46,7 +46,7 @@ describe('the mount points of a RUN', () => {
     )
     assert.ok(!existsSync(join(layer, 'm/a/b')))
     writeFileSync(join(layer, 'etc/full/y'), '')
-    removeEmptyPlaces(layer, places)
+    removeEmptyMountPoints(layer, mountPoints)
     assert.deepEqual(
       above.map((path) => existsSync(join(layer, path))),
       [false, false, true],
@@ -54,10 +54,10 @@ describe('the mount points of a RUN', () => {
   })
 
   it('are removed only from the layer, even if the command left a link to the host', () => {
-    const places = makePlaces()
+    const mountPoints = makeMountPoints()
     renameSync(join(layer, 'm'), join(layer, 'moved'))
     symlinkSync(host, join(layer, 'm'))
-    removeEmptyPlaces(layer, places)
+    removeEmptyMountPoints(layer, mountPoints)
     assert.ok(existsSync(join(host, 'a/b')), 'the empty folder of the host is kept')
     assert.ok(existsSync(join(host, 'a/file')), 'the empty file of the host is kept')
     assert.ok(existsSync(join(layer, 'moved/a/b')))

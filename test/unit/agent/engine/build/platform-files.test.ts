@@ -86,8 +86,8 @@ describe('the files of several platforms', () => {
       { type: 'https://slsa.dev/provenance/v1', content: { a: 1 } },
       ...[1, 2].map((n) => ({ type: 'https://spdx.dev/Document', content: Buffer.from(`{"n":${n}}`) })),
     ]
-    const place = { folder: '', prefix: '', modifiedMs: 5000 }
-    const added = await StatementFiles.of(image, predicates, place)
+    const fileLocation = { folder: '', prefix: '', modifiedMs: 5000 }
+    const added = await StatementFiles.of(image, predicates, fileLocation)
     await using files = await PlatformFiles.open(
       [{ platform: 'linux/amd64', open: () => Promise.resolve({ files: image, added }) }],
       false,

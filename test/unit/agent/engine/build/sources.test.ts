@@ -29,7 +29,7 @@ describe('copies into a folder that others write to', () => {
     using root = HeldFolder.open(from)
     const [source] = findSources({ root, covers: new Map() }, ['/'])
     assert.ok(source)
-    using _place = source.place
+    using _resolved = source.resolved
     const skip = (path: string): boolean => {
       if (path !== 'd/2') return false
       renameSync(join(cache, 'd'), join(cache, 'moved'))

@@ -185,10 +185,10 @@ describe('the log reader', () => {
     ): string[] => {
       const subject = framer({ tty: false, ...options })
       const decoder = new StdcopyDecoder()
-      const places = [0, ...[...cuts].sort((a, b) => a - b), text.length]
-      return places
+      const offsets = [0, ...[...cuts].sort((a, b) => a - b), text.length]
+      return offsets
         .slice(1)
-        .flatMap((to, index) => decoder.decode(subject.encode(Buffer.from(text.slice(places[index], to)))))
+        .flatMap((to, index) => decoder.decode(subject.encode(Buffer.from(text.slice(offsets[index], to)))))
         .map(({ stream, payload }) => `${stream}:${payload.toString()}`)
     }
     assert.deepEqual(frames([], {}), [

@@ -76,10 +76,14 @@ describe('packages of rpm', () => {
   it('are not silently left out if their database cannot be read', async () => {
     const refused = (path: string, content: Buffer, message: RegExp, size?: number) =>
       assert.rejects(findPackages(filesOf({ [path]: content }, size)), { kind: 'invalid', message })
-    const place = /the image's list of packages var\/lib\/rpm\/Packages cannot be read: /
-    await refused('var/lib/rpm/Packages', Buffer.from('text'), new RegExp(`${place.source}it has an unknown format`))
+    const errorPrefix = /the image's list of packages var\/lib\/rpm\/Packages cannot be read: /
+    await refused(
+      'var/lib/rpm/Packages',
+      Buffer.from('text'),
+      new RegExp(`${errorPrefix.source}it has an unknown format`),
+    )
     for (const name of ['rpmdb.sqlite', 'Packages.db', 'Packages'])
-      await refused('var/lib/rpm/Packages', data(name).subarray(0, 20_000), place)
+      await refused('var/lib/rpm/Packages', data(name).subarray(0, 20_000), errorPrefix)
     await refused(
       'var/lib/dpkg/status',
       Buffer.from(''),

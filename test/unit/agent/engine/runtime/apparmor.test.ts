@@ -2,33 +2,33 @@ import { strict as assert } from 'node:assert'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { AppArmor, type AppArmorPlaces } from '#engine/runtime/apparmor.js'
+import { AppArmor, type AppArmorPaths } from '#engine/runtime/apparmor.js'
 import { profileText } from '#engine/runtime/apparmor-profile.js'
 import { findProgram } from '#engine/runtime/programs.js'
 import { exec } from '#sys/exec.js'
 
 describe('AppArmor', () => {
   let folder: string
-  let places: AppArmorPlaces
+  let paths: AppArmorPaths
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'apparmor-'))
     const at = (name: string): string => join(folder, name)
-    places = { loaded: at('profiles'), enabled: at('enabled'), texts: at('texts'), environment: { PATH: at('bin') } }
-    writeFileSync(places.enabled, 'Y\n')
-    writeFileSync(places.loaded, 'web server (enforce)\n')
+    paths = { loaded: at('profiles'), enabled: at('enabled'), texts: at('texts'), environment: { PATH: at('bin') } }
+    writeFileSync(paths.enabled, 'Y\n')
+    writeFileSync(paths.loaded, 'web server (enforce)\n')
     mkdirSync(at('bin'))
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
   /** A parser that loads the profile on its standard input, as far as the kernel's list shows it. */
-  const installParser = (script = `sed -n 's/^profile "\\(.*\\)" .*/\\1 (enforce)/p' >> ${places.loaded}`): void =>
+  const installParser = (script = `sed -n 's/^profile "\\(.*\\)" .*/\\1 (enforce)/p' >> ${paths.loaded}`): void =>
     writeFileSync(join(folder, 'bin/apparmor_parser'), `#!/bin/sh\n${script}\n`, { mode: 0o755 })
   const option = (value: string) => ({ SecurityOpt: [`apparmor=${value}`] })
 
   it('confines containers by a profile of skep, by another one, or not at all', async () => {
     installParser()
-    const appArmor = await AppArmor.open(places)
-    assert.equal(readFileSync(places.loaded, 'utf8'), 'web server (enforce)\nskep-default (enforce)\n')
+    const appArmor = await AppArmor.open(paths)
+    assert.equal(readFileSync(paths.loaded, 'utf8'), 'web server (enforce)\nskep-default (enforce)\n')
     assert.deepEqual([appArmor.isUsed, appArmor.problem], [true, undefined])
     assert.equal(await appArmor.require({}), 'skep-default')
     assert.equal(await appArmor.require(option('docker-default')), 'skep-default')
@@ -42,21 +42,21 @@ describe('AppArmor', () => {
 
   it('gets its profile again after an administrator removed it', async () => {
     installParser()
-    const appArmor = await AppArmor.open(places)
-    writeFileSync(places.loaded, '')
+    const appArmor = await AppArmor.open(paths)
+    writeFileSync(paths.loaded, '')
     assert.equal(await appArmor.require({}), 'skep-default')
-    assert.equal(readFileSync(places.loaded, 'utf8'), 'skep-default (enforce)\n')
+    assert.equal(readFileSync(paths.loaded, 'utf8'), 'skep-default (enforce)\n')
   })
 
   it('is not used where the kernel lacks it, and a problem is named', async () => {
     installParser('echo "syntax error" >&2; exit 1')
-    const broken = await AppArmor.open(places)
+    const broken = await AppArmor.open(paths)
     assert.deepEqual(
       [broken.isUsed, broken.problem],
       [false, 'the profile skep-default cannot be loaded: syntax error'],
     )
-    writeFileSync(places.enabled, 'N\n')
-    const off = await AppArmor.open(places)
+    writeFileSync(paths.enabled, 'N\n')
+    const off = await AppArmor.open(paths)
     assert.deepEqual(
       [off.isUsed, off.problem, off.profileOf({}), await off.require({})],
       [false, undefined, '', undefined],

@@ -3,7 +3,7 @@ import { lstatSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { HeldFolder } from '#engine/snapshot/held-folder.js'
-import { packPlace } from '#engine/snapshot/pack.js'
+import { packResolvedPath } from '#engine/snapshot/pack.js'
 import { TarReader } from '#base/tar/reader.js'
 
 describe('packing a folder', () => {
@@ -19,14 +19,14 @@ describe('packing a folder', () => {
     mkdirSync(join(folder, 'empty'))
     symlinkSync('f000', join(folder, 'link'))
     using root = HeldFolder.open(folder)
-    const place = {
+    const resolved = {
       path: '/',
       stat: lstatSync(folder, { bigint: true }),
       folder: root,
       [Symbol.dispose]: () => undefined,
     }
     const given: Buffer[] = []
-    for await (const chunk of packPlace({ root, covers: new Map() }, place, '')) given.push(chunk)
+    for await (const chunk of packResolvedPath({ root, covers: new Map() }, resolved, '')) given.push(chunk)
     const total = given.reduce((sum, chunk) => sum + chunk.length, 0)
     assert.equal(total % 512, 0)
     assert.ok(given.length <= 2 * Math.ceil(total / (64 * 1024)), `${given.length} pieces of ${total} bytes`)
