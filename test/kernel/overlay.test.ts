@@ -101,7 +101,7 @@ describe('overlay networks in the kernel', function () {
     const { tables } = one
     assert.match(tables.troublesOf('back').join(), /^not everything on a network can be reached: ./)
     assert.deepEqual(tables.troublesOf('narrow'), [])
-    const given = {
+    const deps = {
       controller,
       networks: tables.networks,
       peers: tables.peers,
@@ -111,7 +111,7 @@ describe('overlay networks in the kernel', function () {
       rng: controller.rng,
     }
     assert.match(
-      (await traceService(given, { service: 'web' }, undefined)).Problems[0] ?? '',
+      (await traceService(deps, { service: 'web' }, undefined)).Problems[0] ?? '',
       /^on node h1: not everything on a network can be reached: .*; it is tried again$/,
     )
     assert.match((await hosts.ask(d, '10.0.9.4', 80)) ?? '', /^e /)

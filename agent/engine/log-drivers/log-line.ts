@@ -58,9 +58,9 @@ export const hasText = ({ data }: LogLine): boolean => data.length > 0
 /** Cuts chunks of a log file into lines of output. */
 export class LogDecoder {
   private rest: Buffer = Buffer.alloc(0)
-  private readonly parts = new Map<LogEntry['stream'], { time: string; data: Buffer[]; bytes: number }>()
+  private readonly heldParts = new Map<LogEntry['stream'], { time: string; data: Buffer[]; bytes: number }>()
   /** The last part that was given out of each line that goes on. */
-  private readonly given = new Map<LogEntry['stream'], LinePart>()
+  private readonly lastSentParts = new Map<LogEntry['stream'], LinePart>()
 
   /** Whether output after `untilMs` was read. That output is omitted. */
   hasPassed = false
@@ -88,24 +88,24 @@ export class LogDecoder {
       // A line that was begun before may go on after it.
       this.hasPassed ||= this.untilMs !== Infinity && logTimeMs(entry.time) > this.untilMs
       if (this.hasPassed) return lines
-      const held = this.parts.get(entry.stream)
+      const held = this.heldParts.get(entry.stream)
       if (entry.partial) {
         const bytes = (held?.bytes ?? 0) + entry.data.length
         const data = [...(held?.data ?? []), entry.data]
         if (bytes < this.chunkBytesMax) {
-          this.parts.set(entry.stream, { time: held?.time ?? entry.time, data, bytes })
+          this.heldParts.set(entry.stream, { time: held?.time ?? entry.time, data, bytes })
         } else {
-          this.parts.delete(entry.stream)
+          this.heldParts.delete(entry.stream)
           const time = held?.time ?? entry.time
           const part = this.nextPart(entry.stream, time, false)
           lines.push({ time, stream: entry.stream, data: Buffer.concat(data), ended: false, part })
         }
         continue
       }
-      this.parts.delete(entry.stream)
+      this.heldParts.delete(entry.stream)
       const data = held ? Buffer.concat([...held.data, entry.data]) : entry.data
       const time = held?.time ?? entry.time
-      const part = this.given.has(entry.stream) ? this.nextPart(entry.stream, time, true) : undefined
+      const part = this.lastSentParts.has(entry.stream) ? this.nextPart(entry.stream, time, true) : undefined
       lines.push({ time, stream: entry.stream, data, ended: true, ...(part && { part }) })
     }
     // A copy: the chunk's memory is the caller's.
@@ -115,23 +115,23 @@ export class LogDecoder {
 
   /** Returns the text after the last newline, once. */
   flush(): LogLine[] {
-    const lines = [...this.parts].map(([stream, { time, data }]) => ({
+    const lines = [...this.heldParts].map(([stream, { time, data }]) => ({
       time,
       stream,
       data: Buffer.concat(data),
       ended: false,
       part: this.nextPart(stream, time, false),
     }))
-    this.parts.clear()
+    this.heldParts.clear()
     return lines
   }
 
   private nextPart(stream: LogEntry['stream'], time: string, last: boolean): LinePart {
-    const before = this.given.get(stream)
+    const before = this.lastSentParts.get(stream)
     const id = before?.id ?? createHash('sha256').update(`${time} ${stream}`).digest('hex')
     const part = { id, ordinal: (before?.ordinal ?? 0) + 1, last, firstTime: before?.firstTime ?? time }
-    if (last) this.given.delete(stream)
-    else this.given.set(stream, part)
+    if (last) this.lastSentParts.delete(stream)
+    else this.lastSentParts.set(stream, part)
     return part
   }
 }

@@ -47,7 +47,7 @@ export class BuildArgs {
    * `stage` the name of its stage.
    */
   constructor(
-    private readonly given: Readonly<Record<string, string | null>>,
+    private readonly clientArgs: Readonly<Record<string, string | null>>,
     target: Platform = hostPlatform(),
     stage = 'default',
   ) {
@@ -88,21 +88,21 @@ export class BuildArgs {
 
   /** Given ARGs that nothing uses. */
   listUnused(): string[] {
-    return Object.keys(this.given)
+    return Object.keys(this.clientArgs)
       .filter((name) => !this.used.has(name) && !proxies.has(name) && !name.startsWith('BUILDKIT_'))
       .sort()
   }
 
   /** The client's value. */
   givenValue(name: string): string | undefined {
-    if (!(name in this.given)) return undefined
+    if (!(name in this.clientArgs)) return undefined
     this.used.add(name)
-    return this.given[name] ?? undefined
+    return this.clientArgs[name] ?? undefined
   }
 
   /** For `StageArgs`: the given proxies. */
   proxies(): [string, string][] {
-    return Object.entries(this.given).filter(
+    return Object.entries(this.clientArgs).filter(
       (pair): pair is [string, string] => proxies.has(pair[0]) && pair[1] !== null,
     )
   }
