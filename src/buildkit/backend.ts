@@ -19,14 +19,14 @@ export interface BuildKitRequest extends BuildOptions {
   credentials: (domain: string) => Promise<AuthConfig>
   /** Caches whose steps need not run again. */
   cacheImports: readonly CacheImport[]
-  /** Those that are attached later, to refuse wrong ones before the build. */
+  /** The attestations that will be attached to the result, so that invalid ones are refused before the build. */
   attestations: ResultAdditions['attestations']
 }
 
 /** A cache of earlier builds, or an image whose steps count as cached. */
 export type CacheImport =
   | { kind: 'registry'; ref: string }
-  /** Blobs of the client. `digest` is that of the cache's manifest. */
+  /** Blobs of the client. `digest` is the digest of the cache's manifest. */
   | { kind: 'blobs'; name: string; digest: string; read: (digest: string) => AsyncIterable<Uint8Array> }
 
 /** How a cache is written (BuildKit's attributes of `--cache-to`). */
@@ -77,7 +77,7 @@ export interface Statement {
   data: Uint8Array
 }
 
-/** Needs of the protocol. */
+/** The operations of the builder that BuildKit's protocol needs. */
 export interface BuildKitBackend {
   /** Builds from a tar archive of the context. Returns the image's id. `emit` resolves when the client keeps up. */
   build(
@@ -153,7 +153,8 @@ export interface BuildKitBackend {
   load(archive: AsyncIterable<Uint8Array>, platform: string | undefined, signal: AbortSignal): Promise<string>
   /**
    * The files of a result, kept until disposed. `split` tells whether each platform has a folder of its own. By default,
-   * those of several platforms have. `statements` adds files with these attestations, with a prefix before their names.
+   * only a result with several platforms has such folders. `statements` adds files with these attestations, with a
+   * prefix before their names.
    */
   files(
     id: string,

@@ -45,7 +45,7 @@ export function cacheSource(type: string, attributes: Readonly<Record<string, un
   return { type, folder, digest }
 }
 
-/** How the builder reads a cache: that of a folder over the client's session. */
+/** How the builder reads a cache: a cache in a folder is read over the client's session. */
 export function cacheImport(
   backend: Pick<BuildKitBackend, 'findSession'>,
   session: string,

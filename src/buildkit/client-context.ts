@@ -115,7 +115,7 @@ class LocalFolder {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Those of the files that exist, with links followed. Throws `invalid` if one is too large. */
+  /** The contents of the named files that exist, with links followed. Throws `invalid` if one is too large. */
   texts(names: readonly string[]): Promise<ReadonlyMap<string, Buffer>> {
     return this.withSync({ followPaths: names }, async (sync, entries) => {
       const byPath = new Map(entries.map((entry) => [entry.path, entry]))

@@ -104,7 +104,7 @@ export class FileSync {
   }
 
   /**
-   * The content of files in order. That of a small one is complete, and a large one has to be read to its end before the
+   * The content of files in order. A small file arrives complete, and a large file has to be read to its end before the
    * next. Throws `invalid` if a file has another size than announced.
    */
   async *contents(

@@ -37,7 +37,7 @@ export interface FrontendPlan {
   cacheImports: readonly CacheSource[]
   /** The attributes of the attestations that the client wants, by kind. */
   attestations: Attestations
-  /** What the client asks about the Dockerfile instead of building it: `lint`, `outline`, `targets`. */
+  /** The question that the client asks about the Dockerfile instead of building it: `lint`, `outline`, `targets`. */
   question?: string
   options: Omit<BuildOptions, 'dockerfile' | 'remote' | 'tags' | 'session' | 'namedContextsPrefix'>
 }

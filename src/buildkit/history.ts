@@ -24,7 +24,7 @@ const pinnedMax = 200
 const logBytesMax = 2 * 1024 * 1024
 const refLengthMax = 256
 
-/** What a client asked for. */
+/** A build as the client requested it. */
 export interface BuildDescription {
   ref: string
   frontend: string
@@ -56,7 +56,7 @@ export interface RecordedJob {
   readonly progress: { readonly counts: BuildRecord['steps']; readonly spans: readonly Span[] }
   /** Gets every message of the progress. */
   record: ((message: Buffer) => void) | undefined
-  /** What the client asked a frontend for meanwhile. */
+  /** The request that the client has sent to a frontend since the build began. */
   readonly request: Pick<BuildDescription, 'frontend' | 'attributes'> | undefined
 }
 
@@ -125,8 +125,8 @@ export class BuildHistory {
   }
 
   /**
-   * The builds as encoded events: those of now, and unless `earlyExit`, each later change until the signal. A build that
-   * runs is told as started, and later as complete.
+   * The builds as encoded events: the current builds, and unless `earlyExit`, each later change until the signal. A
+   * build that runs is reported as started, and later as complete.
    */
   async *events(
     { ref, activeOnly, earlyExit }: Pick<buildkit.control.BuildHistoryRequest, 'ref' | 'activeOnly' | 'earlyExit'>,

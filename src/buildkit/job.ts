@@ -24,7 +24,7 @@ export class Job {
   private readonly results = new Map<string, string>()
   /** Gets every message of the progress. */
   record: ((message: Buffer) => void) | undefined
-  /** What the client asked its frontend for, if it did so itself. */
+  /** The client's request to its frontend, if the client called the frontend itself. */
   request: { frontend: string; attributes: Readonly<Record<string, string>> } | undefined
   /** The attestations that the last build of this client wants. */
   attestations: Attestations = {}

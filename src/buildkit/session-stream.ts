@@ -64,7 +64,7 @@ export class SessionStream {
     for await (const together of this.batches()) yield* together
   }
 
-  /** The same, with messages that arrived together. */
+  /** Like `messages`, but in batches of messages that arrived together. */
   async *batches(): AsyncGenerator<readonly Buffer[], void, undefined> {
     const frames = new GrpcFrameReader(messageBytesMax)
     try {

@@ -31,7 +31,7 @@ function listAttribute(attributes: Readonly<Record<string, string>>, name: strin
   return list
 }
 
-/** What is done with the files of a client. */
+/** A function that works on the files of a client. */
 type Work<T> = (
   archive: AsyncIterable<Uint8Array>,
   request: BuildKitRequest,

@@ -67,7 +67,7 @@ export function filesOf({ identifier, attrs }: Source): RemoteFiles | undefined 
     ...(given.get('git.keepgitdir') === 'true' && { 'keep-git-dir': '1' }),
     ...(given.get('git.skipsubmodules') === 'true' && { submodules: '0' }),
   })
-  // Without its ending, an address on a web server would be that of a file.
+  // Without its ending, an address on a web server would name a file.
   const ending = /^https?:/.test(remote) && !remote.endsWith('.git') ? '.git' : ''
   return { address: `${remote}${ending}${query.size > 0 ? `?${query.toString()}` : ''}` }
 }

@@ -53,7 +53,7 @@ describe('scans of images', () => {
     await scans.requireWithinLimit('app:1', undefined, signal)
     assert.deepEqual(scans.countsOf(id), { medium: 1 })
 
-    // A container may ask for a lower limit than that of the host, but not for a higher one.
+    // A container may ask for a lower limit than the host's, but not for a higher one.
     const labelled = (limit: string) =>
       scans.requireWithinLimit('app:1', undefined, signal, { 'skep.vulnerability-limit': limit })
     await assert.rejects(labelled('medium'), /\(1 medium\), and the label skep.vulnerability-limit is medium/)

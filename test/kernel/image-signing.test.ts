@@ -82,7 +82,7 @@ describe('signing an image', function () {
     )
     const signed = await run(`image sign --key ${key}`, { COSIGN_PASSWORD: 'secret' })
     assert.match(signed.stdout, /^Signed 127\.0\.0\.1:\d+\/team\/app:1: sha256:[0-9a-f]{64}\n$/, signed.stderr)
-    // The same key again changes nothing.
+    // Signing again with the same key changes nothing.
     await run(`image sign --key ${key}`, { COSIGN_PASSWORD: 'secret' })
 
     const accepted = await run('image verify')

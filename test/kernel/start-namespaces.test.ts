@@ -18,7 +18,7 @@ describe('starts on a host with many containers', function () {
 
   const namespaceOf = (pid: number | 'self'): string => readlinkSync(`/proc/${pid}/ns/mnt`)
 
-  /** Starts a container that stays. Returns its id, and those of its process and of its supervisor. */
+  /** Starts a container that stays. Returns its id, and the ids of its process and of its supervisor. */
   async function started(HostConfig: HostConfig): Promise<{ id: string; pid: number; supervisor: number }> {
     const { Id: id = '' } = await host.engine.create(undefined, { Image: 'busybox', Cmd: ['sleep', '60'], HostConfig })
     await host.engine.start(id)

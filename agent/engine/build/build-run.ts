@@ -162,7 +162,7 @@ export class BuildRun {
         output ? output.channel(n) : laneOutput(this.emit, `stage ${stage.index}`),
         () => output?.finish(n),
         async (builder, emit) => {
-          // Clients of the classic builder get the image of each stage. That of the last one follows at the end.
+          // Clients of the classic builder get the image of each stage. The image of the last stage follows at the end.
           if (!this.options.steps && stage !== needed.at(-1) && builder.image)
             await emit({ aux: { ID: builder.image.id } })
           if (!last) return
@@ -469,7 +469,7 @@ export class BuildRun {
     return Promise.resolve()
   }
 
-  /** `name` is that of the step in BuildKit's format, if it has one there. */
+  /** `name` is the step's name in BuildKit's format, if it has one there. */
   private announce(emit: Emit, step: number, line: string, name?: string): Promise<void> {
     return emit({ stream: `Step ${step}/${Math.max(step, this.stepsTotal)} : ${line}\n`, ...startEvent(name) })
   }

@@ -307,7 +307,7 @@ export class Builder implements Disposable {
     return (await makeIndex(store, parts, [])).descriptor.digest
   }
 
-  /** The images of a built result: one, or those of an index. Throws `notFound` if it was removed. */
+  /** The images of a built result: a single image, or all images of an index. Throws `notFound` if it was removed. */
   private imagesOf(id: string): PlatformImage[] {
     const { store } = this.deps
     const images = store.indexes.images(id)
@@ -346,8 +346,8 @@ export class Builder implements Disposable {
   }
 
   /**
-   * The steps of a built image, and with `all` those of the other stages of its build. Throws `notFound` if the image
-   * was removed.
+   * The steps of a built image, and with `all` the steps of the other stages of its build. Throws `notFound` if the
+   * image was removed.
    */
   stepsOf(imageId: string, all: boolean): CachedStep[] {
     const { store } = this.deps
@@ -371,10 +371,10 @@ export class Builder implements Disposable {
   }
 
   /**
-   * The files of a built result, until disposed. Those of several platforms have a folder each: `linux_arm64`. `split`
-   * asks for such folders, or for none. With SOURCE_DATE_EPOCH, all files have that time, as in BuildKit. Throws
-   * `notFound`, and `invalid` if two platforms without folders have a file of the same name. `statements` adds files
-   * with attestations, whose names begin with the prefix.
+   * The files of a built result, until disposed. With several platforms, each platform has a folder: `linux_arm64`.
+   * `split` asks for such folders, or for none. With SOURCE_DATE_EPOCH, all files have that time, as in BuildKit.
+   * Throws `notFound`, and `invalid` if two platforms without folders have a file of the same name. `statements` adds
+   * files with attestations, whose names begin with the prefix.
    */
   async files(
     imageId: string,

@@ -89,7 +89,7 @@ export class DockerfileBuild {
     try {
       built = await this.run(context, dockerfile, { ...options, onlyCached: true }, keep)
     } catch {
-      // Whatever it was: the usual way does it, or reports it.
+      // Any failure falls back to the usual build, which succeeds or reports the error.
       signal.throwIfAborted()
       return undefined
     }

@@ -61,7 +61,7 @@ export async function runForPlatforms<T>(
   return ends.flatMap((end) => (end.status === 'fulfilled' ? [end.value] : []))
 }
 
-/** The same stage of another platform is another lane. */
+/** Gives each platform its own lane of progress for a stage. */
 function withOwnLane(message: BuildMessage, platform: string): BuildMessage {
   const { step } = message
   return step ? { ...message, step: { ...step, lane: `${platform} ${step.lane}` } } : message

@@ -37,7 +37,7 @@ export class ContainerStore {
     return only
   }
 
-  /** The same, but undefined if there is none. Throws `invalid` if several match. */
+  /** Like `find`, but returns undefined if no container matches. Throws `invalid` if several match. */
   findIfThere(ref: string): Container | undefined {
     const name = ref.startsWith('/') ? ref.slice(1) : ref
     const exact = this.byId.get(ref) ?? this.byId.get(this.idByName.get(name) ?? '') ?? this.byLinkName(name)

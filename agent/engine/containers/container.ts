@@ -17,7 +17,7 @@ export interface ExitNotice {
 export interface HealthChecks {
   /** Starts no more checks, and ignores the result of a current one. */
   stop(): void
-  /** The same, and also ends a current check. Resolves when it has ended. */
+  /** Like `stop`, and also ends a current check. Resolves when it has ended. */
   end(): Promise<void>
 }
 

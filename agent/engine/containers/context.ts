@@ -45,7 +45,7 @@ export interface EngineSettings {
   /** The path of the init program. By default, the usual paths are searched. */
   initPath?: string
   dns: DnsSettings
-  /** Addresses for `host-gateway` in extra hosts. If empty, those of the default bridge. */
+  /** Addresses for `host-gateway` in extra hosts. If empty, the default bridge's addresses. */
   hostGateways: readonly string[]
   /** The default log driver, and the options from `--log-opt`. */
   logDriver: string

@@ -327,7 +327,7 @@ export class Engine implements AsyncDisposable {
 
   private async stopAndStart(container: Container, options: StopOptions): Promise<void> {
     if (container.isUp || container.status === 'restarting') {
-      // What could not be started again is not stopped.
+      // A container that would be refused at its start is not stopped.
       await admitContainer(this.context, container)
       container.staysAfterExit = true
       try {

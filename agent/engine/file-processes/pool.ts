@@ -60,12 +60,12 @@ export class FileProcessPool implements AsyncDisposable {
     private readonly options: PoolOptions = {},
   ) {}
 
-  /** Runs one job. Throws its errors, and `deadline` for a place that does not answer. */
+  /** Runs one job. Throws its errors, and `deadline` for a mount that does not answer. */
   async run(work: Work, job: string, args: readonly unknown[]): Promise<unknown> {
     return lastOf(this.stream(work, job, args))
   }
 
-  /** The same for a job that returns several chunks. Ending the iteration cancels the job. */
+  /** Like `run`, for a job that returns several chunks. Ending the iteration cancels the job. */
   async *stream(work: Work, job: string, args: readonly unknown[]): AsyncGenerator<unknown, unknown, undefined> {
     for (;;) {
       const member = await this.take()

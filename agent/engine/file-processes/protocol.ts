@@ -4,7 +4,7 @@ import type { Failure } from '../file-threads/failure.js'
 export interface Request {
   job: string
   args: readonly unknown[]
-  /** Places that do not answer other processes: the job stops before it uses one. */
+  /** Mount points that do not answer other processes: the job stops before it uses one. */
   silent: readonly string[]
 }
 

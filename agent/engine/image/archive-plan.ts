@@ -284,7 +284,7 @@ function nameHolds(name: string, file: Ingested): void {
   }
 }
 
-/** containerd's full name, or that of other tools if it is more than a tag. */
+/** containerd's full name, or the name that other tools wrote, if it is more than a tag. */
 function namesOf(descriptor: Descriptor): Reference[] {
   const annotations = descriptor.annotations ?? {}
   const full = annotations['io.containerd.image.name']

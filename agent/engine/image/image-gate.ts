@@ -7,7 +7,7 @@ import { familiarName, parseReference, repositoryOf, withDefaultTag, type Refere
 import { withScannableImage, type ForeignLayers } from './scannable-image.js'
 import { MissingProofError, type ImageTrust } from './trust/image-trust.js'
 
-/** What a user wants of an image. */
+/** The use that a user wants to make of an image. */
 export interface ImageUse {
   /** The name or id, as the user wrote it. A name selects the rules for signatures. */
   ref: string

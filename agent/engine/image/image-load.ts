@@ -13,7 +13,7 @@ import { unpackLayers } from './unpack-layers.js'
 
 /**
  * Loads all images of an archive, or none: names and records are written when everything is unpacked and durable. With
- * platforms, loads only the images for them. The progress is that of `docker load`. Throws `invalid` for a damaged
+ * platforms, loads only the images for them. Progress is reported as by `docker load`. Throws `invalid` for a damaged
  * archive, and `notFound` if there is no image for the requested platforms.
  */
 export async function loadImages(

@@ -58,7 +58,7 @@ export interface NewLayerFiles {
   entries: number
   /** The size of all files. */
   bytes: number
-  /** The same layer exists on top of the parent's, and `draft` is empty. */
+  /** An equal layer already exists on top of the parent's layers, and `draft` is empty. */
   isPresent: boolean
 }
 

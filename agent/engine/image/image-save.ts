@@ -50,7 +50,7 @@ export function saveImages(
 }
 
 /**
- * The same for one image, given by its id, or for an index, given by its digest, with names that it need not have here.
+ * Saves one image, given by its id, or an index, given by its digest, with names that it need not have here.
  * Without `compatible`, it is only the OCI image layout. Throws `notFound`, and `invalid` for a malformed name.
  */
 export function saveImageAs(

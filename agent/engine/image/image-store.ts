@@ -107,7 +107,7 @@ export class ImageStore {
     )
   }
 
-  /** The same, but undefined if there is none. Throws for an invalid name. */
+  /** Finds an image by name or id, or returns undefined if there is none. Throws for an invalid name. */
   lookUp(ref: string, platform?: string): ImageRecord | undefined {
     const byId = this.byIdPrefix(ref)
     if (byId && platform === undefined) return byId
@@ -178,14 +178,16 @@ export class ImageStore {
     }
   }
 
-  /** The names of an image, sorted: its own and those of indexes that are seen as this image. */
+  /** The names of an image, sorted: its own and the names of indexes that are seen as this image. */
   namesOf(id: Digest): Reference[] {
     const found: string[] = []
     for (const [name, target] of this.names) if (this.imageAt(target)?.id === id) found.push(name)
     return found.sort().map(parseReference)
   }
 
-  /** The names by which an image can be run on any platform, sorted: its own and those of all indexes that have it. */
+  /**
+   * The names by which an image can be run on any platform, sorted: its own and the names of all indexes that have it.
+   */
   namesLeadingTo(id: Digest): Reference[] {
     const leadsToImage = (target: Digest): boolean =>
       target === id || this.indexes.images(target).some(({ record }) => record.id === id)

@@ -9,7 +9,7 @@ import type { Reference } from '#model/image-reference.js'
 /** An image of a new index. */
 export interface IndexPart {
   record: ImageRecord
-  /** By default, that of its configuration. */
+  /** By default, the platform in its configuration. */
   platform?: Platform
   /** Manifests that describe it, such as its provenance. They and their blobs must be in the content store and pinned. */
   attestations?: readonly { manifest: Descriptor; blobs: Descriptor[] }[]

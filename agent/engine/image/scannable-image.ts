@@ -4,7 +4,7 @@ import { makeImage } from './image-make.js'
 import type { ImageLayer, ImageRecord } from './image-record.js'
 import type { ImageStore } from './image-store.js'
 
-/** Unpacked layers that belong to no image, as those of a plugin. */
+/** Unpacked layers that belong to no image, such as a plugin's layers. */
 export interface ForeignLayers {
   /** Tells apart the holders of equal layers. */
   owner: string

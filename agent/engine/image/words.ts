@@ -217,7 +217,7 @@ export function parsePairs(
   })
 }
 
-/** The same as written, with its variables. `isOld` means the old form. */
+/** Like `parsePairs`, but leaves the pairs as written, with their variables. `isOld` means the old form. */
 export function splitPairs(
   keyword: string,
   text: string,

@@ -5,7 +5,7 @@ import { attachTree, cloneTree } from './mapped-mount.js'
 import { listMounts, mount, MountFlag, unmount } from './mount.js'
 
 /**
- * Mount namespaces (mount_namespaces(7)). As with those of networks, only the calling thread enters one, and leaves it
+ * Mount namespaces (mount_namespaces(7)). As with network namespaces, only the calling thread enters one, and leaves it
  * again without an await in between.
  */
 

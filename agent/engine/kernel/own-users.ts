@@ -19,7 +19,7 @@ export function lastId(idMap: string): number {
   return Math.max(...ends)
 }
 
-/** Whether the text of `uid_map` is that of the first namespace. */
+/** Whether the text of `uid_map` belongs to the initial user namespace. */
 export function mapsAllUsers(uidMap: string): boolean {
   return /^\s*0\s+0\s+4294967295\s*$/.test(uidMap)
 }

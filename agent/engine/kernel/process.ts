@@ -74,7 +74,7 @@ export function childrenOf(process: ProcessIdentity): ProcessIdentity[] {
   try {
     const numbers = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? []
     const children = numbers.flatMap((number) => identify(Number(number)) ?? [])
-    // Otherwise they may be those of a later process with the same number.
+    // Otherwise they may belong to a later process with the same number.
     return isAlive(process) ? children : []
   } catch {
     return []

@@ -65,7 +65,7 @@ export class UserNamespace implements Disposable {
     return `/proc/${process.pid}/fd/${this.fd}`
   }
 
-  /** The same for its network namespace. Undefined unless it was created here. */
+  /** A file by which other processes enter its network namespace. Undefined unless it was created here. */
   get networkPath(): string | undefined {
     return this.networkFd === undefined ? undefined : `/proc/${process.pid}/fd/${this.networkFd}`
   }

@@ -31,7 +31,7 @@ function parseLogLine(line: Buffer): LogEntry | undefined {
 
 /** A part of a line that is too long to be sent at once, or of one without a newline. */
 export interface LinePart {
-  /** The same for all parts of a line, also when they are read again. */
+  /** All parts of a line have this id, also when they are read again. */
   id: string
   /** From 1. */
   ordinal: number

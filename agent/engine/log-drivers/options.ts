@@ -342,8 +342,8 @@ export function isReadable(driver: string, options: LogOptions): boolean {
 }
 
 /**
- * The daemon's options complete those of a container with the same driver. Options of the cache apply to every driver,
- * as in Docker.
+ * The daemon's options complete the options of a container with the same driver. Options of the cache apply to every
+ * driver, as in Docker.
  */
 export function mergeLogConfig(
   asked: { Type?: string; Config?: Record<string, string> } | undefined,

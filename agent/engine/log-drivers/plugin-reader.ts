@@ -46,7 +46,7 @@ export async function* readPluginLog(
   let follows = followUntil !== undefined
   let isWaiting = false
   let timer: Timer | undefined
-  /** Only the time counts in which the plugin has the turn, not that of a slow client. */
+  /** Only the time spent waiting for the plugin counts, not the time spent waiting for a slow client. */
   const wait = (waits: boolean): void => {
     isWaiting = waits
     timer?.cancel()

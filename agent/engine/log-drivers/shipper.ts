@@ -35,7 +35,7 @@ export interface ShipperDeps {
   target: () => Promise<LogTarget>
   /** The file with the position up to which lines were sent. */
   positionPath: string
-  /** `mode=non-blocking`: lines further back are dropped, like those of a ring buffer with this size. */
+  /** `mode=non-blocking`: lines further back are dropped, as in a ring buffer with this size. */
   bufferBytesMax?: number
   delivery: Delivery
   clock: Clock

@@ -81,7 +81,7 @@ function bsdTime(timeMs: number): string {
 }
 
 /**
- * `2026-11-22T02:10:27+01:00`. Receivers write the time as it arrives, so it is local like that of the host's other
+ * `2026-11-22T02:10:27+01:00`. Receivers write the time as it arrives, so it is local like the time in the host's other
  * messages.
  */
 function rfc3339(timeMs: number, fraction = ''): string {

@@ -36,7 +36,7 @@ function groupOf(artifact: string, classFolder: readonly string[]): string {
     const [start] = pattern.exec(artifact) ?? []
     if (start !== undefined) return start.replace(pattern, group)
   }
-  // Those who have many projects give each a group of its own.
+  // Organizations with many projects give each project a group of its own.
   const hasMany = /^(org\.(apache|eclipse)|com\.(google|github)|io\.github)$/.test(classFolder.slice(0, 2).join('.'))
   return classFolder.slice(0, hasMany ? 3 : 2).join('.') || artifact
 }

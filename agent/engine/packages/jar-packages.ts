@@ -48,7 +48,8 @@ async function readArchive(
   } catch {
     // Test data of packages may have broken archives. What was found before the damage counts.
   }
-  // Only Maven describes a package in its archive, and the descriptions may be those of libraries that were merged into it.
+  // Only Maven describes a package in its archive, and the descriptions may belong to libraries that were merged into
+  // it.
   const named = classFolder && packageOfName(path, classFolder)
   if (named && !own.some(({ version }) => version === named.version)) own.push(named)
   return [...own, ...inner]

@@ -40,7 +40,9 @@ export function readApk(text: string): FoundPackage[] {
   })
 }
 
-/** With `publishedOnly`, leaves out a private package, whose name may be that of a stranger's in the registry. */
+/**
+ * With `publishedOnly`, leaves out a private package, whose name may belong to a stranger's package in the registry.
+ */
 export function readNpm(text: string, publishedOnly = false): FoundPackage[] {
   try {
     const { name, version, license, private: isPrivate } = JSON.parse(text) as Record<string, unknown>

@@ -16,7 +16,7 @@ export interface PluginFolders {
   specs: readonly string[]
 }
 
-/** Docker's folders come after those of skep, so that its plugins work unchanged. */
+/** Docker's folders come after skep's own, so that its plugins work unchanged. */
 export const pluginFolders: PluginFolders = {
   sockets: ['/run/skep/plugins', '/run/docker/plugins'],
   specs: ['/etc/skep/plugins', '/usr/lib/skep/plugins', '/etc/docker/plugins', '/usr/lib/docker/plugins'],

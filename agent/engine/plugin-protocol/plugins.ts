@@ -110,7 +110,7 @@ export class Plugins {
     return client.call(`${wanted}.${method}`, body, ownMs > 0 ? ownMs : timeoutMs)
   }
 
-  /** Those that answer and have this interface. One that did not is not waited for again at once. */
+  /** The plugins that answer and have this interface. A plugin that did not answer is skipped for a while. */
   all(wanted: PluginInterface): Promise<FoundPlugin[]> {
     return this.select(wanted, (name) => this.find(name, wanted))
   }

@@ -18,8 +18,8 @@ export interface PluginAdmissionDeps {
 }
 
 /**
- * Verifies a plugin's signatures in its registry, and stores the proof. `digests` are those of its manifest and of the
- * index that names it. Throws like `ImageTrust.check`.
+ * Verifies a plugin's signatures in its registry, and stores the proof. `digests` are the digests of its manifest and
+ * of the index that names it. Throws like `ImageTrust.check`.
  */
 export async function verifyPlugin(
   trust: ImageTrust,

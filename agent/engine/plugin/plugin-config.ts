@@ -189,7 +189,7 @@ export function privilegesOf({ Network, IpcHost, PidHost, Mounts, Linux }: Plugi
     addPrivilege('network', 'permissions to access a network', [Network.Type])
   if (IpcHost) addPrivilege('host ipc namespace', 'allow access to host ipc namespace', ['true'])
   if (PidHost) addPrivilege('host pid namespace', 'allow access to host pid namespace', ['true'])
-  // Include options with values, because those of overlays contain folders of the host.
+  // Include options with values, because the options of overlays contain folders of the host.
   for (const { Source, Options } of Mounts)
     if (Source !== undefined)
       addPrivilege('mount', 'host path to mount', [Source, ...Options.filter((one) => one.includes('='))])

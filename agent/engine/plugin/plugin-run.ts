@@ -218,7 +218,7 @@ export class PluginRun {
   }
 }
 
-/** Stops all processes of a plugin, also those of an earlier daemon, and removes everything but the mounts. */
+/** Stops all processes of a plugin, even if an earlier daemon started them, and removes everything but the mounts. */
 export async function endLeftover(deps: PluginRunDeps, id: string): Promise<void> {
   const { process, conmon } = processesIn(deps.paths, id)
   for (const one of [process, conmon]) if (one) sendSignal(one, signalNumber('KILL'))

@@ -40,7 +40,7 @@ export class PluginStore {
     return found
   }
 
-  /** The same, but undefined if there is none. */
+  /** Like `find`, but returns undefined if no plugin matches. */
   lookUp(ref: string): PluginRecord | undefined {
     if (fullId.test(ref)) return this.records.get(ref)
     const name = nameOf(ref)

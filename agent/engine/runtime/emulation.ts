@@ -18,8 +18,8 @@ const elfMachines: Readonly<Record<string, number>> = {
 }
 
 /**
- * The architectures for whose programs the kernel has an enabled handler, such as those of qemu-user-static. Sorted by
- * name.
+ * The architectures for whose programs the kernel has an enabled handler, such as the handlers of qemu-user-static.
+ * Sorted by name.
  */
 export function emulatedArchitectures(folder: string = handlersFolder): string[] {
   try {

@@ -34,7 +34,10 @@ export class OciRuntime implements Disposable {
     this.isCrun = basename(choice.path) === 'crun'
   }
 
-  /** The same, but crun runs from a read-only mount below `programsDir`, if possible, until this is disposed. */
+  /**
+   * Like the constructor, but crun runs from a read-only mount below `programsDir`, if possible, until this is
+   * disposed.
+   */
   static open(choice: RuntimeChoice, root: string, programsDir: string, log: Logger): OciRuntime {
     if (basename(choice.path) !== 'crun') return new OciRuntime(choice, root)
     try {

@@ -83,7 +83,7 @@ export function parseRecord(record: unknown): ParsedRecord | undefined {
     // OSV asks for normalized names, but GitHub's advisories have names such as "Pillow".
     return [{ ecosystem: key, name: key === 'PyPI' ? normalizePythonName(name) : name, advisory }]
   })
-  // The rating of an advisory that sums up several CVEs is only that of the worst one.
+  // The rating of an advisory that sums up several CVEs is only the rating of the worst CVE.
   const cves = sources.filter(isCve)
   const rated = general.severity === 'unknown' ? [] : [id, ...texts(aliases), ...(cves.length === 1 ? cves : [])]
   return {

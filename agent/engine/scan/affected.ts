@@ -4,7 +4,7 @@ import type { Compare } from './versions/order.js'
 export type RangeEvent = readonly [kind: 'introduced' | 'fixed' | 'last_affected', version: string]
 
 /**
- * Whether a version is affected, and the first later version that is not. The evaluation is that of
+ * Whether a version is affected, and the first later version that is not. The evaluation follows
  * ossf.github.io/osv-schema/#evaluation.
  */
 export function affects(

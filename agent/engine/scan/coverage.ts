@@ -4,7 +4,9 @@ import { ecosystemPackages } from './ecosystems.js'
 
 const systemTypes: readonly string[] = ['deb', 'apk', 'rpm']
 
-/** What a scan with advisories of these ecosystems could not check. `found` is its result. */
+/**
+ * Lists the parts of an image that a scan with advisories of these ecosystems could not check. `found` is its result.
+ */
 export function findGaps(
   { packages, distribution }: PackageList,
   ecosystems: readonly string[],

@@ -29,7 +29,10 @@ export interface ScanSummary {
   /** The files of the database that it was made with. */
   source: string
   counts: SeverityCounts
-  /** What could not be checked. Absent in a summary of 0.1.0, whose image is therefore scanned again. */
+  /**
+   * The parts of the image that could not be checked. Absent in a summary of 0.1.0, whose image is therefore scanned
+   * again.
+   */
   unchecked?: string[]
 }
 
@@ -94,7 +97,7 @@ export class ImageScans {
     return this.summaries.get(imageId)?.counts
   }
 
-  /** What the latest scan of an image could not check. */
+  /** The parts of an image that its latest scan could not check. */
   uncheckedOf(imageId: string): string[] {
     return this.summaries.get(imageId)?.unchecked ?? []
   }

@@ -121,7 +121,7 @@ function writeIndex(lines: DividedLines, path: string, about: Omit<IndexDescript
         const hash = readSortedParts[at]?.slice(0, 2 * hashBytes) ?? ''
         const first = at
         while (readSortedParts[at]?.startsWith(hash)) at++
-        // The same record may be in several files of the database.
+        // A record may be in several files of the database.
         const unique = [...new Set(readSortedParts.slice(first, at))]
         const group = Buffer.from(unique.map((line) => `${line.slice(2 * hashBytes)}\n`).join(''))
         groups.push(group)

@@ -7,7 +7,7 @@ const reservedShare = 0.1
 const reservedBytesMax = 5 * 1024 ** 3
 /** Others write to the disk too, so its free space is read again after this much. */
 const checkEveryBytes = 16 * 1024 * 1024
-/** What a file takes besides its content: an inode, a place in its directory, the rest of its last block. */
+/** The space that a file takes besides its content: an inode, an entry in its directory, the rest of its last block. */
 const entryBytes = 4096
 
 /**
@@ -19,7 +19,7 @@ export class DiskReserve {
   private readonly reservedInodes: number
   /** Whether only the blocks that the file system keeps for root were left at the start. */
   private readonly usesRootBlocks: boolean
-  /** What may be written before the next check. */
+  /** How many bytes may be written before the next check. */
   private allowedBytes = 0
 
   constructor(private readonly folder: string | Buffer) {

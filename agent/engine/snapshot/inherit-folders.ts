@@ -12,8 +12,8 @@ interface Found {
 
 /**
  * Gives folders that a layer's archive did not list the owner, mode, time and attributes of the same folders in the
- * layers below, because overlayfs takes those of the topmost layer. `unlisted` are paths in the layer's `folder` ('' is
- * the folder itself), parents first. `lowers` are the folders of the layers below, topmost first. Links are not
+ * layers below, because overlayfs takes them from the topmost layer. `unlisted` are paths in the layer's `folder` (''
+ * is the folder itself), parents first. `lowers` are the folders of the layers below, topmost first. Links are not
  * followed.
  */
 export async function inheritFolders(

@@ -71,7 +71,7 @@ export interface LayerTarget {
   archivePath: string
   /** The archives with the content of files. */
   source?: readonly string[]
-  /** The layers in the same place of other images. If the new one is among them, its files are not written. */
+  /** The layers at the same position in other images. If the new one is among them, its files are not written. */
   present?: readonly PresentLayer[]
 }
 

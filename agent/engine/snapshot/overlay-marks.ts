@@ -11,7 +11,7 @@ export function isWhiteout(stat: BigIntStats): boolean {
 
 /**
  * Without root, layers can also have the marks of archives as files: fuse-overlayfs writes and reads these. Returns the
- * name that such a file marks as deleted. That of an opaque folder is `.wh..opq`, which no layer has.
+ * name that such a file marks as deleted. For an opaque folder the name is `.wh..opq`, which no layer has.
  */
 export function markedByFile(name: ByteString): ByteString | undefined {
   return name.startsWith(whiteoutPrefix) && isInUserNamespace() ? name.slice(whiteoutPrefix.length) : undefined

@@ -43,7 +43,7 @@ interface WritableRecord {
 
 /** Docker's limit. One page of mount options has room for this many short names. */
 const layersDeepMax = 125
-/** Less is written quickly at the end of a build. */
+/** Fewer bytes than this are not synced early, because the sync at the end of the build writes them quickly. */
 const syncedBytesMin = 16 * 1024 * 1024
 /** The folder where all layers are mounted with other owners, while an overlay of them is mounted. */
 const mappedName = 'mapped'
@@ -114,7 +114,7 @@ export class OverlaySnapshotter implements Snapshotter {
   async recover(fuse?: FuseOverlay): Promise<void> {
     await mkdir(join(this.root, 'empty'), { recursive: true, mode: 0o710 })
     await this.dropIncompleteRecords()
-    // Before anything is removed: it would show all layers.
+    // Unmount this before anything is removed: the mount shows all layers, so removing through it would delete them.
     unmountAll(join(this.root, mappedName))
     const known = new Set(['empty', mappedName])
     for (const record of [...this.layersByChain.values(), ...this.writablesByKey.values()]) known.add(record.id)
@@ -399,7 +399,7 @@ export class OverlaySnapshotter implements Snapshotter {
     return false
   }
 
-  /** The same for a draft, whose lower layers may be drafts too. */
+  /** The folders of the layers below a draft, which may be drafts too. */
   private lowersOfDraft({ parent }: DraftToCommit, drafts: ReadonlyMap<string, DraftToCommit>): string[] {
     const folders: string[] = []
     let at = parent

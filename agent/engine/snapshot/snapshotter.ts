@@ -22,7 +22,7 @@ export interface Snapshotter {
    * while, or for gigabytes.
    */
   beginSync(): void
-  /** The same for committed layers, if they are large. For a time when the disk has nothing else to do. */
+  /** Like `beginSync`, for committed layers if they are large. For a time when the disk has nothing else to do. */
   beginSyncOfLayers(): void
   /**
    * Commits drafts in this order, so that later layers can be based on earlier ones. If a layer exists already, its
@@ -44,7 +44,7 @@ export interface Snapshotter {
   writables(): Writable[]
   /**
    * Mounts it, if necessary, and returns the folder of the whole file system. With `user`, its files have the owners of
-   * that user namespace, but on the disk they keep those of the image. Throws `internal` if the host cannot do that.
+   * that user namespace, but on the disk they keep the image's owners. Throws `internal` if the host cannot do that.
    */
   mount(key: string, user?: FileUsers): Promise<string>
   /** Unmounts it, if necessary. */
@@ -103,7 +103,10 @@ export interface PrepareOptions {
    * they end.
    */
   ephemeral?: boolean
-  /** The same, and also not a crash of the daemon: it has no record, unless `keep` is called. For steps of builds. */
+  /**
+   * Like `ephemeral`, and the layer need not survive a crash of the daemon either: it has no record, unless `keep` is
+   * called. For steps of builds.
+   */
   temporary?: boolean
 }
 

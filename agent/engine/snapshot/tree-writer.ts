@@ -398,7 +398,7 @@ export class TreeWriter {
   }
 }
 
-/** Whether an entry is that of the archive's own root, such as `./`. Throws `TarError` if it leads above the root. */
+/** Whether an entry stands for the archive's own root, such as `./`. Throws `TarError` if it leads above the root. */
 export function isRootEntry({ name }: TarEntry): boolean {
   return components(name).length === 0
 }

@@ -27,7 +27,7 @@ const slash = Buffer.from('/')
  * Copies the content of a folder that nobody changes into another one, with owners, modes, times, hard links, devices
  * and extended attributes, and gives the target the source's attributes. Links are copied, not followed. Others may
  * write to the target: existing files stay, and its folders are kept open, so that links have no effect. If the copy
- * fails, its files are removed, but not those of others, or the folders that contain them.
+ * fails, its files are removed, but not the files of others, or the folders that contain them.
  */
 export async function copyTree(source: string, target: string): Promise<void> {
   const root = await open(target, constants.O_RDONLY | constants.O_DIRECTORY)

@@ -148,7 +148,7 @@ export class VolumePlugins {
     return this.driverOf(await this.plugins.find(name, interfaceName))
   }
 
-  /** Those that answer. */
+  /** The volume plugins that answer. */
   async all(): Promise<VolumePlugin[]> {
     return (await this.plugins.all(interfaceName)).map((found) => this.driverOf(found))
   }

@@ -220,7 +220,7 @@ export class VolumeStore {
     return [...this.holders.keys()].some((name) => this.records.get(name)?.driver === driver)
   }
 
-  /** Available drivers, including those of plugins that answer. `own` adds the plugins that this daemon runs. */
+  /** Available drivers, including the plugins that answer. `own` adds the plugins that this daemon runs. */
   async driverNames({ own }: { own: boolean }): Promise<string[]> {
     const plugins = await this.plugins.listResponding()
     return [localDriver, ...plugins.filter((plugin) => own || !plugin.isOwn).map(({ name }) => name)]
@@ -567,7 +567,7 @@ function needsMount(record: VolumeRecord): boolean {
 }
 
 const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/
-/** The name is also that of a folder. */
+/** The name of a volume is also the name of its folder. */
 const nameLengthMax = 255
 
 /** Throws `invalid` with Docker's text for a malformed name. */

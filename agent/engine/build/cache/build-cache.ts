@@ -176,7 +176,7 @@ export class BuildCache {
     return entries
   }
 
-  /** The same as parts that can be removed. */
+  /** All parts of the cache, each with a way to remove it. */
   async parts(): Promise<CachePart[]> {
     return (await this.list()).map((entry) => ({
       entry,

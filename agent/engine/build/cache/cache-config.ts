@@ -92,7 +92,7 @@ export function composeCache(
   return { config, manifest: documentOf(mediaType, manifest) }
 }
 
-/** The manifest of a cache. Undefined for that of an image. Throws `invalid` for a damaged one. */
+/** The manifest of a cache. Undefined for the manifest of an image. Throws `invalid` if it is damaged. */
 export function parseCacheManifest(document: Record<string, unknown>): CacheManifest | undefined {
   const what = 'the manifest of the cache'
   const blobs = isIndex(document) ? parseIndex(document, what).manifests : undefined

@@ -10,7 +10,7 @@ export interface CacheRule extends Omit<CachePruneOptions, 'untilMs'> {
 /** The clean-up of the build cache (`builder.gc` in daemon.json). */
 export interface CacheGcSettings {
   enabled: boolean
-  /** By default, rules like those of BuildKit within `limits`. */
+  /** By default, rules like BuildKit's, within `limits`. */
   rules?: readonly CacheRule[]
   limits: CacheLimits
 }

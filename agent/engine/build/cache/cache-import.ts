@@ -16,8 +16,8 @@ import type { RemoteCache } from './remote-caches.js'
 export type ReadBlob = (digest: Digest) => AsyncIterable<Uint8Array>
 
 /**
- * Opens the cache of this name in a registry, or that of an image which carries its steps. Undefined for other images.
- * Throws like a pull.
+ * Opens the cache of this name in a registry, or the inline cache of an image which carries its steps. Undefined for
+ * other images. Throws like a pull.
  */
 export function openRegistryCache(
   registries: Registries,

@@ -47,7 +47,7 @@ export async function pruneParts(
   freeBytes: () => Promise<number>,
 ): Promise<{ ids: string[]; freedBytes: number }> {
   const { untilMs = Infinity, all = false, matches, minFreeBytes = 0 } = options
-  // The space of parts that belong to images is that of the images.
+  // The space of parts that belong to images is counted with the images.
   let left = parts.reduce((sum, { entry }) => sum + (entry.Shared ? 0 : (entry.Size ?? 0)), 0)
   const kept = keptBytes(left, minFreeBytes > 0 ? await freeBytes() : Infinity, options)
   const ids: string[] = []

@@ -9,7 +9,7 @@ import type { HistoryEntry } from '../../image/manifest.js'
 /** BuildKit's mark of the lines that it writes (github.com/moby/buildkit, frontend/dockerfile/dockerfile2llb). */
 export const buildKitComment = 'buildkit.dockerfile.v0'
 
-/** What an instruction does, with its variables replaced. */
+/** The effect of an instruction, with its variables replaced. */
 export interface StepLine {
   /** The classic builder's line in the history. */
   classic: string
@@ -59,7 +59,10 @@ export function historyEntry(step: Step): HistoryEntry {
   return { ...shown, 'skep.step': stepKey(step) }
 }
 
-/** The key of a step in a history. Steps of other builders have none, and those of 0.1.0 none that `stepKey` returns. */
+/**
+ * The key of a step in a history. Steps of other builders have none, and steps of 0.1.0 have no key that `stepKey`
+ * returns.
+ */
 export function keyOf(entry: HistoryEntry | undefined): string | undefined {
   return entry?.['skep.step']
 }

@@ -1,6 +1,6 @@
 /**
- * Stages that only hand files to others, such as that of a compiler, need no archives of their layers. Reading, hashing
- * and writing those would take most of the builder's own time, and double their space. So their layers are only
+ * Stages that only hand files to others, such as a stage that compiles, need no archives of their layers. Reading,
+ * hashing and writing those would take most of the builder's own time, and double their space. So their layers are only
  * folders, under a random digest that no blob has. If a later build needs such steps in its result, they are packed then.
  */
 import { notFound } from '#base/errors.js'
@@ -29,7 +29,10 @@ export function addUnpackedLayer(
   return addLayer(store, blob, parent && topChain(parent), signal, { unpacked })
 }
 
-/** The same steps with archives of all layers. Each is packed only once. Throws `notFound` if one was removed. */
+/**
+ * Returns the image with archives of all its layers. Each layer is packed only once. Throws `notFound` if one was
+ * removed.
+ */
 export async function withArchives(image: ImageRecord, held: HeldImages, signal: AbortSignal): Promise<ImageRecord> {
   if (!lacksArchives(image)) return image
   const { store } = held

@@ -159,7 +159,7 @@ export class BuildContext implements AsyncDisposable {
     return this.tree
   }
 
-  /** The folder with the unpacked files, or that of a named context. */
+  /** The folder with the unpacked files, or the folder of a named context. */
   filesFolder(name?: string): string {
     if (name === undefined) return join(this.folder, 'files')
     const folder = join(this.folder, 'named', name)

@@ -38,8 +38,8 @@ export class ContextIndex {
   constructor(private readonly root: Node = folderNode(0o755)) {}
 
   /**
-   * Adds an entry. `contentDigest` is that of a file's content, and `at` its position in the archive. Throws `TarError`
-   * for names that lead out of the archive.
+   * Adds an entry. `contentDigest` is the digest of a file's content, and `at` its position in the archive. Throws
+   * `TarError` for names that lead out of the archive.
    */
   add(entry: TarEntry, contentDigest: string, at?: number): void {
     this.size++
@@ -309,7 +309,7 @@ function keyOf(entry: TarEntry, contentDigest: string): string {
   return JSON.stringify([entry.type, entry.mode, entry.linkName, device, contentDigest, ...xattrs])
 }
 
-/** As where files are unpacked: the root is that of the context, also for absolute names. */
+/** Names count from the root of the context, even absolute ones, as they do when files are unpacked. */
 function partsOf(path: ByteString): ByteString[] {
   const parts: ByteString[] = []
   for (const part of path.split('/')) {

@@ -66,7 +66,10 @@ export class KnownContexts {
     return found
   }
 
-  /** `archives` are the paths of the archives, which are kept under other names. Those of `base` are dropped then. */
+  /**
+   * `archives` are the paths of the archives, which are kept under other names. The archives of `base` are dropped
+   * then.
+   */
   add(key: string, contents: ContextContents, archives: readonly string[] = [], base?: string): void {
     this.remove(key)
     const kept = archives.length === 0 ? undefined : this.keep(archives)

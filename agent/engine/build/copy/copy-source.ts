@@ -28,7 +28,7 @@ export interface CopySource {
   readonly keepsOwners: boolean
   /** Throws `invalid` for a missing file. */
   describe(patterns: readonly string[], options?: DescribeOptions): Promise<Described>
-  /** The files themselves, until disposed. Those of images can belong to the users of a user namespace. */
+  /** The files themselves, until disposed. The files of images can belong to the users of a user namespace. */
   hold(users?: FileUsers): Promise<HeldFiles>
   /** These files in the form that `copyToLayer` takes. They are held until disposed. */
   holdForLayer(patterns: readonly string[], options?: DescribeOptions): Promise<HeldSources>

@@ -102,7 +102,10 @@ function notFoundError(path: string): Error {
   return invalid(`file not found in build context or excluded by .dockerignore: stat ${shown}: file does not exist`)
 }
 
-/** The folders of a path that `--parents` keeps: those after a `/./`, or all. `attributes` gets those of a folder. */
+/**
+ * The folders of a path that `--parents` keeps: those after a `/./`, or all. `attributes` gets the attributes of a
+ * folder.
+ */
 export function parentsOf(
   path: ByteString,
   pattern: ByteString,

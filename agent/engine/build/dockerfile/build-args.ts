@@ -123,7 +123,7 @@ export class StageArgs {
   }
 
   declare(name: string, whenMissing: string | undefined): void {
-    // Without a value of its own, it keeps that of an earlier declaration, also of the stage below.
+    // Without a value of its own, the argument keeps the value of an earlier declaration, also of the stage below.
     const earlier = this.declared.get(name)
     this.everDeclared.add(name)
     this.declared.set(name, this.build.givenValue(name) ?? whenMissing ?? this.build.global(name) ?? earlier)

@@ -22,8 +22,8 @@ export interface ResultMount {
 }
 
 /**
- * Runs a command on the file system of `stage`, and commits its changes there and in those of `results`. Throws
- * `BuildCommandError` if it fails.
+ * Runs a command on the file system of `stage`, and commits its changes there and in the file systems of `results`.
+ * Throws `BuildCommandError` if it fails.
  */
 export async function commandStep(
   stage: StageBuilder,
@@ -134,7 +134,7 @@ const secretMount: GraphMount = {
   ...{ sharing: 'shared', sizeBytes: 0, uid: 0, gid: 0, mode: 0, required: true },
 }
 
-/** The same mount in the form of RUN's `--mount`, where `from` is the number of the input. */
+/** Converts a mount of a graph to the form of RUN's `--mount`, where `from` is the number of the input. */
 function runMount({ type, input, selector, target, readOnly, id, ...mount }: GraphMount): RunMount {
   const { sharing, uid, gid, mode, required, sizeBytes } = mount
   if (type === 'bind' && input < 0) throw invalid(`the mount at ${target} has neither files nor a result`)

@@ -22,7 +22,7 @@ import { historyEntry, type StepLine } from '../cache/step-line.js'
 import { commandStep, resultLine, type ResultMount } from './command-step.js'
 import { applyChange } from './file-changes.js'
 
-/** Files: those of an image, or none. */
+/** The files of an image, or no files. */
 type Files = ImageRecord | undefined
 
 /** The most graphs that lead from one to the next. */
@@ -178,7 +178,7 @@ export class GraphRun {
     line: StepLine,
   ): Promise<Files[]> {
     const made = new Map<number, Promise<Files>>()
-    /** The files after an action, or those of an input. */
+    /** The files after an action, or the files of an input. */
     const filesAt = (index: number): Promise<Files> => {
       if (index < inputs.length) return Promise.resolve(inputs[index])
       const present = made.get(index)
@@ -257,7 +257,7 @@ export class GraphRun {
     return image
   }
 
-  /** The same files without the configuration, which commands of a graph do not get. */
+  /** An image with the files of `image` but without its configuration, which commands of a graph do not get. */
   private async stripConfig(image: ImageRecord): Promise<ImageRecord> {
     this.held.hold(image)
     const createdMs = Date.parse(image.config.created ?? '') || 0

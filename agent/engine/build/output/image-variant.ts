@@ -40,8 +40,8 @@ export async function addVariant(
 }
 
 /**
- * The same image, but nothing in it is newer than `newestMs` (BuildKit's `rewrite-timestamp`): neither files nor the
- * image. The lowest `fixed` layers are those of the base image, and stay.
+ * A copy of the image in which nothing is newer than `newestMs` (BuildKit's `rewrite-timestamp`): neither files nor the
+ * image. The lowest `fixed` layers belong to the base image, and stay.
  */
 export async function clampTimes(
   store: ImageStore,

@@ -26,7 +26,7 @@ export function parseRunDevice(text: string): RunDevice {
 }
 
 /**
- * The full names of the devices among those of this host, as in BuildKit. Names of optional devices that it lacks are
+ * The full names of the devices among this host's devices, as in BuildKit. Names of optional devices that it lacks are
  * added to `missing`. Throws `invalid` if a required one is missing.
  */
 export function devicesFor(wanted: readonly RunDevice[], present: readonly string[], missing: string[] = []): string[] {

@@ -36,7 +36,9 @@ export interface MountSurroundings {
   signal: AbortSignal
 }
 
-/** What the mounts add to the key of a RUN: their options and their sources' files, but never a secret's content. */
+/**
+ * The inputs that mounts add to the key of a RUN: their options and their sources' files, but never a secret's content.
+ */
 export async function mountInputs(
   mounts: readonly RunMount[],
   sourceOf: MountSurroundings['sourceOf'],
@@ -108,7 +110,7 @@ export class RunMounts implements AsyncDisposable {
       this.mounts.push({ Type: 'bind', Source: this.mountThrowaway(held.root, wanted.source), Target: wanted.target })
   }
 
-  /** The same files, with changes in a temporary folder. */
+  /** Mounts the files so that changes to them go to a temporary folder. */
   private mountThrowaway(root: string, source: string): string {
     const merged = mountDiscarding(root, this.newFolder(), this.around.users)
     this.undo.push(() => unmountAll(merged))

@@ -64,7 +64,7 @@ const defaultShell = ['/bin/sh', '-c']
 export interface StepChanges extends LayerChanges {
   key: string
   isContainer?: boolean
-  /** Somebody still needs the layer. Otherwise its files become those of the image. */
+  /** Somebody still needs the layer. Otherwise its files become the image's files. */
   kept?: boolean
 }
 
@@ -467,7 +467,7 @@ export class StageBuilder {
     return value === undefined ? name : `${name}=${value}`
   }
 
-  /** Returns the line of the history. An empty list means no command, not even that of the base image. */
+  /** Returns the line of the history. An empty list means no command, not even the base image's command. */
   private setCommand(field: 'Cmd' | 'Entrypoint', instruction: Instruction): string {
     const { words } = this.commandOf(instruction)
     if (words.length === 0) delete this.config[field]

@@ -50,7 +50,7 @@ function unusableFiles({ problems }: CdiDevices): string {
     .join('')
 }
 
-/** The shared additions of a file come once, before those of the first device that needs them. */
+/** The shared additions of a file come once, before the additions of the first device that needs them. */
 function editsOf(names: readonly string[], { devices }: CdiDevices): ContainerEdits[] {
   return [...new Set(names.flatMap((name) => Object.values(devices.get(name)?.edits ?? [])))]
 }

@@ -18,7 +18,7 @@ export interface CdiDevices {
 }
 
 export interface FoundDevice {
-  /** The needs of all devices in a file, as one shared object, and those of this device. */
+  /** The needs of all devices in a file, as one shared object, and the needs of this device. */
   edits: [shared: ContainerEdits, own: ContainerEdits]
 }
 

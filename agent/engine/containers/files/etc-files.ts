@@ -113,7 +113,7 @@ function fileOwner(context: EngineContext, container: Container): string {
   return fileOwner(context, context.store.find(mode.slice('container:'.length)))
 }
 
-/** The addresses for `host-gateway`: the configured ones, or those of the default bridge, IPv4 first. */
+/** The addresses for `host-gateway`: the configured ones, or the default bridge's addresses, IPv4 first. */
 export function hostGateways({ settings, network }: Pick<EngineContext, 'settings' | 'network'>): readonly string[] {
   if (settings.hostGateways.length > 0) return settings.hostGateways
   return network

@@ -9,7 +9,7 @@ import { cleanPath, plan, type PlannedMount } from './planned-mount.js'
 import { tmpfsOptions } from './tmpfs-options.js'
 
 /**
- * All mounts of a container: `Mounts`, `Binds`, `Tmpfs`, those of other containers (`VolumesFrom`), and declared
+ * All mounts of a container: `Mounts`, `Binds`, `Tmpfs`, the mounts of other containers (`VolumesFrom`), and declared
  * volumes of image or client without a mount. The client's own mounts replace inherited ones at the same path, but two
  * of its own conflict. Throws `invalid`.
  */

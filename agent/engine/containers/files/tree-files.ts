@@ -132,7 +132,7 @@ function refuseReadOnly({ writable: { root, mounts } }: TreePlan, path: string):
   if (!covering && !root) throw new StatusError(ErrorKind.forbidden, 'container rootfs is marked read-only')
 }
 
-/** The same for the requested path: with a slash or a dot at its end, it must be a folder. */
+/** Looks up the requested path. With a slash or a dot at its end, it must be a folder. */
 function lookUpWhole(tree: Tree, path: string, container: string): ResolvedPath {
   const resolved = lookUp(tree, path, container)
   if (resolved.folder || !endsInFolder.test(path)) return resolved

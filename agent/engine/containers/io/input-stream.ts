@@ -12,7 +12,7 @@ export function inputStream(sink: {
   })
 }
 
-/** The same for a pipe of a process. */
+/** A pipe to a process as a duplex, like `inputStream`. */
 export function inputTo(pipe: Writable): Duplex {
   return inputStream({
     write: (chunk, done) => {

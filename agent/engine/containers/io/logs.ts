@@ -20,8 +20,8 @@ export interface LogSource {
 
 /**
  * The logged output line by line, and with `follow` also new lines until the container ends. As in Docker, the last
- * `tail` lines are selected first, then those of the requested streams between `sinceMs` and `untilMs`. `unfinished`
- * includes a line without an end.
+ * `tail` lines are selected first, then the lines of the requested streams between `sinceMs` and `untilMs`.
+ * `unfinished` includes a line without an end.
  */
 export async function* readLogs(
   source: LogSource,
@@ -47,7 +47,7 @@ export async function* readLogs(
   }
 }
 
-/** The same in the API's format, with many lines at a time, for logs of any size. */
+/** Like `readLogs`, but in the API's format, with many lines at a time, for logs of any size. */
 export async function* readLogFrames(
   source: LogSource,
   options: LogsOptions,

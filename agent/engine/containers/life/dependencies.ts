@@ -12,7 +12,7 @@ export function neededContainers({ hostConfig, links = [] }: Omit<Dependent, 'id
   return [...new Set([...joined, ...links.map(({ containerId }) => containerId)])]
 }
 
-/** The same containers, each after those that it needs. Containers in a circle keep their order. */
+/** Sorts containers so that each comes after the containers that it needs. Containers in a circle keep their order. */
 export function startOrder<T extends { record: Dependent }>(containers: readonly T[]): T[] {
   const byId = new Map(containers.map((container) => [container.record.id, container]))
   const ordered = new Set<T>()

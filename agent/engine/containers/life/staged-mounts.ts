@@ -41,7 +41,7 @@ export class StagedMounts {
     return new StagedMounts(folder, namespace, files)
   }
 
-  /** The same folder under another path. */
+  /** Makes the root file system available under another path. */
   root(rootfs: string): string {
     const target = this.makeMountPoint(true)
     bindMount(rootfs, target)
@@ -49,7 +49,7 @@ export class StagedMounts {
   }
 
   /**
-   * The same file or folder with owners as the container's users have them. Returns `source` itself if its file system
+   * Mounts a file or folder with owners as the container's users have them. Returns `source` itself if its file system
    * cannot do that, such as a file server's: then its files have the host's owners. A file is copied to `copy` instead,
    * if given, because containers must be able to read their secrets: file systems in memory cannot do it before Linux 6.3.
    */
@@ -78,7 +78,7 @@ export class StagedMounts {
   }
 }
 
-/** Removes the mounts of `StagedMounts`, also those of a daemon that was killed. */
+/** Removes the mounts of `StagedMounts`, even if a killed daemon left them. */
 export function removeStaged(folder: string): void {
   if (!existsSync(folder)) return
   for (const name of readdirSync(folder)) {

@@ -61,7 +61,7 @@ async function applyLimits(context: EngineContext, container: Container, updated
   await reachNamedPaths(context.files, updated)
   try {
     const lifted = liftedLimits(record.hostConfig, updated, blockDeviceNumbers)
-    // Set this first: the limit of memory must not exceed that of memory and swap together.
+    // Set this first: the limit of memory must not exceed the limit of memory and swap together.
     context.cgroups.liftLimits(cgroupPath(context, container), lifted)
     await set(updated)
   } catch (thrown) {

@@ -100,7 +100,7 @@ export function linkEnvironment(context: EngineContext, container: Container): s
   })
 }
 
-/** The same for a process that joins a running container, without links whose target has ended. */
+/** Like `linkEnvironment`, for a process that joins a running container, without links whose target has ended. */
 export function runningLinkEnvironment(context: EngineContext, container: Container): string[] {
   return listLinked(context, container).flatMap(({ alias, target }) => {
     const address = bridgeEndpoint(target)?.ipv4Address

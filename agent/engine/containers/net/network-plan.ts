@@ -89,7 +89,7 @@ export function checkTogether({ NetworkMode: mode = '' }: HostConfig, networks: 
 
 /**
  * Throws `invalid`, with Docker's texts, for names and addresses that a container cannot have on a network. `subnets`
- * are those of the network, or undefined if this host does not know it.
+ * are the network's subnets, or undefined if this host does not know it.
  */
 export function checkEndpoint(
   network: string,

@@ -71,7 +71,7 @@ export function subnetsOf(context: Pick<EngineContext, 'network'>, name: string)
 
 export type NetworkFinder = (ref: string) => Network | undefined
 
-/** `knownNetwork`, but not for those of `refs` that look like the start of an id and are a cluster network's name. */
+/** `knownNetwork`, but not for the `refs` that look like the start of an id and are a cluster network's name. */
 export async function networkFinder(context: Pick<EngineContext, 'network'>, refs: string[]): Promise<NetworkFinder> {
   const ofCluster = new Set<string>()
   for (const ref of refs) {

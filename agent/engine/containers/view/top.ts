@@ -46,7 +46,7 @@ export function parsePsArgs(text: string): string[] {
 
 /**
  * The output of `ps`. It may include other processes if `ps` has no option to omit them. If no process is given, it
- * shows those of the daemon's own user and terminal.
+ * shows the processes of the daemon's own user and terminal.
  */
 async function listProcesses(args: readonly string[], pids: readonly number[]): Promise<string> {
   // Messages in English, and commands in full length.

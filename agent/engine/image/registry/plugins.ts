@@ -64,9 +64,9 @@ function readPluginManifest({ document, descriptor }: Fetched, reference: Refere
 
 /**
  * Downloads and unpacks the layers of a plugin, one after another, because most have one. The digests of their content
- * in its configuration are not checked, because some of Docker's releases write those of the compressed layers there.
- * The content is kept until `pin` is disposed. After a failure, nothing is left. Throws errors of `RegistryClient.ask`,
- * and `invalid`.
+ * in its configuration are not checked, because some of Docker's releases write the digests of the compressed layers
+ * there. The content is kept until `pin` is disposed. After a failure, nothing is left. Throws errors of
+ * `RegistryClient.ask`, and `invalid`.
  */
 export async function pullPluginContent(
   deps: ArrivalDeps,

@@ -39,7 +39,7 @@ export interface PullRequest {
 /**
  * Pulls one image from one registry endpoint: manifest, configuration, missing layers (in parallel, unpacked while
  * others download), record and names. A failure leaves nothing behind except content of other images. Progress messages
- * are those of `docker pull`.
+ * are the same as in `docker pull`.
  */
 export async function pullImage(
   deps: PullDeps,
@@ -82,7 +82,7 @@ export async function pullImage(
   )
   attesting.catch(() => undefined)
   try {
-    // The same image from another registry already has its layers, unless their files were lost.
+    // An image that was pulled from another registry before already has its layers, unless their files were lost.
     if (!store.byId(id) || !chain.every((chainId) => store.snapshots.has(chainId))) {
       await pullLayers(deps, client, path, layers, chain, progress, signal)
       await Promise.all([store.content.write(configData), store.content.write(resolved.data)])

@@ -63,8 +63,8 @@ export function mountSources(memory: LayerMemory, { images }: PushedContent, { d
 }
 
 /**
- * Pushes an image or index with one tag. Returns its manifest. Progress messages are those of `docker push`. Throws like
- * `RegistryClient.ask`.
+ * Pushes an image or index with one tag. Returns its manifest. Progress messages are the same as in `docker push`.
+ * Throws like `RegistryClient.ask`.
  */
 export async function pushImage(
   deps: PushDeps,

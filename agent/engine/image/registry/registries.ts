@@ -180,7 +180,7 @@ export class Registries implements Disposable {
     return this.withReadClient(reference, credentials, signal, (client) => work(client, this.arrivals()))
   }
 
-  /** The same for pushing something other than an image. Throws like `push`. */
+  /** Like `receive`, for pushing something other than an image. Throws like `push`. */
   async send<T>(
     reference: Reference,
     credentials: Credentials,

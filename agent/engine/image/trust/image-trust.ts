@@ -25,8 +25,8 @@ export interface Proof {
   /** When its signature expires. */
   expiresAtMs?: number
   /**
-   * What the accepted signers signed the image as, so that a proof for one tag does not count for another. Proofs of
-   * 0.1.0 lack it, and count for the whole repository until the next pull.
+   * The names under which the accepted signers signed the image, so that a proof for one tag does not count for
+   * another. Proofs of 0.1.0 lack it, and count for the whole repository until the next pull.
    */
   signed?: SignedName[]
 }
@@ -79,8 +79,8 @@ export class ImageTrust {
   }
 
   /**
-   * Verifies an image before its content is downloaded. `digests` are those of its manifest and of the index that names
-   * it. Throws `forbidden` if a policy refuses it, and errors of the registry.
+   * Verifies an image before its content is downloaded. `digests` are the digests of its manifest and of the index that
+   * names it. Throws `forbidden` if a policy refuses it, and errors of the registry.
    */
   async check(source: SignatureSource, reference: Reference, digests: readonly Digest[]): Promise<Proof | undefined> {
     const needs = this.needsOf(reference)

@@ -56,8 +56,8 @@ export function readPolicy(path: string): ImagePolicy {
 
 /**
  * The requirements for a name: of the tag or digest, its repository, a directory above it, the registry, or the rest
- * (containers-policy.json(5), "docker:"). That page has no scope for a name with both a tag and a digest, as those of
- * services are: it has to meet the rules of each.
+ * (containers-policy.json(5), "docker:"). That page has no scope for a name with both a tag and a digest, as the images
+ * of services are: it has to meet the rules of each.
  */
 export function requirementsFor(policy: ImagePolicy, reference: Reference): readonly Requirement[] {
   const { path, tag, digest } = reference

@@ -53,7 +53,7 @@ export function rpmPackage(
     version: withEpoch(version),
     ...(license !== '' && { license }),
     ...(architecture !== '' && { architecture }),
-    // The file's name has no epoch. Nearly all packages have that of their source.
+    // The file's name has no epoch. Nearly all packages have the epoch of their source.
     ...(sourceName !== undefined && { source: { name: sourceName, version: withEpoch(sourceVersion) } }),
   }
 }

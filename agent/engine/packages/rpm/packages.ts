@@ -25,7 +25,7 @@ function* headers(database: Buffer, log?: Buffer): Generator<Buffer, void, undef
 }
 
 /**
- * The packages in the list that images of Azure Linux without rpm have. Its columns are those of the format
+ * The packages in the list that images of Azure Linux without rpm have. Its columns follow the format
  * `%{NAME}\t%{VERSION}-%{RELEASE}\t%{INSTALLTIME}\t%{BUILDTIME}\t%{VENDOR}\t%{EPOCH}\t%{SIZE}\t%{ARCH}\t%{EPOCHNUM}\t%{SOURCERPM}`.
  */
 export function readRpmManifest(text: string): FoundPackage[] {

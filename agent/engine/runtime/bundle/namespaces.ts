@@ -1,7 +1,7 @@
 import type { IdMapping, IdRange } from '#model/id-mapping.js'
 import type { OciIdMapping, OciLinux } from './spec.js'
 
-/** The source of a namespace: a new one, the host's, or that of another process (a file). */
+/** The source of a namespace: a new one, the host's, or the namespace of another process (a file). */
 export type NamespaceChoice = 'own' | 'host' | { path: string }
 
 export interface NamespaceInput {

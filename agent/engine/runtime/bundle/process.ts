@@ -37,7 +37,9 @@ export function environment(config: ContainerConfig, hostname: string, home: str
   return [...values.values()]
 }
 
-/** The same five sets as in Docker. Processes of users other than root get capabilities only from files. */
+/**
+ * The five capability sets, filled as in Docker. Processes of users other than root get capabilities only from files.
+ */
 export function capabilitySets(names: readonly string[], user: ResolvedUser): OciCapabilities {
   const all = [...names]
   return user.uid === 0

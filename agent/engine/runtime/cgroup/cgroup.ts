@@ -37,7 +37,7 @@ export class Cgroups {
     )
   }
 
-  /** The same group for an OCI runtime. Undefined if this daemon may not make groups. */
+  /** The path of a cgroup as an OCI runtime expects it. Undefined if this daemon may not make groups. */
   ociPath(path: string): string | undefined {
     if (this.mode.isForbidden) return undefined
     return this.mode.version === 2 ? groupPath(this.mode.root ?? '/', groupPath(path)) : path
@@ -90,7 +90,7 @@ export class Cgroups {
     return reader.read()
   }
 
-  /** The same for repeated reads, with the group's files kept open. The caller disposes it. */
+  /** Like `stats`, for repeated reads, with the group's files kept open. The caller disposes it. */
   statsReader(path: string): { read(): CgroupStats | undefined } & Disposable {
     const files = new GroupFiles()
     const { mode } = this

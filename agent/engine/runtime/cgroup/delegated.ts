@@ -66,7 +66,7 @@ function enabledControllers(folder: string): string[] {
     try {
       writeFileSync(join(folder, 'cgroup.subtree_control'), `+${name}`)
     } catch {
-      // What stays off is reported as a missing limit.
+      // A controller that stays off is reported as a missing limit.
     }
   }
   return words('cgroup.subtree_control')

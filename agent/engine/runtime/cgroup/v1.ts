@@ -21,7 +21,7 @@ export function readStatsV1(folders: ReadonlyMap<string, string>, read: ReadGrou
   const pidsLimit = parseLimit(read(folder('pids'), 'pids.max'))
   return {
     cpu: {
-      // The same value as `cpuacct.usage`, without reading another file.
+      // This sum equals `cpuacct.usage`, and saves reading that file.
       totalNs: perCpuNs.reduce((sum, ns) => sum + ns, 0),
       userNs: (ticks['user'] ?? 0) * nsPerTick,
       systemNs: (ticks['system'] ?? 0) * nsPerTick,

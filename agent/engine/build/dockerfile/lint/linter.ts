@@ -32,7 +32,7 @@ export function parseCheckOptions(text: string): CheckOptions {
   return options
 }
 
-/** Collects warnings, except those of rules that do not count. */
+/** Collects warnings, except for rules that are switched off. */
 export class Linter {
   constructor(
     private readonly options: CheckOptions,
@@ -58,7 +58,7 @@ export class Linter {
     this.found.push({ rule: name, description, url: pageOf(rule), text: rule.text(...words), lines: { first, last } })
   }
 
-  /** The same linter with the options in the comments above an instruction: `# check=skip=RULE`. */
+  /** A copy of this linter that also has the options in the comments above an instruction: `# check=skip=RULE`. */
   withCheckComments(comments: readonly string[]): Linter {
     const given = comments.map((one) => /^check\s*=\s*(\S+)/i.exec(one)?.[1]).find((one) => one !== undefined)
     if (given === undefined) return this

@@ -1,4 +1,4 @@
-/** A rule of BuildKit's linter. The texts are those of BuildKit (frontend/dockerfile/linter), because scripts match them. */
+/** A rule of BuildKit's linter. The texts are BuildKit's (frontend/dockerfile/linter), because scripts match them. */
 export interface Rule<Words extends string[] = string[]> {
   name: string
   description: string

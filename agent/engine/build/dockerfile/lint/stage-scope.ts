@@ -46,7 +46,7 @@ export class StageScope {
 
   constructor(
     base: StageScope | undefined,
-    /** Whether all variables are known: those of a missing image are not. */
+    /** Whether all variables are known: the variables of a missing image are not. */
     readonly isComplete: boolean,
   ) {
     this.declared = new Set(base?.declared)

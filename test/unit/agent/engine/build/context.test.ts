@@ -132,7 +132,7 @@ describe('a build context', () => {
     await using held = context
     await held.ignore('*.log')
     await held.open()
-    // Copying everything must include neither ignored files nor those of named contexts.
+    // Copying everything must include neither ignored files nor the files of named contexts.
     assert.deepEqual(readdirSync(held.filesFolder()), ['a.txt'])
     assert.equal(readFileSync(join(held.filesFolder('lib'), 'x.log'), 'utf8'), 'l')
     assert.throws(() => held.index.find('extra'), /file not found/)

@@ -28,7 +28,7 @@ async function warnings(...given: Parameters<typeof check>): Promise<string[]> {
 }
 
 describe('the linter for Dockerfiles', () => {
-  // The expected lines are those of BuildKit 0.35.1 for the same file.
+  // The expected lines are what BuildKit 0.35.1 prints for the same file.
   it('finds what BuildKit finds, with its words', async () => {
     const dockerfile = [
       '# check=experimental=all',

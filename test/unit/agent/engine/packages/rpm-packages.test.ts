@@ -60,7 +60,7 @@ describe('packages of rpm', () => {
     const found = async (content: Buffer): Promise<unknown> =>
       (await findPackages(filesOf({ [path]: data('rpmdb.sqlite'), [`${path}-wal`]: content }))).packages
     assert.deepEqual(await found(log), all.slice(0, 2))
-    // What was not written whole never happened.
+    // A transaction that was not written completely is ignored.
     assert.deepEqual(await found(log.subarray(0, log.length - 1)), all)
     log[200] = 255
     assert.deepEqual(await found(log), all)

@@ -9,7 +9,7 @@ import { systemClock } from '#sys/system-clock.js'
 const answer = (body: string, lengthBytes = body.length): string =>
   `HTTP/1.1 200 OK\r\nContent-Length: ${lengthBytes}\r\n\r\n${body}`
 
-/** What a broken plugin does with a call, and what its users read. */
+/** Each way in which a broken plugin handles a call, with the error that its users read. */
 const faults: [string, (socket: Socket) => void, string, RegExp][] = [
   ['hangs', () => undefined, 'unavailable', /^plugin nfs did not answer \/VolumeDriver.Mount in 0.2 seconds$/],
   [
