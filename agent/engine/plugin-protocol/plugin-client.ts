@@ -6,7 +6,7 @@ import { errnoOf, ErrorKind, internal, invalid, messageOf, StatusError, unavaila
 import { readAtMost } from '#base/streams.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { holdSocket } from '../kernel/files.js'
-import type { PluginAddress } from './plugin-places.js'
+import type { PluginAddress } from './plugin-discovery.js'
 
 const contentType = 'application/vnd.docker.plugins.v1.2+json'
 const answerBytesMax = 4 * 1024 * 1024

@@ -1,7 +1,7 @@
 import { withTimeout, type Clock } from '#base/clock.js'
 import { kindOf, notFound, unavailable } from '#base/errors.js'
 import { PluginClient } from './plugin-client.js'
-import { findPlugin, pluginFolders, pluginNames, type PluginFolders } from './plugin-places.js'
+import { findPlugin, pluginFolders, pluginNames, type PluginFolders } from './plugin-discovery.js'
 
 /**
  * The interfaces of plugins that this daemon uses, by their names in the answer to `Plugin.Activate`. Plugins that the

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { findPlugin } from '#engine/plugin-protocol/plugin-places.js'
+import { findPlugin } from '#engine/plugin-protocol/plugin-discovery.js'
 import { Plugins } from '#engine/plugin-protocol/plugins.js'
 import { ManualClock } from '#test/support/manual-clock.js'
 

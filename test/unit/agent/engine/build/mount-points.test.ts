@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync, lstatSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { makeFoldersAbove, findMissingMountPoints, removeEmptyMountPoints } from '#engine/build/run/mount-places.js'
+import { makeFoldersAbove, findMissingMountPoints, removeEmptyMountPoints } from '#engine/build/run/mount-points.js'
 
 describe('the mount points of a RUN', () => {
   let folder: string
