@@ -157,7 +157,7 @@ describe('a storage driver (CSI)', () => {
     })
   })
 
-  it('that is gone leaves no mounts on a node that leaves the swarm', async () => {
+  it('a driver that is gone leaves no mounts on a node that leaves the swarm', async () => {
     assign(await attach())
     await volumes.mount('v1', false)
     server.kill()
@@ -165,7 +165,7 @@ describe('a storage driver (CSI)', () => {
     assert.deepEqual([mountsBelow(folder), kv.bucket('volumes').list()], [[], []])
   })
 
-  it('that refuses, answers nonsense, hangs or dies gets an error with its name', async () => {
+  it('a driver that refuses, answers nonsense, hangs or dies gets an error with its name', async () => {
     server.faults.set('CreateVolume', { code: Code.exhausted, details: 'the array is full' })
     await assert.rejects(create(), { kind: 'exhausted', message: 'driver disks: CreateVolume: the array is full' })
     server.faults.set('CreateVolume', 'silence')

@@ -116,7 +116,7 @@ describe('large tables of networks', function () {
     )
   })
 
-  it('that are taken back before they are loaded leave nothing', async () => {
+  it('tables that are taken back before they are loaded leave nothing', async () => {
     const starting = start('a', 1)
     await cluster.apply(
       'incremental',

@@ -212,7 +212,7 @@ describe('volume plugins', () => {
     assert.deepEqual([local.Driver, local.Options], ['local', {}])
   })
 
-  it('that are being installed are waited for', async () => {
+  it('plugins that are being installed are waited for', async () => {
     const late = new FolderPlugin(join(root, 'content'))
     const plugins = new Plugins(systemClock, { sockets: [join(root, 'sockets')], specs: [] })
     const found = new VolumePlugins(plugins, systemClock).findStarting('late')
@@ -231,7 +231,7 @@ describe('volume plugins', () => {
     assert.equal((await volumes.inspect('data')).Scope, 'global')
   })
 
-  it('that refuse, do not answer or are not for volumes are named in the error', async () => {
+  it('plugins that refuse, do not answer or are not for volumes are named in the error', async () => {
     await assert.rejects(
       volumes.create({ Name: 'data', Driver: 'folders', DriverOpts: { fail: '' } }),
       /VolumeDriver.Create: the storage is full/,
@@ -261,7 +261,7 @@ describe('volume plugins', () => {
     network.close()
   })
 
-  it('that the daemon runs itself are known by their configuration, see files elsewhere, and may be off', async () => {
+  it('plugins that the daemon runs itself are known by their configuration, see files elsewhere, and may be off', async () => {
     const own = {
       name: 'team/folders:latest',
       socketPath: join(root, 'sockets/folders.sock'),
@@ -316,7 +316,7 @@ describe('volume plugins', () => {
     assert.equal(volumes.usesDriver(own.name), false)
   })
 
-  it('that the daemon runs itself cannot have it speak to another socket by a link', async () => {
+  it('plugins that the daemon runs itself cannot have it speak to another socket by a link', async () => {
     const link = join(root, 'link.sock')
     symlinkSync(join(root, 'sockets/folders.sock'), link)
     const own = {

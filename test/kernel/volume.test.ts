@@ -171,7 +171,7 @@ describe('volumes', () => {
     })
   })
 
-  it('of other hosts report missing kernel support, and hide passwords', async () => {
+  it('volumes of other hosts report missing kernel support, and hide passwords', async () => {
     await volumes.create({
       Name: 'share',
       DriverOpts: { type: 'cifs', device: '//127.0.0.1/share', o: 'ro,username=a,password=hush,addr=127.0.0.1' },

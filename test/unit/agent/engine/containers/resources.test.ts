@@ -123,7 +123,7 @@ describe('limits of containers', () => {
     assert.deepEqual(ociResources(unlimited, disk), { memory: { limit: 1e8 } })
   })
 
-  it('of memory allow the same amount of swap, and an update above the total must set both', () => {
+  it('limits of memory allow the same amount of swap, and an update above the total must set both', () => {
     const container = withSwapLimit<Resources>({ Memory: 1e8 })
     assert.equal(container.MemorySwap, 2e8)
     assert.equal(withSwapLimit<Resources>({ Memory: 1e8, MemorySwap: -1 }).MemorySwap, -1)
@@ -136,7 +136,7 @@ describe('limits of containers', () => {
     assert.deepEqual(mergeResources({}, { Memory: 3e8 }), { Memory: 3e8, MemorySwap: 6e8 })
   })
 
-  it('of CPUs can only be updated in the form in which they were set', () => {
+  it('limits of CPUs can only be updated in the form in which they were set', () => {
     const refused: [Resources, Resources, string][] = [
       [{ NanoCpus: 5e8 }, { CpuQuota: 8e4 }, 'CPU Quota cannot be updated as NanoCPUs has already been set'],
       [{ NanoCpus: 5e8 }, { CpuPeriod: 1e5 }, 'CPU Period cannot be updated as NanoCPUs has already been set'],

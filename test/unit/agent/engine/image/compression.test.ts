@@ -45,7 +45,7 @@ describe('compressed streams', () => {
       assert.equal((await plain(hello, bytes)).toString(), 'hello hello hello hello hello hello\n')
   })
 
-  it('of zstd may have many frames, including skippable ones', async () => {
+  it('streams of zstd may have many frames, including skippable ones', async () => {
     const skipped = Buffer.concat([Buffer.from([0x5a, 0x2a, 0x4d, 0x18, 3, 0, 0, 0]), Buffer.from('abc')])
     const data = randomBytes(1_000_000)
     const long = zstdStored(data)
@@ -92,7 +92,7 @@ describe('compressed streams', () => {
     const archive = async (data: Uint8Array, bytes = 4096): Promise<Buffer> =>
       gather(await decompressArchive(chunks(data, bytes)))
 
-    it(`of ${program} become a layer only if the disk has room for the content twice`, async () => {
+    it(`streams of ${program} become a layer only if the disk has room for the content twice`, async () => {
       const packed = execFileSync(program, ['-c'], { input: Buffer.alloc(1_000_000), maxBuffer: 1e8 })
       const layer = async (freeBytes: number): Promise<Buffer> =>
         gather(await asLayer(chunks(packed, 5000), () => Promise.resolve(freeBytes)))
@@ -103,7 +103,7 @@ describe('compressed streams', () => {
       })
     })
 
-    it(`of ${program} are decompressed in archives and layers`, async () => {
+    it(`streams of ${program} are decompressed in archives and layers`, async () => {
       const data = Buffer.concat([randomBytes(300_000), Buffer.alloc(1_000_000)])
       const packed = execFileSync(program, ['-c'], { input: data, maxBuffer: 1e8 })
       assert.deepEqual(await archive(packed), data)
@@ -115,7 +115,7 @@ describe('compressed streams', () => {
       await assert.rejects(archive(flipped), new RegExp(`the ${program} data is damaged or cut off`))
     })
 
-    it(`of ${program} end when their reader stops, or their source fails`, async () => {
+    it(`streams of ${program} end when their reader stops, or their source fails`, async () => {
       const bomb = execFileSync(program, ['-c'], { input: Buffer.alloc(30_000_000), maxBuffer: 1e9 })
       let bytes = 0
       for await (const chunk of await decompressArchive(chunks(bomb, 100)))
@@ -129,7 +129,7 @@ describe('compressed streams', () => {
     })
   }
 
-  it('of layers are kept unchanged if registries support them', async () => {
+  it('streams of layers are kept unchanged if registries support them', async () => {
     const zipped = gzipSync('x'.repeat(1000))
     for (const data of [zipped, hello, Buffer.from('plain')])
       assert.deepEqual(
@@ -138,7 +138,7 @@ describe('compressed streams', () => {
       )
   })
 
-  it('of zstd are made by Node.js or a program, or the need of it is explained', async () => {
+  it('streams of zstd are made by Node.js or a program, or the need of it is explained', async () => {
     const data = Buffer.from('x'.repeat(1_000_000))
     // Node.js has an encoder from 22.15 on. Any other one shows that it would be used.
     const made = await gather(compressZstd(chunks(data, 300_000), 0, () => createGzip()))
@@ -149,7 +149,7 @@ describe('compressed streams', () => {
     )
   })
 
-  it('of zstd are refused if they need more memory than zstd allows by default', async () => {
+  it('streams of zstd are refused if they need more memory than zstd allows by default', async () => {
     // The frame header has a window of 2^41 bytes, the largest power of two that the format allows.
     await assert.rejects(
       gather(decompressZstd(chunks(Buffer.from([0x28, 0xb5, 0x2f, 0xfd, 0x00, 0xf8, 1, 0, 0]), 9))),

@@ -151,7 +151,7 @@ const accepted: [string, LogOptions][] = [
 
 describe('log options', () => {
   for (const [driver, options, sentence] of refusals) {
-    it(`of ${driver} cannot be ${JSON.stringify(options)}`, () =>
+    it(`options of ${driver} cannot be ${JSON.stringify(options)}`, () =>
       assert.throws(() => validateLogConfig(driver, options), { kind: 'invalid', message: sentence }))
   }
   it('are accepted if Docker accepts them', () => {

@@ -93,7 +93,7 @@ describe('packages of rpm', () => {
     assert.deepEqual(readRpm(Buffer.alloc(0)), [], 'rpm creates an empty file first')
   })
 
-  it('of damaged databases end the search, whatever byte is wrong', () => {
+  it('packages of damaged databases end the search, whatever byte is wrong', () => {
     for (const name of ['rpmdb.sqlite', 'Packages.db', 'Packages']) {
       const whole = data(name)
       for (let at = 16; at < whole.length; at += 1501) {

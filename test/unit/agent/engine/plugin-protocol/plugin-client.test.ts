@@ -45,7 +45,7 @@ describe('a call of a plugin', () => {
   })
 
   for (const [fault, act, kind, message] of faults)
-    it(`that ${fault} fails with the plugin's name and the reason`, async () => {
+    it(`a call that ${fault} fails with the plugin's name and the reason`, async () => {
       const path = join(folder, 'nfs.sock')
       const sockets: Socket[] = []
       const listening = createServer((socket) => {

@@ -95,7 +95,7 @@ describe('vulnerabilities of packages', () => {
     assert.deepEqual(await find(join(folder, 'all.zip'), [libssl], '13'), [], 'another release')
   })
 
-  it('of languages are reported once, whichever databases know them', async () => {
+  it('vulnerabilities of languages are reported once, whichever databases know them', async () => {
     const packages: FoundPackage[] = [
       { type: 'npm', name: 'left', version: '1.1.9' },
       { type: 'npm', name: 'left', version: '1.2.0' },
@@ -120,7 +120,7 @@ describe('vulnerabilities of packages', () => {
     )
   })
 
-  it('of rpm packages are found by the source or the package, for the right product and release', async () => {
+  it('vulnerabilities of rpm packages are found by the source or the package, for the right product and release', async () => {
     const fixed = [{ introduced: '0' }, { fixed: '1:3.0.7-25.el9' }] as const
     const path = write('rpm.zip', [
       record('RHSA-1', { affected: affected('Red Hat:enterprise_linux:9::baseos', 'openssl-libs', ...fixed) }),
@@ -183,7 +183,7 @@ describe('vulnerabilities of packages', () => {
     assert.match(await gaps([], 'arch'), /^the packages of arch were not checked/)
   })
 
-  it('of Ubuntu are found after the standard support of a release', async () => {
+  it('vulnerabilities of Ubuntu are found after the standard support of a release', async () => {
     const records = [
       record('UBUNTU-1', { severity: [critical], affected: affected('Ubuntu:Pro:20.04:LTS', 'openssl', always) }),
       record('UBUNTU-2', { affected: affected('Ubuntu:Pro:FIPS:20.04:LTS', 'openssl', always) }),
@@ -192,7 +192,7 @@ describe('vulnerabilities of packages', () => {
     assert.deepEqual(found, { rated: ['UBUNTU-1 critical'] })
   })
 
-  it('of AlmaLinux have the rating in their summary', async () => {
+  it('vulnerabilities of AlmaLinux have the rating in their summary', async () => {
     const alma = record('ALSA-2026:1', {
       summary: 'Important: squid security update',
       related: ['CVE-2026-7'],
@@ -204,7 +204,7 @@ describe('vulnerabilities of packages', () => {
     })
   })
 
-  it('of Go have the ratings of other databases, or count as not checked', async () => {
+  it('vulnerabilities of Go have the ratings of other databases, or count as not checked', async () => {
     const go = [
       record('GO-1', { aliases: ['CVE-2026-8'], affected: affected('Go', 'stdlib', always) }),
       record('GO-2', { aliases: ['GHSA-c'], affected: affected('Go', 'stdlib', always) }),
@@ -231,7 +231,7 @@ describe('vulnerabilities of packages', () => {
     assert.deepEqual(await scanWith([long], [{ type: 'pypi', name: 'flask', version: '9.9' }]), found)
   })
 
-  it('of Python are found however an advisory spells the name', async () => {
+  it('vulnerabilities of Python are found however an advisory spells the name', async () => {
     const spelled = record('GHSA-d', { affected: affected('PyPI', 'PDFMiner.six', always) })
     const found = await scanWith([spelled], [{ type: 'pypi', name: 'pdfminer-six', version: '1.0' }])
     assert.deepEqual(found, { rated: ['GHSA-d unknown'] })

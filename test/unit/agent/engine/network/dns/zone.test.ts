@@ -54,7 +54,7 @@ describe('names on networks', () => {
       : found.kind
   }
 
-  it('of services and their aliases resolve to the virtual IP, in any case and with the name of the network', () => {
+  it('names of services and their aliases resolve to the virtual IP, in any case and with the name of the network', () => {
     for (const name of ['web', 'WEB', 'www', 'web.back', 'Web.']) assert.deepEqual(ask(name), ['10.0.1.2'], name)
   })
 
