@@ -72,10 +72,8 @@ export async function followNetworks(deps: FollowNetworksDeps, signal: AbortSign
     await consumer.led?.()
     while (!signal.aborted && sequence === newest) {
       try {
-        return void (await dispatcher.acknowledgeNetworks(
-          { sessionId, sequence },
-          { signal, timeoutMs: acknowledgeTimeoutMs },
-        ))
+        await dispatcher.acknowledgeNetworks({ sessionId, sequence }, { signal, timeoutMs: acknowledgeTimeoutMs })
+        return
       } catch (err) {
         if (signal.aborted || kindOf(err) === 'notFound') return
         log.debug('cannot acknowledge an update of network tables, retrying', { err })

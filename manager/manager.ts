@@ -145,7 +145,9 @@ export class Manager implements AsyncDisposable {
     signal.throwIfAborted()
     let stop = (): void => undefined
     const known = new Promise<void>((resolve) => {
-      const check = (): void => void (this.leadership.current() && resolve())
+      const check = (): void => {
+        if (this.leadership.current()) resolve()
+      }
       stop = this.leadership.onChange(check)
       check()
     })

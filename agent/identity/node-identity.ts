@@ -215,7 +215,9 @@ export class NodeIdentity implements IdentitySource {
   /** Ends early once `over` is true, which `renewSoon` may cause. */
   private async pause(ms: number, over: () => boolean, signal: AbortSignal): Promise<void> {
     const woken = new AbortController()
-    this.wake = () => void (over() && woken.abort(new Error('woken')))
+    this.wake = () => {
+      if (over()) woken.abort(new Error('woken'))
+    }
     await delay(this.deps.clock, ms, AbortSignal.any([signal, woken.signal])).catch(() => undefined)
     this.wake = undefined
   }

@@ -72,7 +72,9 @@ function remove(volume: Volume): DriverCall {
         volumeId: info?.volumeId ?? '',
       },
     }),
-    succeeded: (tx) => void (tx.get('volume', id) && tx.remove('volume', id)),
+    succeeded: (tx) => {
+      if (tx.get('volume', id)) tx.remove('volume', id)
+    },
     failed: (tx, reason) => noteProblem(tx, tx.get('volume', id), reason),
   }
 }

@@ -15,7 +15,9 @@ export class Scope implements AsyncDisposable {
   /** Runs `cleanup` when the scope ends, or at once if it has ended. */
   defer(cleanup: () => unknown): void {
     if (this.ending) {
-      this.ending = this.ending.then(async () => void (await cleanup()))
+      this.ending = this.ending.then(async () => {
+        await cleanup()
+      })
       return
     }
     this.cleanups.push(cleanup)

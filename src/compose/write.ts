@@ -74,7 +74,7 @@ function withServicesInOrder(file: unknown): unknown {
     services = {},
     jobs,
     ...others
-  } = file as Record<'services' | 'jobs', Record<string, Written>> & Written
+  } = file as { services?: Record<string, Written>; jobs: Record<string, Written> } & Written
   const ordered = (all: Record<string, Written>): Written =>
     Object.fromEntries(Object.entries(all).map(([key, service]) => [key, keysInOrder(service)]))
   return {

@@ -26,15 +26,15 @@ const noSuchProgram = 127
  * options.
  */
 export function gitAddress(text: string): GitAddress | undefined {
-  const [whole = '', fragment = ''] = splitOnce(text, '#')
-  const [address = '', query = ''] = splitOnce(whole, '?')
+  const [whole, fragment] = splitOnce(text, '#')
+  const [address, query] = splitOnce(whole, '?')
   const known =
     /^(git|ssh):\/\//.test(address) ||
     /^[\w.-]+@[\w.-]+:/.test(address) ||
     (/^https?:\/\//.test(address) && address.endsWith('.git'))
   const hosted = /^(github\.com|gitlab\.com|bitbucket\.org)\//.test(address)
   if (!known && !hosted) return undefined
-  const [ref = '', folder = ''] = splitOnce(fragment, ':')
+  const [ref, folder] = splitOnce(fragment, ':')
   const asked = readQuery(query, { ref, folder })
   if (asked.ref.startsWith('-') || /[\s~^:?*[\\]|\.\./.test(asked.ref))
     throw invalid(`invalid git reference ${JSON.stringify(asked.ref)}`)

@@ -31,10 +31,18 @@ export function createLogger(
     format === 'json' ? destination : { write: (line: string) => destination.write(textLine(line)) },
   )
   const wrap = (log: typeof root): Logger => ({
-    debug: (message, fields) => void (passes('debug') && log.debug(fields ?? {}, message)),
-    info: (message, fields) => void (passes('info') && log.info(fields ?? {}, message)),
-    warn: (message, fields) => void (passes('warn') && log.warn(fields ?? {}, message)),
-    error: (message, fields) => void (passes('error') && log.error(fields ?? {}, message)),
+    debug: (message, fields) => {
+      if (passes('debug')) log.debug(fields ?? {}, message)
+    },
+    info: (message, fields) => {
+      if (passes('info')) log.info(fields ?? {}, message)
+    },
+    warn: (message, fields) => {
+      if (passes('warn')) log.warn(fields ?? {}, message)
+    },
+    error: (message, fields) => {
+      if (passes('error')) log.error(fields ?? {}, message)
+    },
     child: (fields) => wrap(log.child(fields)),
   })
   return { ...wrap(root), setLevel: (changed) => void (least = logLevels.indexOf(changed)) }

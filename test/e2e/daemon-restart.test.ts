@@ -70,7 +70,7 @@ describe('a restart of skepd', function () {
     using lookups = await beginLookups()
     const before = [...lookups.answers]
     await worker.stop()
-    assert(before.includes(`web ${await lookUpOverTcp(join(worker.execRoot, 'netns', client), 'web')}`))
+    assert(before.includes(`web ${(await lookUpOverTcp(join(worker.execRoot, 'netns', client), 'web')).join()}`))
     await lookups.allAnswered()
     await manager.stop()
     await worker.startDaemon()

@@ -160,7 +160,7 @@ describe('the policies for images, on every way to use one', function () {
     ].join('\n')
     const platform = `linux/${process.arch === 'x64' ? 'amd64' : process.arch},${otherPlatform}`
     const names = tags.map((tag) => imageOf(subject, tag)).join(',')
-    await build(dockerfile, { platform, 'no-cache': '' }, names, { ...Object.values(files) })
+    await build(dockerfile, { platform, 'no-cache': '' }, names, Object.fromEntries(Object.values(files).entries()))
     for (const tag of tags) {
       const pushed = await call('POST', `/images/${registryHost}/${name}/app/push?tag=${tag}`)
       digests.set(subject, /digest: (sha256:\w+)/.exec(pushed)?.[1] ?? assert.fail(pushed))

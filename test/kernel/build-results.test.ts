@@ -113,7 +113,7 @@ describe('the results of builds', function () {
       annotations: '{"manifest":{"who":"you"}}',
     })
     const archive = tarOf({ name: 'Dockerfile', content: dockerfile }, { name: 'file', content: 'x' })
-    const { status, text } = await post(daemon.socketPath, `/build?${query}`, archive)
+    const { status, text } = await post(daemon.socketPath, `/build?${query.toString()}`, archive)
     assert.equal(status, 200, text)
     assert.match(text, /Successfully tagged/)
     await host.registries.push(parseReference(name), { credentials: {} }, () => undefined, never)
@@ -125,10 +125,10 @@ describe('the results of builds', function () {
   it('have the list of a scanner image', async () => {
     const query = new URLSearchParams({ t: 'scanner' })
     const archive = tarOf({ name: 'Dockerfile', content: dockerfile }, { name: 'file', content: 'x' })
-    assert.equal((await post(daemon.socketPath, `/build?${query}`, archive)).status, 200)
+    assert.equal((await post(daemon.socketPath, `/build?${query.toString()}`, archive)).status, 200)
     const name = `${registry.host}/app:3`
     const scanned = new URLSearchParams({ t: name, attestations: '{"sbom":{"generator":"scanner"}}' })
-    const { text } = await post(daemon.socketPath, `/build?${scanned}`, archive)
+    const { text } = await post(daemon.socketPath, `/build?${scanned.toString()}`, archive)
     assert.match(text, /Successfully tagged/)
     await host.registries.push(parseReference(name), { credentials: {} }, () => undefined, never)
     const { statements } = await attached('3')
@@ -509,7 +509,7 @@ describe('the results of builds', function () {
       ...{ buildargs: '{"WORD":"two","OTHER":null}', attestations: '{"provenance":{"mode":"max"}}' },
     })
     const archive = tarOf({ name: 'a1/Dockerfile', content: dockerfile }, { name: 'file', content: 'x' })
-    const { text } = await post(daemon.socketPath, `/build?${query}`, archive)
+    const { text } = await post(daemon.socketPath, `/build?${query.toString()}`, archive)
     assert.doesNotMatch(text, /moby.buildkit.trace/)
     assert.equal((await post(daemon.socketPath, '/build?dockerfile=a1/Dockerfile', archive)).status, 200)
     const own = (await builds()).at(-1)

@@ -177,7 +177,7 @@ describe('names in containers', function () {
     ] as const)
       await controller.connect(id, 'own', { containerName })
     await serveNames([])
-    const [{ ipv4Address = '' } = {}] = controller.endpointsOf('d')
+    const ipv4Address = controller.endpointsOf('d')[0]?.ipv4Address ?? ''
     assert.deepEqual(dataOf(await ask('before')), [ipv4Address])
     await controller.rename('d', 'after')
     assert.deepEqual(dataOf(await ask('after')), [ipv4Address])
@@ -275,7 +275,7 @@ describe('names in containers', function () {
     await controller.serveNames('d', { upstreams: [{ address: one, fromHost: true }], ndotsSet: false })
     assert.equal(codeOf(await ask('example.org')), codes.serverFailure)
     assert.deepEqual(hostServer, [])
-    const [{ ipv4Address = '' } = {}] = controller.endpointsOf('e')
+    const ipv4Address = controller.endpointsOf('e')[0]?.ipv4Address ?? ''
     await upstream(ipv4Address, () => ({ answers: [address('example.org', '203.0.113.8')] }), join(hosts.netnsDir, 'e'))
     await controller.serveNames('d', { upstreams: [{ address: ipv4Address, fromHost: false }], ndotsSet: false })
     assert.deepEqual(dataOf(await ask('example.org')), ['203.0.113.8'])

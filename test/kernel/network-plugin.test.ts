@@ -260,7 +260,10 @@ describe('network and IPAM plugins', () => {
     )
     assert.deepEqual(await Promise.all([cluster.ensure(network), cluster.ensure(network)]), ['lan', 'lan'])
     assert.equal(plugin.methods().filter((method) => method === 'CreateNetwork').length, 1)
-    assert.deepEqual((plugin.body('CreateNetwork')?.['Options'] as Fields)['com.docker.network.generic'], options)
+    assert.deepEqual(
+      (plugin.body('CreateNetwork')?.['Options'] as Fields | undefined)?.['com.docker.network.generic'],
+      options,
+    )
     const { path = '' } = await networks.createSandbox(ids.one)
     await networks.connect(ids.one, 'lan', { containerName: 'one', ipv4Address: '198.51.100.9' })
     assert.match(tool(path, 'ip', '-br', 'address'), /net0@\S+ +UP +198\.51\.100\.9\/24/)

@@ -20,7 +20,9 @@ export class FileProcess {
   constructor(private readonly child: SpawnedProcess) {
     this.answers = readFrames(child.reader(1))
     this.pending = this.nextAnswer()
-    child.reader(2).on('data', (data: Buffer) => (this.said = `${this.said}${data}`.slice(-wordsCharactersMax)))
+    child
+      .reader(2)
+      .on('data', (data: Buffer) => (this.said = `${this.said}${data.toString()}`.slice(-wordsCharactersMax)))
     this.ended = child.ended.then(() => void (this.isKilled = true))
   }
 

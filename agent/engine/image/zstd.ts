@@ -75,7 +75,9 @@ async function* byLength(parts: AsyncGenerator<FramePart>, create: CreateDecoder
 
 async function* decodeHere(parts: AsyncIterable<FramePart> | Iterable<FramePart>): AsyncGenerator<Uint8Array> {
   const out: Uint8Array[] = []
-  const decoder = new Decompress((chunk) => void (chunk.length > 0 && out.push(chunk)))
+  const decoder = new Decompress((chunk) => {
+    if (chunk.length > 0) out.push(chunk)
+  })
   for await (const { data, last } of parts) {
     try {
       decoder.push(data, last)

@@ -27,7 +27,9 @@ export interface VolumeFiles {
 
 /** Runs in this process, and waits as long as necessary. */
 export const volumeFilesHere: VolumeFiles = {
-  makeFolder: async (path) => void (await mkdir(path, { recursive: true, mode: 0o755 })),
+  makeFolder: async (path) => {
+    await mkdir(path, { recursive: true, mode: 0o755 })
+  },
   mount: async (request) => Promise.resolve(mount(request)),
   unmountAll: async (folder) => Promise.resolve(unmountAll(folder)),
   folderBytes,

@@ -218,7 +218,10 @@ export class VipBalancer implements SandboxWatcher, Disposable {
         if (vip) come.push(vip)
         if (vip && before?.address === vip.address && before.backends.some((one) => !vip.backends.includes(one)))
           shrunk.push(vip)
-        changes.push(() => void (vip ? loaded.set(vipKey, vip) : loaded.delete(vipKey)))
+        changes.push(() => {
+          if (vip) loaded.set(vipKey, vip)
+          else loaded.delete(vipKey)
+        })
         elements += (before?.backends.length ?? 0) + (vip?.backends.length ?? 0) + 2
       }
     }

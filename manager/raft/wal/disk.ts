@@ -105,7 +105,9 @@ const flags = { read: 'r', write: 'r+', create: 'w+' } as const
 
 /** The machine's file system. Only their owner can read the files, because they contain secrets. */
 export const realDisk: Disk = {
-  makeFolder: async (path) => void (await mkdir(path, { recursive: true, mode: 0o700 })),
+  makeFolder: async (path) => {
+    await mkdir(path, { recursive: true, mode: 0o700 })
+  },
   list: async (folder) => {
     try {
       return (await readdir(folder)).sort()

@@ -196,7 +196,9 @@ export class SnapshotStore {
   async verify(at: { index: number; term: number }): Promise<SnapshotHeader> {
     const snapshot = await this.read(at)
     try {
-      for await (const chunk of snapshot.chunks) void chunk
+      for await (const _chunk of snapshot.chunks) {
+        // Reading a chunk checks it.
+      }
     } finally {
       await snapshot.close()
     }

@@ -125,7 +125,7 @@ class Evaluation {
       value = this.command(command, index > 0 ? [value] : [], dot, variables)
     })
     const [name] = pipeline.names
-    if (name !== undefined) pipeline.assigns ? variables.assign(name, value) : variables.declare(name, value)
+    if (name !== undefined) variables[pipeline.assigns ? 'assign' : 'declare'](name, value)
     return value
   }
 

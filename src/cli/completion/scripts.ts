@@ -30,7 +30,7 @@ ${cases.join('\n')}
   # List flags only after a dash: they would hide the file names.
   if [[ $cur != -* ]]; then
     words=$(printf '%s\\n' $words | grep -v '^-')
-    # Others chose these names. The shell would run a command between \$( and ) in them, so leave such names out.
+    # Others chose these names. The shell would run a command between $( and ) in them, so leave such names out.
     [[ -z $listing ]] || words+=" $(skep $listing 2>/dev/null | grep -x '[[:alnum:]_.:/@+,=-]*')"
   fi
   COMPREPLY=($(compgen -W "$words" -- "$cur"))

@@ -124,7 +124,7 @@ async function callProvider(
   try {
     for await (const line of createInterface({ input: connection })) {
       const { type: kind = '', message = '' } = messageIn(line)
-      const [key = '', value] = split(message)
+      const [key, value] = split(message)
       if (kind === 'error') throw new ExitError(1, message)
       else if (kind === 'info') report.show(name, message.split('\n')[0] ?? '')
       else if (kind === 'get-service-config') {

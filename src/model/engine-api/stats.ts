@@ -16,7 +16,7 @@ export interface ContainerStatsResponse {
   cpu_stats?: ContainerCPUStats
   precpu_stats?: ContainerCPUStats
   memory_stats?: ContainerMemoryStats
-  networks?: unknown | null
+  networks?: unknown
 }
 
 export interface ContainerBlkioStats {

@@ -27,6 +27,9 @@ import { CallKind, type CallContext, type Caller, type CallerRole } from '../ser
 import { ServerCertificates, type IdentitySource } from './tls-identity.js'
 import { isMultiplexed, once, only, type OnBehalfOf, type ServedMethod } from '../transport.js'
 
+/** The request of a call may be absent if it is empty. */
+type ReceivedCall = Omit<BatchedCall, 'request'> & { request?: Uint8Array }
+
 export interface GrpcServerOptions {
   /** `0.0.0.0:2377`; port 0 lets the system choose. */
   address: string
@@ -214,7 +217,7 @@ export class GrpcServer implements AsyncDisposable {
     requireRole(['worker', 'manager'], peer.identity, exchangePath)
     // All calls of the stream share it.
     setMaxListeners(0, signal)
-    const answer = async ({ path, request = noBytes, onBehalfOf }: BatchedCall): Promise<Uint8Array> => {
+    const answer = async ({ path, request = noBytes, onBehalfOf }: ReceivedCall): Promise<Uint8Array> => {
       // A late heartbeat would end a session, whose successor brings more work.
       if (request.length > shortRequestBytesMax) await this.slices.turn()
       try {
@@ -233,7 +236,7 @@ export class GrpcServer implements AsyncDisposable {
   private carry(call: Call, carried: AbortSignal): Promise<void> {
     const { identity, address } = this.peerOf(call, carried)
     requireRole(['worker', 'manager'], identity, carryPath)
-    const begin = ({ path, request = noBytes, onBehalfOf }: BatchedCall, signal: AbortSignal) => {
+    const begin = ({ path, request = noBytes, onBehalfOf }: ReceivedCall, signal: AbortSignal) => {
       const served = this.methods.get(path)
       if (!served || !isMultiplexed(served.method))
         throw new StatusError('unsupported', `${path} cannot be multiplexed`)

@@ -48,7 +48,7 @@ describe('query parameters', () => {
     assert.throws(() => query.whole('x'), /query parameter x: '1.5'/)
     assert.throws(() => query.wholeNeeded('missing', 'version'), /invalid version ''/)
     assert.deepEqual(query.all('many'), ['a', 'b'])
-    assert.ok(Math.abs((query.timeMs('s') ?? 0) - 1_136_073_600_000.000001) < 1e-3)
+    assert.ok(Math.abs((query.timeMs('s') ?? 0) - 1_136_073_600_000) < 1e-3)
     assert.equal(query.timeMs('t'), Date.UTC(2026, 0, 1))
     assert.equal(query.timeMs('no'), undefined)
     assert.throws(() => query.timeMs('many'), /'a' is not a time/)

@@ -130,7 +130,7 @@ describe('skep compose', () => {
     )
     assert.equal(code, 0, stderr)
     const [created] = daemon.calls.filter(({ path }) => path === '/containers/create')
-    assert.equal((created?.body as { HostConfig: { NetworkMode: string } }).HostConfig.NetworkMode, 'container:db1')
+    assert.equal((created!.body as { HostConfig: { NetworkMode: string } }).HostConfig.NetworkMode, 'container:db1')
     const { code: failed, stderr: why } = await run('up --no-deps --no-start web', empty)
     assert.equal(failed, 1)
     assert.match(why, /cannot share network namespace with service db: container missing/)

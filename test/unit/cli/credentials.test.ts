@@ -185,7 +185,7 @@ describe('registry credentials', () => {
       environment,
     })
     assert.deepEqual([code, stderr], [0, ''])
-    const { TaskTemplate: task } = daemon.calls.at(-1)?.body as {
+    const { TaskTemplate: task } = daemon.calls.at(-1)!.body as {
       TaskTemplate: { ContainerSpec: { Image: string }; Placement: unknown }
     }
     assert.equal(task.ContainerSpec.Image, `reg.test/web:1@${digest}`)

@@ -13,7 +13,7 @@ describe("proxies in docker's config.json", () => {
     runLine(words, { host: daemon.host, environment: { DOCKER_CONFIG: folder, HTTPS_PROXY: 'here' } })
   const envOf = async (words: string): Promise<unknown> => {
     await line(words)
-    return (daemon.calls.findLast(({ path }) => path === '/containers/create')?.body as { Env?: string[] }).Env
+    return (daemon.calls.findLast(({ path }) => path === '/containers/create')!.body as { Env?: string[] }).Env
   }
   const buildArgsOf = async (words: string): Promise<unknown> => {
     await line(words)

@@ -191,7 +191,7 @@ describe('stack config', () => {
     })
     const deployed = await runLine('stack deploy --resolve-image never -c - st', { host: daemon.host, stdin: file })
     assert.deepEqual([deployed.code, deployed.stderr.split('\n')], [0, warnings])
-    const { EndpointSpec } = daemon.calls.find(({ path }) => path.endsWith('/services/create'))?.body as ServiceSpec
+    const { EndpointSpec } = daemon.calls.find(({ path }) => path.endsWith('/services/create'))!.body as ServiceSpec
     assert.deepEqual(
       EndpointSpec?.Ports?.map(({ PublishedPort, TargetPort }) => [PublishedPort, TargetPort]),
       [

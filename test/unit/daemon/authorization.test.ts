@@ -64,7 +64,7 @@ describe('authorization plugins', () => {
     )
     assert.equal(answer?.['ResponseStatusCode'], 201)
     assert.deepEqual(Object.keys(decoded(answer?.['ResponseBody']) as object), ['Id', 'Warnings'])
-    assert.equal((answer?.['ResponseHeaders'] as Record<string, string>)['Api-Version'], '1.55')
+    assert.equal((answer?.['ResponseHeaders'] as Record<string, string> | undefined)?.['Api-Version'], '1.55')
   })
 
   it('decide about pings too', async () => {

@@ -183,7 +183,9 @@ describe('the role of a manager', () => {
     const { identity, disk, keyText } = await startSecond(first, address)
     await bothVote(first, identity.nodeId)
     let renewals = 0
-    identity.renewSoon = () => void renewals++
+    identity.renewSoon = () => {
+      renewals++
+    }
     const change = (autoLockManagers: boolean, managerUnlockKey = false) =>
       eventually('the swarm is changed', async () => {
         const { meta, spec } = await first.control.getCluster()

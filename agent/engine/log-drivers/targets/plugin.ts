@@ -51,7 +51,9 @@ export function pluginTarget(
   }
   const ensureStream = async (): Promise<Stream> => (stream ??= await start(await find(), infoOf(options, context)))
   return {
-    begin: async () => void (await ensureStream()),
+    begin: async () => {
+      await ensureStream()
+    },
     send: async (lines, signal) => {
       signal.throwIfAborted()
       const open = await ensureStream()

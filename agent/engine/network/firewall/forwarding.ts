@@ -69,7 +69,10 @@ export class Forwarding implements Disposable {
       this.isReported = true
       return
     }
-    const turnedOn = { ...this.turnedOn, families: [...new Set([...this.turnedOn.families, ...off])].sort() }
+    const turnedOn = {
+      ...this.turnedOn,
+      families: [...new Set([...this.turnedOn.families, ...off])].sort((a, b) => a - b),
+    }
     // Save it first, so that a start after a crash knows it too.
     await store.put(storeKey, turnedOn)
     this.turnedOn = turnedOn

@@ -93,17 +93,19 @@ function* questions(
       'you are about to publish env-related declarations within your OCI artifact.',
       'env_file paths and literal values for sensitive-looking keys are embedded as-is in the published YAML;',
       'interpolated values like "${VAR}" are kept symbolic and have already been excluded.',
-      ...[...environments].sort().flatMap(([name, { hasFile, keys }]) => [
-        ...(hasFile ? [`  ${JSON.stringify(name)}: env_file declared`] : []),
-        ...(keys.size > 0
-          ? [
-              `  ${JSON.stringify(name)}: literal value for ${[...keys]
-                .sort()
-                .map((key) => JSON.stringify(key))
-                .join(', ')}`,
-            ]
-          : []),
-      ]),
+      ...[...environments]
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .flatMap(([name, { hasFile, keys }]) => [
+          ...(hasFile ? [`  ${JSON.stringify(name)}: env_file declared`] : []),
+          ...(keys.size > 0
+            ? [
+                `  ${JSON.stringify(name)}: literal value for ${[...keys]
+                  .sort()
+                  .map((key) => JSON.stringify(key))
+                  .join(', ')}`,
+              ]
+            : []),
+        ]),
       'Use --with-env to silence this prompt and always publish env declarations.',
       'Are you ok to publish these env declarations?',
     ].join('\n')

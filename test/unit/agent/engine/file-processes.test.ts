@@ -204,7 +204,10 @@ describe('messages through a pipe', () => {
     for (const cut of [1, 3, 4, 5, 64, 70_000, bytes.length]) {
       const pipe = new PassThrough()
       if (cut > 3) for (let at = 0; at < bytes.length; at += cut) pipe.write(bytes.subarray(at, at + cut))
-      else pipe.write(bytes.subarray(0, cut)), pipe.write(bytes.subarray(cut))
+      else {
+        pipe.write(bytes.subarray(0, cut))
+        pipe.write(bytes.subarray(cut))
+      }
       pipe.end()
       const read: unknown[] = []
       for await (const message of readFrames(pipe)) read.push(message)

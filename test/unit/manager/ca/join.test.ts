@@ -248,7 +248,7 @@ describe('a node that joins a swarm', () => {
     const outcomes = await Promise.allSettled(Array.from({ length: 100 }, () => ca.getRootCaCertificate({})))
     const refused = outcomes.filter((one) => one.status === 'rejected')
     assert.ok(refused.length > 20 && refused.length < 60, `${refused.length} of 100 refused`)
-    assert.equal((refused[0]?.reason as { kind?: string }).kind, 'exhausted')
+    assert.equal((refused[0]?.reason as { kind?: string } | undefined)?.kind, 'exhausted')
     // A node that joins now retries until a call is accepted.
     assert.equal((await authority.join(authority.tokens.worker)).role, 'worker')
   })

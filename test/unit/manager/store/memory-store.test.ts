@@ -139,7 +139,7 @@ describe('the store', () => {
     const { store } = createTestStore()
     await store.update((tx) => tx.create('node', node('n1')))
     const events: StoreEvent[] = []
-    using watch = store.watch((event) => events.push(event) > 0)
+    using _watch = store.watch((event) => events.push(event) > 0)
     await store.update((tx) => {
       tx.create('service', service('gone'))
       tx.remove('service', 'gone')
@@ -148,7 +148,6 @@ describe('the store', () => {
       tx.create('service', service('web'))
       tx.update('service', labels(tx.get('service', 'web') as Service, { a: 'b' }))
     })
-    void watch
     assert.deepEqual(
       events.map(({ table, action }) => `${table} ${action}`),
       ['node update', 'service create', 'commit commit'],

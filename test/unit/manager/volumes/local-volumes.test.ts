@@ -51,7 +51,7 @@ describe('a service with a local volume', () => {
   let control: Control
   beforeEach(async () => {
     manager = await TestManager.lead(3)
-    control = controlFixture({ ...manager, cluster: manager.raft }).control
+    control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
   })
   afterEach(() => manager[Symbol.asyncDispose]())
 
@@ -413,7 +413,7 @@ describe('a service with a local volume', () => {
         const names = JSON.parse(Buffer.from(body).toString()) as string[]
         return Buffer.from(JSON.stringify(names.map((name) => (present?.includes(name) ? 'local' : 'missing'))))
       }
-      control = controlFixture({ ...manager, cluster: manager.raft }, { askNode }).control
+      control = controlFixture(Object.assign({}, manager, { cluster: manager.raft }), { askNode }).control
     }
 
     it('goes to the only node that has the volume, also if another does not answer', async () => {

@@ -274,7 +274,10 @@ export class OverlayDriver implements NetworkDriver {
     const segment = Segment.adopt(path, network.id)
     if (!segment) return undefined
     // Release 0.1.0 made devices that were too small for IPv6, so that no container could join them.
-    if (segment.mtu < mtuMinOf(network)) return void segment.close()
+    if (segment.mtu < mtuMinOf(network)) {
+      segment.close()
+      return undefined
+    }
     this.updateSource(segment, network)
     return segment
   }

@@ -23,7 +23,10 @@ describe('a log that is read back from its plugin', () => {
   let answer: (response: ServerResponse) => void
   beforeEach(async () => {
     clock = new ManualClock()
-    plugin = new PluginServer(['LogDriver'], (_method, _body, response) => void answer(response))
+    plugin = new PluginServer(['LogDriver'], (_method, _body, response) => {
+      answer(response)
+      return undefined
+    })
     await plugin.listen()
   })
   afterEach(() => plugin[Symbol.dispose]())
@@ -48,7 +51,7 @@ describe('a log that is read back from its plugin', () => {
       response.end(Buffer.concat([entry('stdout', 'a\nb\n'), entry('stderr', 'c'), entry('stderr', 'd\n')]))
     const lines = ['stdout F a', 'stdout F b', 'stderr P c', 'stderr F d']
     assert.equal(await read({ tail: 3, sinceMs: 1000 }), lines.map((line) => `${time} ${line}\n`).join(''))
-    const { Info, Config } = plugin.calls[0]?.body as { Info: unknown; Config: Record<string, string> }
+    const { Info, Config } = plugin.calls[0]!.body as { Info: unknown; Config: Record<string, string> }
     assert.deepEqual(Info, { ContainerID: 'c' })
     assert.deepEqual(
       { ...Config, Since: Date.parse(Config['Since'] ?? '') },

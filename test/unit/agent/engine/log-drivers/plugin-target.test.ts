@@ -133,7 +133,7 @@ describe('a log driver of others', () => {
       { source: 'stderr', timeNano: 1795309324000000001n, line: 'two' },
     ])
     const [start] = plugin.calls
-    const { Config, ContainerName, ContainerArgs } = start?.body['Info'] as Record<string, unknown>
+    const { Config, ContainerName, ContainerArgs } = start!.body['Info'] as Record<string, unknown>
     assert.deepEqual([Config, ContainerName, ContainerArgs], [{ colour: 'red' }, '/web', ['-g']])
     target.close()
     await eventually('nothing is left', () => readdirSync(folder).length === 0)
