@@ -46,7 +46,7 @@ export type CacheTarget =
 
 /** The built files, which do not change. */
 export interface BuiltFiles extends AsyncDisposable {
-  /** All files: folders before their content, sorted by the bytes of their names. */
+  /** All files: directories before their content, sorted by the bytes of their names. */
   entries(): AsyncIterable<BuiltFile>
   /** The content of a file. */
   read(path: string): AsyncIterable<Uint8Array>
@@ -152,9 +152,9 @@ export interface BuildKitBackend {
    */
   load(archive: AsyncIterable<Uint8Array>, platform: string | undefined, signal: AbortSignal): Promise<string>
   /**
-   * The files of a result, kept until disposed. `split` tells whether each platform has a folder of its own. By default,
-   * only a result with several platforms has such folders. `statements` adds files with these attestations, with a
-   * prefix before their names.
+   * The files of a result, kept until disposed. `split` tells whether each platform has a directory of its own. By
+   * default, only a result with several platforms has such directories. `statements` adds files with these
+   * attestations, with a prefix before their names.
    */
   files(
     id: string,

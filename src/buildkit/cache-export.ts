@@ -37,7 +37,7 @@ export function wantsAllStages(caches: Caches): boolean {
   return caches.some(({ attrs }) => attrs?.['mode'] === 'max')
 }
 
-/** Writes the caches of a build. Returns the metadata with which the client updates the index of a folder. */
+/** Writes the caches of a build. Returns the metadata with which the client updates the index of a directory. */
 export async function exportCaches(
   backend: Pick<BuildKitBackend, 'writeCache' | 'findSession'>,
   job: ExportJob,
@@ -70,7 +70,7 @@ export async function exportCaches(
   return { 'cache.manifest': JSON.stringify({ mediaType, digest, size }) }
 }
 
-/** The folder of the client is a content store, whose id has its path. */
+/** The directory of the client is a content store, whose id has its path. */
 function folderTarget(
   backend: Pick<BuildKitBackend, 'findSession'>,
   { session }: ExportJob,

@@ -2,7 +2,7 @@ import { ErrorKind, invalid, StatusError } from '#base/errors.js'
 import type { BuildKitBackend, CacheImport } from './backend.js'
 import { readBlob } from './content-store.js'
 
-/** A cache in a registry, or in a folder of the client with the digest of its manifest. */
+/** A cache in a registry, or in a directory of the client with the digest of its manifest. */
 export type CacheSource = { type: 'registry'; ref: string } | { type: 'local'; folder: string; digest: string }
 
 const cachesMax = 64
@@ -37,7 +37,7 @@ export function cacheSource(type: string, attributes: Readonly<Record<string, un
   if (type !== 'local')
     throw new StatusError(
       ErrorKind.unsupported,
-      `--cache-from type=${type} is not supported: use a registry (type=registry) or a folder (type=local)`,
+      `--cache-from type=${type} is not supported: use a registry (type=registry) or a directory (type=local)`,
     )
   if (typeof folder !== 'string' || folder === '') throw invalid('--cache-from type=local needs a src')
   if (typeof digest !== 'string' || !digestPattern.test(digest))
@@ -45,7 +45,7 @@ export function cacheSource(type: string, attributes: Readonly<Record<string, un
   return { type, folder, digest }
 }
 
-/** How the builder reads a cache: a cache in a folder is read over the client's session. */
+/** How the builder reads a cache: a cache in a directory is read over the client's session. */
 export function cacheImport(
   backend: Pick<BuildKitBackend, 'findSession'>,
   session: string,

@@ -54,7 +54,7 @@ export async function clientContext(
   if (context.kind !== 'local' && namedFolders.size > 0)
     throw new StatusError(
       ErrorKind.unsupported,
-      'folders of the client as named contexts need the main context to be a folder of the client too',
+      'directories of the client as named contexts need the main context to be a directory of the client too',
     )
   if (context.kind === 'remote')
     return {
@@ -107,7 +107,7 @@ export async function clientContext(
   return { archive, options: { dockerfile, namedContextsPrefix: prefix, appliedIgnore } }
 }
 
-/** A folder of the client. */
+/** A directory of the client. */
 class LocalFolder {
   constructor(
     private readonly name: string,
@@ -158,7 +158,7 @@ class LocalFolder {
   }
 }
 
-/** The entry at a path, with symbolic links within the folder followed. */
+/** The entry at a path, with symbolic links within the directory followed. */
 function followLinks(entries: ReadonlyMap<string, SyncEntry>, path: string): SyncEntry | undefined {
   let at = path
   for (let links = 0; links < linksMax; links++) {

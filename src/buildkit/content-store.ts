@@ -48,7 +48,7 @@ export async function writeBlob(
 ): Promise<{ digest: string; size: number }> {
   const stream = new SessionStream(
     session.open(`${service}/Write`, headersOf(store)),
-    'cannot write to the folder of the client',
+    'cannot write to the directory of the client',
     signal,
   )
   const { STAT, WRITE, COMMIT } = buildkit.session.WriteContentRequest.Action

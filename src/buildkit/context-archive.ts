@@ -56,7 +56,7 @@ export class ArchiveWriter {
     return this.content(name, tarEntry({ name: entryName(name), size }), data)
   }
 
-  /** All files of a client's folder, below `prefix` (empty, or with a slash at its end). They belong to root. */
+  /** All files of a client's directory, below `prefix` (empty, or with a slash at its end). They belong to root. */
   async folder(sync: FileSync, entries: readonly SyncEntry[], prefix: string): Promise<number> {
     let bytes = 0
     const files = sync.contents(entries.filter(({ kind }) => kind === 'file'))

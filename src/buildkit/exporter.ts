@@ -81,7 +81,7 @@ const exporters: Readonly<Record<string, Exporter>> = {
 const notDone: Readonly<Record<string, (value: string) => boolean>> = {
   'push-by-digest': isTrue,
   'registry.insecure': isTrue,
-  // For type=local: the client deletes all other files of its folder.
+  // For type=local: the client deletes all other files of its directory.
   mode: (value) => value !== 'copy',
 }
 

@@ -68,7 +68,7 @@ async function drainStream(stream: SessionStream): Promise<false> {
 }
 
 /**
- * Sends files into a client's folder, with packets of github.com/tonistiigi/fsutil (types/wire.proto): first all
+ * Sends files into a client's directory, with packets of github.com/tonistiigi/fsutil (types/wire.proto): first all
  * entries, then the content of requested files, until the client has everything. Throws like `sendArchive`.
  */
 export async function sendFiles(

@@ -17,9 +17,9 @@ const aheadFilesMax = 64
 
 export type EntryKind = 'directory' | 'file' | 'symlink' | 'hardlink' | 'pipe'
 
-/** A file in a client's folder. */
+/** A file in a client's directory. */
 export interface SyncEntry {
-  /** Relative to the folder, without `.` and `..`. */
+  /** Relative to the directory, without `.` and `..`. */
   path: string
   kind: EntryKind
   /** Permissions with setuid, setgid and sticky, as for `chmod`. */
@@ -33,7 +33,7 @@ export interface SyncEntry {
   id: number
 }
 
-/** Selects files of the folder. */
+/** Selects files of the directory. */
 export interface SyncFilter {
   /** Patterns as in a `.dockerignore`. */
   excludes?: readonly string[]
@@ -53,7 +53,7 @@ interface Arriving {
 }
 
 /**
- * Reads files from a client's folder, by `moby.filesync.v1.FileSync/DiffCopy` (github.com/moby/buildkit,
+ * Reads files from a client's directory, by `moby.filesync.v1.FileSync/DiffCopy` (github.com/moby/buildkit,
  * session/filesync/filesync.proto; packets of github.com/tonistiigi/fsutil, types/wire.proto). The client sends all
  * entries, then the content of files that are requested by number, and finally gets a message that nothing else is needed.
  */
@@ -67,7 +67,7 @@ export class FileSync {
   private readonly arriving = new Map<number, Arriving>()
   private receivedBytes = 0
 
-  /** `name` is the client's name for the folder: `context`, `dockerfile`. */
+  /** `name` is the client's name for the directory: `context`, `dockerfile`. */
   constructor(
     session: ClientSession,
     private readonly name: string,
@@ -82,13 +82,13 @@ export class FileSync {
     }
     this.stream = new SessionStream(
       session.open('/moby.filesync.v1.FileSync/DiffCopy', headers),
-      `cannot read the folder ${name} of the client`,
+      `cannot read the directory ${name} of the client`,
       signal,
     )
     this.batches = this.stream.batches()
   }
 
-  /** All entries of the folder, in the client's order. Throws `invalid` for a malformed entry. */
+  /** All entries of the directory, in the client's order. Throws `invalid` for a malformed entry. */
   async entries(): Promise<SyncEntry[]> {
     const found: SyncEntry[] = []
     for (let id = 0; ; id++) {
@@ -97,7 +97,7 @@ export class FileSync {
         throw invalid(`the client sends a packet of type ${packet.type} among the entries of ${this.name}`)
       if (!packet.stat) return found
       if (id >= entriesMax)
-        throw new StatusError(ErrorKind.exhausted, `the folder ${this.name} has more than ${entriesMax} entries`)
+        throw new StatusError(ErrorKind.exhausted, `the directory ${this.name} has more than ${entriesMax} entries`)
       const entry = entryOf(packet.stat, id)
       if (entry) found.push(entry)
     }
@@ -182,7 +182,7 @@ export class FileSync {
     content.bytes += data.length
     this.receivedBytes += data.length
     if (this.receivedBytes > bytesMax)
-      throw new StatusError(ErrorKind.exhausted, `the folder ${this.name} has more than ${bytesMax} bytes`)
+      throw new StatusError(ErrorKind.exhausted, `the directory ${this.name} has more than ${bytesMax} bytes`)
     if (data.length > 0) content.chunks.push(data)
     else content.complete = true
     if (content.bytes > file.size || (content.complete && content.bytes < file.size))
@@ -235,7 +235,7 @@ function entryOf(stat: buildkit.session.IStat, id: number): SyncEntry | undefine
   const [mode, size, modTime] = [stat.mode ?? 0, stat.size ?? 0, stat.modTime ?? 0]
   if (!isInnerPath(path))
     throw invalid(
-      `the client sends a file with the path ${JSON.stringify(path.slice(0, 200))}, which is not within its folder`,
+      `the client sends a file with the path ${JSON.stringify(path.slice(0, 200))}, which is not within its directory`,
     )
   if (linkname.length > pathLengthMax || linkname.includes('\0'))
     throw invalid(`the link ${path} leads to a path that cannot be`)
@@ -264,7 +264,7 @@ function entryOf(stat: buildkit.session.IStat, id: number): SyncEntry | undefine
   )
     return undefined
   if (linkname !== '') {
-    if (!isInnerPath(linkname)) throw invalid(`the hard link ${path} leads out of its folder`)
+    if (!isInnerPath(linkname)) throw invalid(`the hard link ${path} leads out of its directory`)
     return { ...entry, kind: 'hardlink' }
   }
   return { ...entry, kind: 'file', size }

@@ -6,16 +6,16 @@ import { cacheSources, type CacheSource } from './cache-import.js'
 
 /** The location of a build's main context. */
 export type ContextSource =
-  /** A folder of the client, by its name in the session. */
+  /** A directory of the client, by its name in the session. */
   | { kind: 'local'; name: string }
   /** A repository or archive that the builder fetches by its address. */
   | { kind: 'remote'; url: string }
   /** An archive that the client uploads. */
   | { kind: 'upload'; path: string }
 
-/** An image in a folder of the client. */
+/** An image in a directory of the client. */
 export interface OciLayout {
-  /** The client's name for the folder. */
+  /** The client's name for the directory. */
   store: string
   digest: string
 }
@@ -23,15 +23,15 @@ export interface OciLayout {
 /** The attributes of the Dockerfile frontend. */
 export interface FrontendPlan {
   context: ContextSource
-  /** The client's folder with the Dockerfile. Undefined if it is in the context. */
+  /** The client's directory with the Dockerfile. Undefined if it is in the context. */
   dockerfileFolder?: string
-  /** The path of the Dockerfile in its folder. */
+  /** The path of the Dockerfile in its directory. */
   filename: string
-  /** The client's folders by their names in the Dockerfile. */
+  /** The client's directories by their names in the Dockerfile. */
   namedFolders: ReadonlyMap<string, string>
   /** The client's OCI layouts by their names in the Dockerfile. */
   layouts: ReadonlyMap<string, OciLayout>
-  /** Other sessions than the build's own, by the names of their folders. */
+  /** Other sessions than the build's own, by the names of their directories. */
   sessions: ReadonlyMap<string, string>
   /** Caches whose steps need not run again. */
   cacheImports: readonly CacheSource[]
@@ -187,7 +187,7 @@ function readContexts(
       namedContexts[name] = value
       continue
     }
-    if (!contextName.test(name)) throw invalid(`invalid name of a context with a folder: ${JSON.stringify(name)}`)
+    if (!contextName.test(name)) throw invalid(`invalid name of a context with a directory: ${JSON.stringify(name)}`)
     namedFolders.set(name, value.slice('local:'.length))
     namedContexts[name] = 'context'
   }

@@ -212,7 +212,10 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
       ({ ref, dirPath, includePattern }, call) =>
         inResult(ref, call, (files) => {
           if (includePattern !== '')
-            throw new StatusError(ErrorKind.unsupported, 'a folder of a result is listed whole: leave out the pattern')
+            throw new StatusError(
+              ErrorKind.unsupported,
+              'a directory of a result is listed whole: leave out the pattern',
+            )
           return { entries: files.folder(dirPath).map(toNamedStat) }
         }),
     ),

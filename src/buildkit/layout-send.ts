@@ -6,7 +6,9 @@ import { writeBlob } from './content-store.js'
 /** The client's store for an output without an archive. */
 const store = 'export'
 
-/** Writes the blobs of an OCI layout, given as an archive, to a client's folder. The client writes the index itself. */
+/**
+ * Writes the blobs of an OCI layout, given as an archive, to a client's directory. The client writes the index itself.
+ */
 export async function sendLayout(
   session: ClientSession,
   archive: AsyncIterable<Uint8Array>,

@@ -85,7 +85,7 @@ function frontendAttributes(options: BuildOptions): Record<string, string> {
       .join(','),
   ])
   return {
-    // A Dockerfile from outside of the context has a folder of its own.
+    // A Dockerfile from outside of the context has a directory of its own.
     filename: dockerfile.slice(
       dockerfile.startsWith(`${options.namedContextsPrefix}/`) ? dockerfile.indexOf('/') + 1 : 0,
     ),

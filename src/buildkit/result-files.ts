@@ -54,7 +54,7 @@ export class ResultFiles {
     return Buffer.concat(chunks)
   }
 
-  /** The entries of a folder, by name. Throws `notFound`, and `invalid` for anything but a folder. */
+  /** The entries of a directory, by name. Throws `notFound`, and `invalid` for anything but a directory. */
   folder(path: string): BuiltFile[] {
     const folder = this.resolve(path)
     if (folder !== '' && this.stat(path).kind !== 'directory') throw invalid(`readdir ${path}: it is not a directory`)

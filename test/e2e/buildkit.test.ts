@@ -285,7 +285,7 @@ describe('builds, by a client of BuildKit', function () {
     await fails(
       { folders: { dockerfile: { Dockerfile: 'FROM busybox\n' }, context: { '../out': 'x' } } },
       {},
-      /"\.\.\/out", which is not within its folder/,
+      /"\.\.\/out", which is not within its directory/,
     )
     await fails({ ...folder('FROM busybox\n'), lieBytes: 5 }, {}, /Dockerfile has another size than the \d+ bytes/)
   })

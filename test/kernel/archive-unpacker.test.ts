@@ -30,7 +30,7 @@ describe('archives for containers', () => {
   const unpack = (archive: Uint8Array): Promise<void> =>
     unpackArchive({ archive, folder: join(folder, 'root'), keepKinds: true }, new AbortController().signal)
 
-  it('keep folders and files apart where links in the container lead, never where they lead on the host', async () => {
+  it('keep directories and files apart where links in the container lead, never where they lead on the host', async () => {
     mkdirSync(join(folder, 'root/real'), { recursive: true })
     mkdirSync(join(folder, 'host/x'), { recursive: true })
     symlinkSync(join(folder, 'host'), join(folder, 'root/out'))
@@ -49,7 +49,7 @@ describe('archives for containers', () => {
     )
   })
 
-  it('stay within a volume while another container replaces folders by links', async () => {
+  it('stay within a volume while another container replaces directories by links', async () => {
     for (const name of ['root', 'host/below']) mkdirSync(join(folder, name), { recursive: true })
     const root = join(folder, 'root')
     const swap = (name: string): void => {
@@ -76,10 +76,10 @@ describe('archives for containers', () => {
       await writer.finish(new TimeSlice())
       assert.ok(existsSync(join(root, 'a-was/first')), 'into the folder that was looked at')
       await writer.add(file('b/one'), none)
-      // More folders than are kept open at once.
+      // More directories than are kept open at once.
       for (let n = 0; n < 40; n++) await writer.add(file(`c/${n}/file`), none)
       swap('b')
-      await assert.rejects(writer.add(file('b/two'), none), /"b" is not a folder any more/)
+      await assert.rejects(writer.add(file('b/two'), none), /"b" is not a directory any more/)
     }
     assert.deepEqual([readdirSync(join(folder, 'host')), statSync(join(folder, 'host')).mtimeMs], [['below'], 1000])
     assert.equal(

@@ -151,7 +151,7 @@ describe('the results of builds', function () {
     assert.equal(layers[0]?.digest, diffId)
   })
 
-  it('have a folder for the files of each platform, unless there should be none', async () => {
+  it('have a directory for the files of each platform, unless there should be none', async () => {
     await using buildx = await BuildKitClient.connect(daemon.socketPath, {
       folders: {
         dockerfile: { Dockerfile: 'FROM scratch\nARG TARGETARCH\nCOPY $TARGETARCH /bin\n' },
@@ -529,7 +529,7 @@ describe('the results of builds', function () {
     await assert.rejects(buildx.call('/moby.buildkit.v1.Control/UpdateBuildHistory', remove), /failed to get ref/)
   })
 
-  it('go to a folder of the client without an archive', async () => {
+  it('go to a directory of the client without an archive', async () => {
     const blobs = new Map<string, Buffer>()
     await using buildx = await BuildKitClient.connect(daemon.socketPath, {
       folders: { dockerfile: { Dockerfile: dockerfile }, context: { file: 'x' } },

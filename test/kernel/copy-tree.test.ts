@@ -27,13 +27,13 @@ describe('copies from an image into a volume', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('stay in it when a container that has it too puts a link in the place of a folder', async () => {
+  it('stay in it when a container that has it too puts a link in the place of a directory', async () => {
     for (let n = 0; n < 200; n++) writeFileSync(join(folder, `image/sub/f${n}`), 'x')
     const copying = copyTree(join(folder, 'image'), join(folder, 'volume'))
     while (!existsSync(join(folder, 'volume/sub'))) await new Promise((resolve) => setImmediate(resolve))
     renameSync(join(folder, 'volume/sub'), join(folder, 'volume/was'))
     symlinkSync(join(folder, 'host'), join(folder, 'volume/sub'))
-    // If the link was created before the copy, there is no folder to copy into.
+    // If the link was created before the copy, there is no directory to copy into.
     await copying.catch((thrown: unknown) => assert.match(String(thrown), /ELOOP|ENOTDIR/))
     assert.deepEqual(readdirSync(join(folder, 'host')), [])
   })

@@ -124,7 +124,7 @@ describe('changes of a container', () => {
     assert.deepEqual(await changesOf(snapshots.view('c')), [])
   })
 
-  it('leave out mount points, and folders that exist only for them', async () => {
+  it('leave out mount points, and directories that exist only for them', async () => {
     await snapshots.prepare('c', chain.at(-1))
     const merged = await snapshots.mount('c')
     for (const name of ['etc/hostname', 'etc/resolv.conf']) writeFileSync(join(merged, name), '')

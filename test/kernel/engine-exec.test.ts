@@ -9,7 +9,7 @@ describe('execs on the real kernel', function () {
   let host: EngineHost
   engineForSuite((opened) => ({ host } = opened))
 
-  it('runs more processes in a container: streams, stdin, user, folder, exit code, terminal', async () => {
+  it('runs more processes in a container: streams, stdin, user, directory, exit code, terminal', async () => {
     const { engine } = host
     const { Id: id = '' } = await engine.create('execs', {
       Image: 'busybox',

@@ -265,7 +265,7 @@ describe('an engine after the death of its process', function () {
       [[], [], []],
     )
     assert.deepEqual(readdirSync(paths.containersDir), [])
-    await eventually('control groups are gone', () => cgroups.children(paths.cgroupParent).length === 0)
+    await eventually('cgroups are gone', () => cgroups.children(paths.cgroupParent).length === 0)
     assert.deepEqual(rootfs.writables(), [])
     assert.deepEqual(mountsBelow(join(folder, dataName)), [])
     assert.deepEqual(network.inspect('bridge').containers, {})

@@ -150,7 +150,7 @@ describe('settings of containers on the real kernel', function () {
     })
   })
 
-  it('keeps a container below the root of the control groups, whatever parent is asked for', async () => {
+  it('keeps a container below the root of the cgroups, whatever parent is asked for', async () => {
     const outside = join(folder, 'outside')
     const parent = `${'../'.repeat(8)}${outside.slice(1)}`
     const shown = await run(['cat', '/proc/self/cgroup'], {
@@ -170,7 +170,7 @@ describe('settings of containers on the real kernel', function () {
     assert.match(await run(mounts, { HostConfig: { Tmpfs: { '/run': 'shared' } } }), / shared:\d+ - tmpfs/)
   })
 
-  it("gives a volume the attributes of the image's folder at the first start alone", async () => {
+  it("gives a volume the attributes of the image's directory at the first start alone", async () => {
     const { engine } = host
     const Binds = ['nowhere:/made/here', 'somewhere:/tmp']
     const { Id: id = '' } = await engine.create('modes', {

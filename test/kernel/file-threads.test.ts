@@ -38,7 +38,7 @@ describe('the threads that work on files', () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  /** Creates an archive on disk, and a folder to unpack it into. */
+  /** Creates an archive on disk, and a directory to unpack it into. */
   function layer(name: string, data: Uint8Array): { path: string; folder: string } {
     const path = join(folder, `${name}.tar`)
     writeFileSync(path, data)
@@ -153,7 +153,7 @@ describe('the threads that work on files', () => {
     )
   })
 
-  it('removes folders on an idle thread, and starts none for that', async () => {
+  it('removes directories on an idle thread, and starts none for that', async () => {
     const tree = join(folder, 'tree')
     for (const started of [0, 1]) {
       mkdirSync(join(tree, 'below'), { recursive: true })

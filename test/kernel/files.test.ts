@@ -234,7 +234,7 @@ describe('files of containers on the real kernel', function () {
     await remove('partial')
   })
 
-  it('stays within the root of a container that replaces folders by links', async () => {
+  it('stays within the root of a container that replaces directories by links', async () => {
     const secret = join(folder, 'guarded')
     mkdirSync(secret)
     writeFileSync(join(secret, 'file'), 'of the host')
@@ -251,7 +251,7 @@ describe('files of containers on the real kernel', function () {
         .catch(() => undefined)
     }
     assert.equal(readFileSync(join(secret, 'file'), 'utf8'), 'of the host')
-    // Both variants occurred, so the folders were really exchanged.
+    // Both variants occurred, so the directories were really exchanged.
     assert.ok(seen.inside > 0 && seen.missing > 0, JSON.stringify(seen))
     assert.equal((await host.engine.inspect('racer', { size: false })).State?.Status, 'running')
     await remove('racer')
@@ -293,7 +293,7 @@ describe('files of containers on the real kernel', function () {
     await remove('kinds')
   })
 
-  it('shows the working folder of a container that never started', async () => {
+  it('shows the working directory of a container that never started', async () => {
     await container('worker', ['true'], false, { WorkingDir: '/home/made/here' })
     assert.equal((await host.engine.statPath('worker', '/home/made/here')).name, 'here')
     await remove('worker')

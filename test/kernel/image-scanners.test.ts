@@ -108,7 +108,7 @@ describe('scans by grype and Trivy', function () {
     await load(host, 'java:1', [{ name: 'a.jar', content: zipOf({ 'A.class': 'a' }) }])
     await assert.rejects(
       host.scans.scan('java:1', { onProgress: (line) => lines.push(line) }, signal),
-      /the image has Java archives: name a folder that also has Trivy's javadb.tar.gz/,
+      /the image has Java archives: name a directory that also has Trivy's javadb.tar.gz/,
     )
     assert.deepEqual(lines, ['Importing the database of trivy'])
 

@@ -257,7 +257,7 @@ for (const bridgeNetfilter of [false, true])
       assert.match(tool(host.host, 'ip', 'link'), /mine/)
     })
 
-    it('takes its own bridge over from a daemon with another data folder, and no further subnet for it', async () => {
+    it('takes its own bridge over from a daemon with another data directory, and no further subnet for it', async () => {
       const subnets = (): string[] =>
         tool(host.host, 'ip', '-4', '-o', 'address', 'show', 'skep0').match(/172[\d.]*\/16/g) ?? []
       const reopen = async (change: (stored: object) => object | undefined): Promise<void> => {

@@ -318,7 +318,7 @@ describe('overlay networks in the kernel', function () {
     )
   })
 
-  it('give containers a way out, unless they are internal', async () => {
+  it('give containers egress, unless they are internal', async () => {
     const a = await one.container('a', '10.0.1.3')
     await hosts.serve(hosts.client, 8000, 'outside')
     assert.match((await hosts.ask(a, '192.0.2.2', 8000)) ?? '', /^outside .*192\.0\.2\.1/)

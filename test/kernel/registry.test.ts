@@ -152,7 +152,7 @@ describe('pulling', function () {
         { os: 'linux', architecture: 'arm64', variant: 'v8' },
       ],
     })
-    // A 64-bit processor runs 32-bit images where there is no other.
+    // A 64-bit CPU runs 32-bit images where there is no other.
     const small = registry.addImage('small', undefined, { ...app, architecture: '386' })
     registry.putManifest('small', 'latest', 'application/vnd.oci.image.index.v1+json', {
       manifests: [{ ...small.manifest, platform: { os: 'linux', architecture: '386' } }],

@@ -219,7 +219,7 @@ describe('snapshots on overlayfs', () => {
     assert.equal(readFileSync(join(merged, 'srv/site'), 'utf8'), '1')
   })
 
-  it('keeps owner, mode and attributes of folders that an upper layer does not list', async () => {
+  it('keeps owner, mode and attributes of directories that an upper layer does not list', async () => {
     const listed = (name: string, mode: number, uid: number): TarFile => ({
       name,
       type: TarType.directory,
@@ -279,7 +279,7 @@ describe('snapshots on overlayfs', () => {
       assert.deepEqual(seen(merged, '.').slice(0, 1), ['711'])
     }
     const merged = await snapshots.mount(third as string)
-    // Folders that a layer removed or replaced do not pass on their attributes.
+    // Directories that a layer removed or replaced do not pass on their attributes.
     for (const name of ['gone', 'late', 'empty/inner', 'link'])
       assert.deepEqual(seen(merged, name), ['755', 0, 0, 'now', undefined], name)
   })

@@ -57,7 +57,7 @@ describe('starts on a host with many containers', function () {
     assert.equal((await collect((await host.engine.execs.start(execId, {})).output)).stdout, '/only-here\n')
   })
 
-  it("starts a container with a user's folder among the host's mounts", async () => {
+  it("starts a container with a user's directory among the host's mounts", async () => {
     const { supervisor } = await started({ Binds: [`${folder}:/host:ro`] })
     assert.equal(namespaceOf(supervisor), namespaceOf('self'))
   })
@@ -75,7 +75,7 @@ describe('starts on a host with many containers', function () {
     })
     after(() => unmountAll(disk))
 
-    it('bring the mounts below a folder along, which stay on the host afterwards', () => {
+    it('bring the mounts below a directory along, which stay on the host afterwards', () => {
       using namespaces = new StartNamespaces([folder], systemClock, nullLogger)
       const read = (): string => readFileSync(join(disk, 'below/file'), 'utf8')
       {

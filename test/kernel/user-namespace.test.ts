@@ -100,7 +100,7 @@ describe('containers with users of their own', function () {
     assert.match(plain, / 33 +44 /)
   })
 
-  it('see folders of the host with the owners that they have there', async () => {
+  it('see directories of the host with the owners that they have there', async () => {
     const source = join(folder, 'of-host')
     mkdirSync(source, { mode: 0o755 })
     writeFileSync(join(source, 'file'), 'text', { mode: 0o644 })
@@ -226,7 +226,7 @@ describe('containers with users of their own', function () {
     }
     const exported = await entriesOf(await host.engine.export(id))
     assert.deepEqual([exported.get('deep/er/file')?.uid, exported.get('etc/passwd')?.uid], [33, 0])
-    // `commit` copies the owners from this folder into the image.
+    // `commit` copies the owners from this directory into the image.
     const { upper } = host.engine.context.rootfs.view(id)
     assert.deepEqual([lstatSync(join(upper, 'able')).uid, lstatSync(join(upper, 'deep')).uid], [33, 0])
     assert.deepEqual(getXattr(join(upper, 'able'), 'security.capability'), capability)

@@ -12,7 +12,7 @@ import { systemClock } from '#sys/system-clock.js'
 import { ManualClock } from '../support/manual-clock.js'
 import { MemoryKeyValue } from '../support/memory-key-value.js'
 
-/** A volume plugin as users write them: folders, served over a unix socket. */
+/** A volume plugin as users write them: directories, served over a unix socket. */
 class FolderPlugin {
   readonly calls: string[] = []
   readonly volumes = new Map<string, { mountpoint: string; users: Set<string>; options: Record<string, string> }>()

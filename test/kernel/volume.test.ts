@@ -156,7 +156,7 @@ describe('volumes', () => {
     assert.deepEqual(events, ['create mem', 'mount mem', 'mount mem', 'unmount mem', 'unmount mem'])
   })
 
-  it('bind folders of the host, read-only when asked', async () => {
+  it('bind directories of the host, read-only when asked', async () => {
     mkdirSync(join(root, 'host'))
     writeFileSync(join(root, 'host/x'), 'from the host')
     await volumes.create({ Name: 'host', DriverOpts: { type: 'none', device: join(root, 'host'), o: 'bind,ro' } })

@@ -40,7 +40,7 @@ export interface BuildDeps {
   files: BuildFiles
   /** How the daemon downloads files. */
   proxies: Proxies
-  /** The folder for build contexts. */
+  /** The directory for build contexts. */
   folder: string
   /** The number of stages of a build that run in parallel. */
   stagesAtOnce: number

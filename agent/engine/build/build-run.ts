@@ -368,7 +368,7 @@ export class BuildRun {
     const git = gitAddress(value)
     if (!git)
       throw invalid(
-        `invalid context ${name}=${value}: a folder, docker-image://NAME or the URL of a git repository is expected`,
+        `invalid context ${name}=${value}: a directory, docker-image://NAME or the URL of a git repository is expected`,
       )
     const { session, onlyCached } = this.options
     if (onlyCached) throw new NotCachedError()

@@ -44,7 +44,7 @@ import { lacksArchives } from './cache/unpacked-steps.js'
 /** The parts that a builder needs. */
 export interface BuilderOptions extends Omit<BuildDeps, 'cache' | 'sessions' | 'digests' | 'proxies'> {
   proxies: ProxySettings
-  /** The folder for cache mounts and downloads. */
+  /** The directory for cache mounts and downloads. */
   cacheFolder: string
   db: KeyValueStore
   gc: CacheGcSettings
@@ -219,7 +219,7 @@ export class Builder implements Disposable {
     return (await makeImage(store, image, AbortSignal.timeout(configureMsMax))).id
   }
 
-  /** A folder for one build, removed when it is disposed of. */
+  /** A directory for one build, removed when it is disposed of. */
   private async newFolder(): Promise<AsyncDisposable & { path: string }> {
     const path = join(this.deps.folder, this.deps.ids.hexId().slice(0, 16))
     await mkdir(path, { mode: 0o700 })
@@ -371,10 +371,10 @@ export class Builder implements Disposable {
   }
 
   /**
-   * The files of a built result, until disposed. With several platforms, each platform has a folder: `linux_arm64`.
-   * `split` asks for such folders, or for none. With SOURCE_DATE_EPOCH, all files have that time, as in BuildKit.
-   * Throws `notFound`, and `invalid` if two platforms without folders have a file of the same name. `statements` adds
-   * files with attestations, whose names begin with the prefix.
+   * The files of a built result, until disposed. With several platforms, each platform has a directory: `linux_arm64`.
+   * `split` asks for such directories, or for none. With SOURCE_DATE_EPOCH, all files have that time, as in BuildKit.
+   * Throws `notFound`, and `invalid` if two platforms without directories have a file of the same name. `statements`
+   * adds files with attestations, whose names begin with the prefix.
    */
   async files(
     imageId: string,

@@ -252,7 +252,7 @@ export class DockerfileBuild {
   }
 }
 
-/** The name of the context for `KnownContexts`. Undefined if the client gave none, or sends several folders. */
+/** The name of the context for `KnownContexts`. Undefined if the client gave none, or sends several directories. */
 function knownKey({ contextKey, dockerfile, remote, namedContextsPrefix }: BuildOptions): string | undefined {
   if (contextKey === undefined || remote !== undefined || namedContextsPrefix !== undefined) return undefined
   return `${contextKey} ${dockerfile}`

@@ -82,7 +82,7 @@ export interface MountRecord {
   driver?: string
   /** For an image mount: the image's id, and the writable layer over it, which nobody changes. */
   image?: { id: string; layer: string }
-  /** A path on the host, the volume's folder, or the image's given name. Empty for tmpfs. */
+  /** A path on the host, the volume's directory, or the image's given name. Empty for tmpfs. */
   source: string
   destination: string
   mode: string
@@ -91,11 +91,11 @@ export interface MountRecord {
   recursiveReadOnly: boolean
   recursive: boolean
   propagation: string
-  /** Folder below the root of the volume or image. */
+  /** Directory below the root of the volume or image. */
   subpath?: string
   tmpfsOptions?: string[]
   /** Whether it was created for this container without a name, and is removed with it. */
   anonymous: boolean
-  /** Whether the first start copied the image's folder into it. */
+  /** Whether the first start copied the image's directory into it. */
   copyUp: boolean
 }

@@ -29,11 +29,11 @@ import type { ImageAdmission, ImageProvider, NetworkProvider, RootfsProvider, Vo
 export interface EngineSettings {
   /** The default time between SIGTERM and SIGKILL, in seconds. */
   stopTimeoutSeconds: number
-  /** The parent control group of containers. By default it is created for the exec root. */
+  /** The parent cgroup of containers. By default it is created for the exec root. */
   cgroupParent?: string
   defaultShmBytes: number
   defaultIpcMode: 'private' | 'shareable'
-  /** By default, Docker's mode for this host's version of control groups. */
+  /** By default, Docker's mode for this host's version of cgroups. */
   defaultCgroupNamespace?: 'private' | 'host'
   defaultUlimits: { Name: string; Soft: number; Hard: number }[]
   /** Whether new containers get `--security-opt no-new-privileges` if they do not ask. */
@@ -78,7 +78,7 @@ export const defaultEngineSettings: EngineSettings = {
 
 /** The properties of this host. */
 export interface HostFacts {
-  /** Node.js's name of the processor: `x64`. */
+  /** Node.js's name of the CPU: `x64`. */
   arch: string
   kernel: string
   cpus: number
@@ -87,7 +87,7 @@ export interface HostFacts {
   seccomp: boolean
   /** The capabilities that this process can give to others. */
   capabilities: readonly string[]
-  /** Folders with processor temperatures, which reveal what others compute. */
+  /** Directories with CPU temperatures, which reveal what others compute. */
   thermalFolders: readonly string[]
   /** See `oom_score_adj` in proc(5). The default is -1000. */
   lowestOomScoreAdj?: number

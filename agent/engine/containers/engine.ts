@@ -94,7 +94,7 @@ export interface EngineOptions
   appArmor?: AppArmor
   /** The events of this host. By default, the engine has its own. */
   events?: EventLog
-  /** Log drivers of others. By default, those that register in Docker's folders. */
+  /** Log drivers of others. By default, those that register in Docker's directories. */
   logPlugins?: LogPlugins
   /** By default, the main thread itself uses the paths of users. */
   files?: UserFiles

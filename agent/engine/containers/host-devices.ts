@@ -5,7 +5,7 @@ import type { HostConfig } from '#model/engine-api/container.js'
 import type { ResolvedDevice } from '../runtime/bundle/devices.js'
 import type { HostDevice } from './cdi/inject.js'
 
-/** Folders of /dev that every container has on its own. */
+/** Directories of /dev that every container has on its own. */
 const ownFolders = new Set(['/dev/pts', '/dev/shm', '/dev/mqueue', '/dev/fd'])
 const ownFiles = new Set(['/dev/console', '/dev/tty', '/dev/ptmx'])
 

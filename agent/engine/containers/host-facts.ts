@@ -23,11 +23,11 @@ export function readHostFacts(): HostFacts {
   }
 }
 
-/** One for each processor that has one. */
-export function thermalFolders(processors: string): string[] {
-  const numbers = readdirSync(processors).flatMap((name) => /^cpu(\d+)$/.exec(name)?.[1] ?? [])
+/** One for each CPU that has one. */
+export function thermalFolders(cpuRoot: string): string[] {
+  const numbers = readdirSync(cpuRoot).flatMap((name) => /^cpu(\d+)$/.exec(name)?.[1] ?? [])
   return numbers
     .sort((a, b) => Number(a) - Number(b))
-    .map((number) => join(processors, `cpu${number}`, 'thermal_throttle'))
+    .map((number) => join(cpuRoot, `cpu${number}`, 'thermal_throttle'))
     .filter((folder) => existsSync(folder))
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
 
-/** The longest folder path in which unix sockets can be created. */
+/** The longest directory path in which unix sockets can be created. */
 const socketDirBytesMax = 70
 
 /** The engine's files. Those below the exec root must not outlive a boot, those below the data root are permanent. */
@@ -45,14 +45,14 @@ export class EnginePaths {
   get taskFilesDir(): string {
     return join(this.execRoot, 'tasks')
   }
-  /** The folders whose files the daemon itself writes for containers, with the containers' owners. */
+  /** The directories whose files the daemon itself writes for containers, with the containers' owners. */
   get ownFiles(): string[] {
     return [this.taskFilesDir, join(this.dataRoot, 'builds'), join(this.dataRoot, 'build-cache')]
   }
   exec(id: string, execId: string): string {
     return join(this.bundle(id), `exec-${execId.slice(0, 16)}`)
   }
-  /** The folder of the socket that receives a terminal. */
+  /** The directory of the socket that receives a terminal. */
   get socketDir(): string {
     return Buffer.byteLength(this.execRoot) <= socketDirBytesMax ? this.execRoot : '/tmp'
   }
@@ -85,13 +85,13 @@ export class EnginePaths {
     return join(this.container(id), 'resolv.conf')
   }
 
-  /** The folders that supervisors and runtimes use for any container. */
+  /** The directories that supervisors and runtimes use for any container. */
   get ofEveryStart(): string[] {
     const { runtimeRoot, exitDir, bundlesDir, socketDir, containersDir, taskFilesDir } = this
     return [runtimeRoot, exitDir, bundlesDir, socketDir, containersDir, taskFilesDir]
   }
 
-  /** The control group above this daemon's containers. Daemons on one kernel have different exec roots. */
+  /** The cgroup above this daemon's containers. Daemons on one kernel have different exec roots. */
   get cgroupParent(): string {
     return `/skep-${createHash('sha256').update(this.execRoot).digest('hex').slice(0, 8)}`
   }

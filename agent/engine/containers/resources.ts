@@ -4,7 +4,7 @@ import type { CgroupSupport } from '../runtime/cgroup/support.js'
 import type { HostFacts } from './context.js'
 
 const memoryMinBytes = 6 * 1024 * 1024
-/** More processors than any Linux kernel supports. */
+/** More CPUs than any Linux kernel supports. */
 const cpusetMemberMax = 8192
 
 /**

@@ -44,7 +44,7 @@ export class StateDb implements KeyValueStore {
     this.writes = new Writes(this.reserve, pagesPerWrite * pageSize)
   }
 
-  /** Opens or creates the database file and its folder. Throws `internal` if it cannot be opened. */
+  /** Opens or creates the database file and its directory. Throws `internal` if it cannot be opened. */
   static open(path: string): StateDb {
     try {
       mkdirSync(dirname(path), { recursive: true, mode: 0o700 })

@@ -5,7 +5,9 @@ import type { MountRequest } from '../kernel/mount.js'
 import { volumeFilesHere } from '../volume/volume-files.js'
 import { resolveInRoot, type Approach } from '../snapshot/resolve-in-root.js'
 
-/** Files below a folder may be unreachable while the folder itself answers, so they count as another mount point. */
+/**
+ * Files below a directory may be unreachable while the directory itself answers, so they count as another mount point.
+ */
 function enter(folder: string, approach: Approach): string {
   const reached = resolveInRoot('/', folder, approach)
   approach(`${reached}/`)
@@ -46,7 +48,7 @@ export const fileJobs = {
     writeTree(plan, path, archive, never, inContainer(plan, approach)),
   mount: (approach: Approach, request: MountRequest) => {
     const { source, target } = request
-    // The source is a folder or device of this host, a share of another host, or nothing (`tmpfs`, `none`).
+    // The source is a directory or device of this host, a share of another host, or nothing (`tmpfs`, `none`).
     if (/^\/(?!\/)/.test(source)) resolveInRoot('/', source, approach)
     else approach(/[:/]/.test(source) ? source : target)
     return volumeFilesHere.mount(request)

@@ -263,7 +263,7 @@ const nodeFlags = ['--max-semi-space-size=1', '--no-deprecation']
 
 /**
  * Starts a process that works on files. In the bundle, the build replaces this by the program's text: the daemon's own
- * file would load slowly, and an upgrade may have replaced it. It finds packages from the bundle's folder.
+ * file would load slowly, and an upgrade may have replaced it. It finds packages from the bundle's directory.
  */
 export function startFileProcess(): SpawnedProcess {
   const text = process.env.SKEP_FILE_PROCESS

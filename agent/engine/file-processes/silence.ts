@@ -2,7 +2,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { activityOf } from '../kernel/process.js'
 
 const sampleMs = 1_000
-/** Node.js itself uses a little processor time. */
+/** Node.js itself uses a little CPU time. */
 const stirMax = 2
 
 /** Called with the state of a working process. */
@@ -16,7 +16,7 @@ export interface SilenceListener {
 }
 
 /**
- * Watches a process until the timer is cancelled. A process is silent if it used no processor time for `limitMs`: then
+ * Watches a process until the timer is cancelled. A process is silent if it used no CPU time for `limitMs`: then
  * it waits for a disk or file server. Long work does not count as silence.
  */
 export function watchSilence(

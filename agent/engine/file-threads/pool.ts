@@ -55,8 +55,8 @@ interface Thread {
 
 /**
  * Unpacks layers and build contexts, and copies files into images, on other threads, so that ten thousand files do not
- * block the daemon. Use it only for the daemon's own folders: a thread that waits for a disk that never answers cannot
- * be ended (see `FileProcessPool`). Disposing ends the threads and fails their jobs.
+ * block the daemon. Use it only for the daemon's own directories: a thread that waits for a disk that never answers
+ * cannot be ended (see `FileProcessPool`). Disposing ends the threads and fails their jobs.
  */
 export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, AsyncDisposable {
   private readonly threads = new Set<Thread>()
@@ -101,8 +101,8 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
   }
 
   /**
-   * Removes a file, or a folder with its contents: on an idle thread, which takes a fraction of the processor time. None is
-   * started for it, because most folders have few files.
+   * Removes a file, or a directory with its contents: on an idle thread, which takes a fraction of the CPU time. None
+   * is started for it, because most directories have few files.
    */
   async removeTree(path: string): Promise<void> {
     if (!this.closed && this.idleThread())
@@ -185,7 +185,7 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
     return new Promise((resolve, reject) => {
       signal.throwIfAborted()
       if (!this.threads.has(thread)) throw endedEarly(undefined)
-      // Wait until the thread confirms the end: until then, its folder must not be removed.
+      // Wait until the thread confirms the end: until then, its directory must not be removed.
       const aborted = onAbort(signal, () => send(thread.worker, { kind: 'abort' }))
       thread.work = {
         onProgress,

@@ -11,9 +11,9 @@ export type FromThread =
   { kind: 'read'; bytes: number } | { kind: 'done'; result: FileResult } | { kind: 'failed'; failure: Failure }
 
 const role = 'skep: files'
-/** Enough for a layer of a million folders. A thread that needs more ends, and its job fails. */
+/** Enough for a layer of a million directories. A thread that needs more ends, and its job fails. */
 const heapMbMax = 256
-/** How much nicer a thread is than the daemon, whose event loop then gets a processor first. The limit is Linux's. */
+/** How much nicer a thread is than the daemon, whose event loop then gets a CPU first. The limit is Linux's. */
 const niceness = { added: 5, max: 19 }
 
 /** Starts a thread from a program's URL, either of its text or of its file. */
@@ -25,7 +25,8 @@ export const fileThreadOptions = (program: string): WorkerOptions => ({
 
 /**
  * Starts a thread for `FileJob`s. This file is its program. In the bundle, the build replaces this by the program's
- * text, which finds packages from the bundle's folder, because loading the whole bundle in each thread would be slow.
+ * text, which finds packages from the bundle's directory, because loading the whole bundle in each thread would be
+ * slow.
  */
 export function startFileThread(): Worker {
   const text = process.env.SKEP_FILE_THREAD

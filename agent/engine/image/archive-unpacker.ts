@@ -12,13 +12,13 @@ import { decompressArchive } from './compression.js'
 
 const readBytes = 256 * 1024
 
-/** A user's archive, and the folder that it goes into beside what is there. */
+/** A user's archive, and the directory that it goes into beside what is there. */
 export interface ArchiveJob {
   /** The archive as it came, compressed or not: a path, or its bytes. */
   archive: string | Uint8Array
-  /** A folder that the caller holds open (`/proc/self/fd/N`), so that no link on its path can lead elsewhere. */
+  /** A directory that the caller holds open (`/proc/self/fd/N`), so that no link on its path can lead elsewhere. */
   folder: ByteString
-  /** Refuse to put a folder in the place of something else, and the reverse. */
+  /** Refuse to put a directory in the place of something else, and the reverse. */
   keepKinds: boolean
   /** All files are given to this user. */
   owner?: { uid: number; gid: number }

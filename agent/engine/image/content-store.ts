@@ -58,7 +58,7 @@ export class ContentStore {
     this.incoming = join(root, 'ingest')
   }
 
-  /** Creates the folders, removes incomplete blobs, and lists the rest. Call it once, first. */
+  /** Creates the directories, removes incomplete blobs, and lists the rest. Call it once, first. */
   async recover(): Promise<void> {
     await mkdir(this.blobs, { recursive: true, mode: 0o700 })
     await rm(this.incoming, { recursive: true, force: true })

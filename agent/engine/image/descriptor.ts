@@ -108,11 +108,11 @@ export function platformFit(wanted: Platform, offered: Platform): 0 | 1 | 2 {
   if (wanted.os !== offered.os || asked.architecture !== given.architecture) return 0
   const [want, have] = [asked.variant, given.variant]
   if (want === have) return 2
-  // Newer ARM processors run programs for older ones, but not vice versa.
+  // Newer ARM CPUs run programs for older ones, but not vice versa.
   return have === '' || (want !== '' && have < want) ? 1 : 0
 }
 
-/** 64-bit processors also run programs for these. */
+/** 64-bit CPUs also run programs for these. */
 const smallerArchitectures: Readonly<Record<string, string>> = { amd64: '386', arm64: 'arm' }
 
 /** The platforms whose programs a machine runs, its own first. `emulated` are architectures with an emulator. */
@@ -130,7 +130,7 @@ export function runnablePlatforms(machine: Platform, emulated: readonly string[]
   ]
 }
 
-/** How well this machine's processor runs an image: like `platformFit`, plus 1, and 1 for a 32-bit architecture. */
+/** How well this machine's CPU runs an image: like `platformFit`, plus 1, and 1 for a 32-bit architecture. */
 export function platformPreference(machine: Platform, offered: Platform): 0 | 1 | 2 | 3 {
   const fit = platformFit(machine, offered)
   if (fit > 0) return fit === 2 ? 3 : 2

@@ -27,8 +27,8 @@ export interface AppliedLayer {
 }
 
 /**
- * Unpacks a layer's archive, which may be compressed, into an empty folder as an overlayfs layer. Throws `TarError` if
- * it is damaged, or is not the layer with `diffId`. The caller then removes the folder.
+ * Unpacks a layer's archive, which may be compressed, into an empty directory as an overlayfs layer. Throws `TarError`
+ * if it is damaged, or is not the layer with `diffId`. The caller then removes the directory.
  */
 export async function applyLayer(
   blob: AsyncIterable<Uint8Array>,

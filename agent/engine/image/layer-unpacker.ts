@@ -11,7 +11,7 @@ const saidBytes = 1024 * 1024
 export interface LayerFile {
   /** The absolute path of the archive, which may be compressed. */
   path: string
-  /** The empty folder to unpack into. */
+  /** The empty directory to unpack into. */
   folder: string
   /** The layer's digest in the image's configuration. By default, it is computed. */
   diffId?: Digest
@@ -23,7 +23,7 @@ export interface LayerFile {
 export interface LayerUnpacker {
   /**
    * See `applyLayer`. `onProgress` is regularly called with the number of bytes read, and at the end. Throws `TarError`
-   * for a damaged archive, system errors, and the signal's reason. The caller then removes the folder.
+   * for a damaged archive, system errors, and the signal's reason. The caller then removes the directory.
    */
   unpack(layer: LayerFile, onProgress: (bytes: number) => void, signal: AbortSignal): Promise<AppliedLayer>
 }

@@ -14,7 +14,7 @@ export function isInChroot(): boolean {
   return identifyFolder(namespace.run(openRoot)) !== identifyFolder(openRoot())
 }
 
-/** Where a folder is: the same one may be mounted twice. Closes the descriptor. */
+/** Where a directory is: the same one may be mounted twice. Closes the descriptor. */
 function identifyFolder(fd: number): string {
   try {
     const [mount] = /^mnt_id:.*/m.exec(readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8')) ?? ['']

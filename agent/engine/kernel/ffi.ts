@@ -2,8 +2,8 @@ import koffi from 'koffi'
 import { getSystemErrorMap } from 'node:util'
 
 /**
- * Calls C functions. All of `agent/engine/kernel` uses this, and no other folder uses koffi. Calls are synchronous on
- * the calling thread, which makes changes of namespaces safe, because no other JavaScript runs in between.
+ * Calls C functions. All of `agent/engine/kernel` uses this, and no other directory uses koffi. Calls are synchronous
+ * on the calling thread, which makes changes of namespaces safe, because no other JavaScript runs in between.
  */
 
 /**

@@ -10,7 +10,8 @@ const readFolder = cFunction<[number, number, Uint8Array, number], number>(
 const typeAt = 18
 
 /**
- * Whether a folder's file system stores the types of files in its folders, as overlayfs needs it. An old xfs may not.
+ * Whether a directory's file system stores the types of files in its directories, as overlayfs needs it. An old xfs may
+ * not.
  */
 export function hasFileTypes(folder: string): boolean {
   const call = callNumber[process.arch]
@@ -18,7 +19,7 @@ export function hasFileTypes(folder: string): boolean {
   const fd = openSync(folder, 'r')
   try {
     const entries = new Uint8Array(1024)
-    // The first entry is the folder itself or its parent: its type is known, or 0 if the file system stores none.
+    // The first entry is the directory itself or its parent: its type is known, or 0 if the file system stores none.
     return readFolder(call, fd, entries, entries.length) <= typeAt || entries[typeAt] !== 0
   } finally {
     closeSync(fd)

@@ -48,16 +48,16 @@ export async function syncFileSystem(path: string): Promise<void> {
   }
 }
 
-/** A unix socket in a folder that others can write to. */
+/** A unix socket in a directory that others can write to. */
 interface HeldSocket extends Disposable {
   /** A path that leads to this very socket until it is disposed. */
   readonly path: string
 }
 
 /**
- * Opens the socket at a path, and never the target of a link, because anyone who can write to the folder could otherwise
- * redirect us to any socket of the host. Throws open(2)'s errors, and an error with the code ECONNREFUSED if it is not
- * a socket.
+ * Opens the socket at a path, and never the target of a link, because anyone who can write to the directory could
+ * otherwise redirect us to any socket of the host. Throws open(2)'s errors, and an error with the code ECONNREFUSED if
+ * it is not a socket.
  */
 export function holdSocket(path: string): HeldSocket {
   const fd = openSync(path, openPathOnly | constants.O_NOFOLLOW)

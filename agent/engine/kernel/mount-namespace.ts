@@ -20,7 +20,7 @@ const pivotRoot = syscall<[string, string]>('int pivot_root(const char *root, co
 const rootAndWorkingFolder = 0x200
 const mountNamespace = 0x20000
 const ownNamespace = '/proc/thread-self/ns/mnt'
-/** Where a new root is put together. Any folder that always exists would do. */
+/** Where a new root is put together. Any directory that always exists would do. */
 const buildingSite = '/proc'
 
 /** An open mount namespace, which exists at least as long as this object. */
@@ -115,7 +115,7 @@ function fileAt(path: string): string | undefined {
   return found && `${found.dev}:${found.ino}`
 }
 
-/** Runs `act`, and then gives this thread its namespace, root and working folder again. */
+/** Runs `act`, and then gives this thread its namespace, root and working directory again. */
 function runAndRestore<T>(act: () => T): T {
   const opened: number[] = []
   const open = (path: string, how: number): number => {
@@ -127,7 +127,8 @@ function runAndRestore<T>(act: () => T): T {
     const root = open('/', openPathOnly | constants.O_DIRECTORY)
     const folder = open('.', openPathOnly | constants.O_DIRECTORY)
     const home = open(ownNamespace, constants.O_RDONLY)
-    // For this thread alone: the kernel lets nobody into a mount namespace who shares root and working folder with others.
+    // For this thread alone: the kernel lets nobody into a mount namespace who shares root and working directory with
+    // others.
     unshare(rootAndWorkingFolder)
     const restoreNamespace = (): void => {
       setns(home, mountNamespace)

@@ -60,8 +60,8 @@ export function mount(request: MountRequest): void {
 }
 
 /**
- * Bind-mounts a file or folder at `target`. The kernel ignores "read only" when it creates a bind mount, so that needs
- * a second step. If it fails, nothing stays mounted.
+ * Bind-mounts a file or directory at `target`. The kernel ignores "read only" when it creates a bind mount, so that
+ * needs a second step. If it fails, nothing stays mounted.
  */
 export function bindMount(
   source: string,
@@ -128,7 +128,7 @@ export interface MountInfo {
   parentId: number
   /** The device, as `major:minor`. */
   device: string
-  /** The mounted folder of the file system. */
+  /** The mounted directory of the file system. */
   root: string
   target: string
   /** Options of this mount: `ro`, `nosuid`, ... */
@@ -193,7 +193,7 @@ function unescapePath(escaped: string): string {
   return Buffer.from(plain, 'latin1').toString('utf8')
 }
 
-/** Whether a process has this very file mounted, as containers do that were given the file instead of its folder. */
+/** Whether a process has this very file mounted, as containers do that were given the file instead of its directory. */
 export async function isFileMounted(path: string): Promise<boolean> {
   const own = findMountSource(realpathSync(path), listMounts())
   if (!own) return false

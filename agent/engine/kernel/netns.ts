@@ -86,7 +86,7 @@ export function inNetns<T>(netns: Netns | string, act: () => T): T {
 }
 
 /**
- * Creates a namespace with `lo` up, kept alive by the file at `path` (mode 0444; its folder is created). An existing
+ * Creates a namespace with `lo` up, kept alive by the file at `path` (mode 0444; its directory is created). An existing
  * one stays as it is. With `made`, the file of a new namespace, keeps that one.
  */
 export function createNetns(path: string, made?: string): void {
@@ -152,7 +152,7 @@ export function isNetns(path: string): boolean {
   }
 }
 
-/** The names of files in a folder of namespaces, including those whose namespace is gone. */
+/** The names of files in a directory of namespaces, including those whose namespace is gone. */
 export function listNetns(folder: string): string[] {
   return namesIn(folder).sort()
 }

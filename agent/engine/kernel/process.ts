@@ -171,7 +171,7 @@ export function copyDescriptor(pidfd: number, descriptor: number): number | unde
 }
 
 /**
- * A number that grows while a process does anything: how often its threads were taken off a processor, and the
+ * A number that grows while a process does anything: how often its threads were taken off a CPU, and the
  * hundredths of a second that they ran. It stands still while one waits in the kernel and the others for it. Undefined
  * once the process is gone.
  */

@@ -9,8 +9,8 @@ export type RawPath = string | Uint8Array
 const xattrBytesMax = 65_536
 
 /**
- * Attributes of overlayfs, such as its marks for opaque folders and redirects. In a user namespace, it uses others (its
- * option `userxattr`).
+ * Attributes of overlayfs, such as its marks for opaque directories and redirects. In a user namespace, it uses others
+ * (its option `userxattr`).
  */
 export const overlayXattrPrefix = isInUserNamespace() ? 'user.overlay.' : 'trusted.overlay.'
 

@@ -279,7 +279,7 @@ function readAt(fd: number, buffer: Buffer, position: number): Promise<number> {
   )
 }
 
-/** Wakes its reader when the log grows (inotify on its folder) or its writer ends. */
+/** Wakes its reader when the log grows (inotify on its directory) or its writer ends. */
 class Follower implements Disposable {
   private pending = true
   private wake: (() => void) | undefined

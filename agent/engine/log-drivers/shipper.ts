@@ -172,7 +172,7 @@ export class LogShipper {
       await writeFile(`${positionPath}.new`, JSON.stringify(position), { mode: 0o600 })
       await rename(`${positionPath}.new`, positionPath)
     } catch (thrown) {
-      // It is removed with the container's folder.
+      // It is removed with the container's directory.
       if (errnoOf(thrown) !== 'ENOENT') this.warn(`cannot record how far a log was sent: ${messageOf(thrown)}`)
     }
   }

@@ -59,7 +59,7 @@ function modulesOf(data: Buffer): { name: string; version: string }[] {
   for (const line of lines) {
     const [kind, name = '', version = ''] = line.split('\t')
     if (kind === 'dep' || kind === 'mod') modules.push({ name, version })
-    // Another module replaces the one before it. If a folder does, its version is the best that is known.
+    // Another module replaces the one before it. If a directory does, its version is the best that is known.
     else if (kind === '=>' && !/^[./]/.test(name)) modules.splice(-1, 1, { name, version })
   }
   return release === undefined ? modules : [...modules, { name: 'stdlib', version: release }]

@@ -14,7 +14,7 @@ export interface FoundPackage {
   /** With epoch and release, if the type has them. */
   version: string
   license?: string
-  /** Set for rpm packages only, because one can be installed for several processor architectures at once. */
+  /** Set for rpm packages only, because one can be installed for several CPU architectures at once. */
   architecture?: string
   /** The source package that it was built from, if its name or version differs. */
   source?: { name: string; version: string }

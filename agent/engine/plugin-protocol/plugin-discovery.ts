@@ -4,11 +4,11 @@ import { invalid, messageOf } from '#base/errors.js'
 
 /** The address of a plugin. */
 export type PluginAddress =
-  /** `foreign` means that others can write to its folder, so links are not followed. */
+  /** `foreign` means that others can write to its directory, so links are not followed. */
   | { kind: 'unix'; path: string; foreign?: boolean }
   | { kind: 'tcp'; host: string; port: number; tls?: { insecure: boolean; ca?: string; cert?: string; key?: string } }
 
-/** Folders in which plugins register (docs.docker.com, "Docker Plugin API", "Plugin discovery"). */
+/** Directories in which plugins register (docs.docker.com, "Docker Plugin API", "Plugin discovery"). */
 export interface PluginFolders {
   /** Sockets: `name.sock`, or `name/name.sock`. */
   sockets: readonly string[]
@@ -16,7 +16,7 @@ export interface PluginFolders {
   specs: readonly string[]
 }
 
-/** Docker's folders come after skep's own, so that its plugins work unchanged. */
+/** Docker's directories come after skep's own, so that its plugins work unchanged. */
 export const pluginFolders: PluginFolders = {
   sockets: ['/run/skep/plugins', '/run/docker/plugins'],
   specs: ['/etc/skep/plugins', '/usr/lib/skep/plugins', '/etc/docker/plugins', '/usr/lib/docker/plugins'],

@@ -9,10 +9,10 @@ import { interfaceType } from './plugin-config.js'
 import type { PluginRecord } from './plugin-record.js'
 
 const defaultPath = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
-/** The folder for the plugin's socket, as the plugin sees it. */
+/** The directory for the plugin's socket, as the plugin sees it. */
 const socketsInPlugin = '/run/docker/plugins'
 
-/** The folder for the streams of logs, as a log driver sees it. */
+/** The directory for the streams of logs, as a log driver sees it. */
 export const streamsInPlugin = '/run/docker/logging'
 
 const metricsInPlugin = '/run/docker/metrics.sock'
@@ -27,7 +27,7 @@ export interface PluginFolders {
   streams: string
   /** The socket that appears as `/run/docker/metrics.sock` for metrics collectors. */
   metrics?: string
-  /** Appears as the folder of `PropagatedMount`. */
+  /** Appears as the directory of `PropagatedMount`. */
   propagated: string
   cgroupPath: string | undefined
   host: HostFacts
@@ -81,7 +81,7 @@ export function pluginBundle({ id, config, settings }: PluginRecord, folders: Pl
       ...(Type !== '' && { type: Type }),
       options: Options,
     })),
-    // A private mount, because what appeared on the host would be deleted with the folder.
+    // A private mount, because what appeared on the host would be deleted with the directory.
     bind(folders.sockets, socketsInPlugin, 'rw', 'rprivate'),
     ...(folders.metrics === undefined ? [] : [bind(folders.metrics, metricsInPlugin, 'ro')]),
     ...(config.Interface.Types.some(isLogDriver) ? [bind(folders.streams, streamsInPlugin, 'rw', 'rprivate')] : []),

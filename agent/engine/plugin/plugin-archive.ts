@@ -7,9 +7,9 @@ import { encodeHeader, endOfArchive, paddingFor } from '#base/tar/writer.js'
 const configName = 'config.json'
 const rootfsName = 'rootfs'
 
-/** The archive of `docker plugin create`: a file `config.json` and a folder `rootfs`, in any order. */
+/** The archive of `docker plugin create`: a file `config.json` and a directory `rootfs`, in any order. */
 export interface PluginArchive {
-  /** The content of `rootfs`, as a layer's archive. Throws `invalid` at its end if there was no such folder. */
+  /** The content of `rootfs`, as a layer's archive. Throws `invalid` at its end if there was no such directory. */
   layer: AsyncIterable<Uint8Array>
   /** The content of `config.json`, available once the layer was read. Throws `invalid` if there was none. */
   config(): Buffer
@@ -44,7 +44,7 @@ export function splitPluginArchive(archive: AsyncIterable<Uint8Array>): PluginAr
   }
 }
 
-/** The entry with its content, under its name in the folder. */
+/** The entry with its content, under its name in the directory. */
 async function* renameEntry(
   reader: TarReader,
   entry: TarEntry,

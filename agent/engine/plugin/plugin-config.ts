@@ -6,7 +6,7 @@ const entriesMax = 1_000
 
 /** The form of an interface type: `docker.volumedriver/1.0`. */
 const typePattern = /^[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\/[A-Za-z0-9_.-]+$/
-/** The socket is a file in the plugin's own folder, never a path. */
+/** The socket is a file in the plugin's own directory, never a path. */
 const socketPattern = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/
 
 /**
@@ -38,7 +38,7 @@ export function parsePluginConfig(data: Uint8Array): PluginConfig {
     (!propagated.startsWith('/') || /(^|\/)\.\.?(\/|$)/.test(propagated) || /^\/+$/.test(propagated))
   ) {
     throw invalid(
-      `the plugin configuration is wrong: PropagatedMount must be an absolute path of a folder, not ${JSON.stringify(propagated)}`,
+      `the plugin configuration is wrong: PropagatedMount must be an absolute path of a directory, not ${JSON.stringify(propagated)}`,
     )
   }
   const version = top.text('DockerVersion')
@@ -189,7 +189,7 @@ export function privilegesOf({ Network, IpcHost, PidHost, Mounts, Linux }: Plugi
     addPrivilege('network', 'permissions to access a network', [Network.Type])
   if (IpcHost) addPrivilege('host ipc namespace', 'allow access to host ipc namespace', ['true'])
   if (PidHost) addPrivilege('host pid namespace', 'allow access to host pid namespace', ['true'])
-  // Include options with values, because the options of overlays contain folders of the host.
+  // Include options with values, because the options of overlays contain directories of the host.
   for (const { Source, Options } of Mounts)
     if (Source !== undefined)
       addPrivilege('mount', 'host path to mount', [Source, ...Options.filter((one) => one.includes('='))])

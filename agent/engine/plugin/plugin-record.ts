@@ -41,7 +41,7 @@ export function contentKeys({ manifest, config, layers }: PluginContent): string
 /** Paths of unix sockets are short. This prefix of an id is unique enough on one host. */
 const shortIdLength = 16
 
-/** The folders of plugins: lasting data below the data root, and the rest below the exec root. */
+/** The directories of plugins: lasting data below the data root, and the rest below the exec root. */
 export class PluginPaths {
   constructor(
     private readonly execRoot: string,
@@ -52,11 +52,11 @@ export class PluginPaths {
   get runtimeRoot(): string {
     return join(this.execRoot, 'plugin-oci')
   }
-  /** The folder where conmon writes exit codes. */
+  /** The directory where conmon writes exit codes. */
   get exitDir(): string {
     return join(this.execRoot, 'plugin-exits')
   }
-  /** One folder for each running plugin, named by the start of its id. */
+  /** One directory for each running plugin, named by the start of its id. */
   get runDir(): string {
     return join(this.execRoot, 'plugins')
   }
@@ -64,18 +64,18 @@ export class PluginPaths {
   bundle(id: string): string {
     return join(this.runDir, id.slice(0, shortIdLength), 'b')
   }
-  /** The folder that the plugin sees as `/run/docker/plugins`. */
+  /** The directory that the plugin sees as `/run/docker/plugins`. */
   sockets(id: string): string {
     return join(this.runDir, id.slice(0, shortIdLength), 's')
   }
-  /** The folder that a log driver sees as `/run/docker/logging`. */
+  /** The directory that a log driver sees as `/run/docker/logging`. */
   streams(id: string): string {
     return join(this.runDir, id.slice(0, shortIdLength), 'l')
   }
   get dataDir(): string {
     return join(this.dataRoot, 'plugins')
   }
-  /** Mounts of the plugin in this folder appear on the host. */
+  /** Mounts of the plugin in this directory appear on the host. */
   propagatedMount(id: string): string {
     return join(this.dataDir, id, 'propagated-mount')
   }

@@ -252,8 +252,8 @@ export function socketPath(paths: PluginPaths, { id, config }: PluginRecord): st
 }
 
 /**
- * Finds a path of the plugin on the host: the folder of its log streams, below its propagated mount, or in its own file system. The plugin can put
- * links on the `path` at any time, so it must be resolved with `root` as `/`.
+ * Finds a path of the plugin on the host: the directory of its log streams, below its propagated mount, or in its own
+ * file system. The plugin can put links on the `path` at any time, so it must be resolved with `root` as `/`.
  */
 export function onHost(
   { paths, snapshots }: Pick<PluginRunDeps, 'paths' | 'snapshots'>,

@@ -11,7 +11,7 @@ const containerLabel = `{,*//&}${defaultProfile}{,//&*}`
 export interface ProfileOptions {
   /** The profile that skepd itself runs under, or `unconfined`. */
   daemonProfile: string
-  /** Whether a file of AppArmor's own folder exists, such as `abi/3.0`. */
+  /** Whether a file of AppArmor's own directory exists, such as `abi/3.0`. */
   has: (file: string) => boolean
 }
 

@@ -17,7 +17,7 @@ export interface AppArmorPaths {
   /** The kernel's list of profiles. */
   loaded: string
   enabled: string
-  /** The folder of the profiles' text. */
+  /** The directory of the profiles' text. */
   texts: string
   environment: NodeJS.ProcessEnv
 }

@@ -21,7 +21,7 @@ export interface ConmonStart {
   runtime: OciRuntime
   /** The container's program, for messages. */
   program: string
-  /** The bundle folder. `attach`, `ctl`, `winsz`, `pid`, `conmon.pid` and `oom` appear in it. */
+  /** The bundle directory. `attach`, `ctl`, `winsz`, `pid`, `conmon.pid` and `oom` appear in it. */
   bundle: string
   exitDir: string
   /** The log file. At `bytesMax`, conmon starts a new one by itself. */
@@ -39,7 +39,7 @@ export interface ConmonExecStart {
   /** The exec's program, for messages. */
   program: string
   runtime: OciRuntime
-  /** This exec's own folder, with `process.json`. */
+  /** This exec's own directory, with `process.json`. */
   folder: string
   terminal: boolean
   stdin: boolean
@@ -107,7 +107,7 @@ export class Conmon {
 
   /**
    * Runs a process in a running container with a terminal. When this resolves, the exec's `attach` socket and `ctl` are
-   * in its folder. `begin` starts the process and throws the runtime's error (`execFailure`). `exitCode` resolves at
+   * in its directory. `begin` starts the process and throws the runtime's error (`execFailure`). `exitCode` resolves at
    * its end. To end the supervisor without starting the process, call `abandon` instead of `begin`.
    */
   async exec(
@@ -161,7 +161,7 @@ export class Conmon {
         'output',
         ...(attach ? (['input', 'output'] as const) : []),
       ] as const
-      // conmon creates `oom` in its working folder when the kernel killed a process for lack of memory.
+      // conmon creates `oom` in its working directory when the kernel killed a process for lack of memory.
       const child = spawnWithFds(this.program, args, { descriptors, env, cwd: folder })
       if (attach) child.writer(4).write('\0')
       // The forked supervisor closes the pipe, so no remaining process holds it.
@@ -184,8 +184,9 @@ export class Conmon {
 }
 
 /**
- * A log's path through the bundle, which is conmon's working folder, because conmon takes a colon in a folder's name
- * for the end of the path. The link leads to the folder, because conmon replaces the file when it starts a new log.
+ * A log's path through the bundle, which is conmon's working directory, because conmon takes a colon in a directory's
+ * name for the end of the path. The link leads to the directory, because conmon replaces the file when it starts a new
+ * log.
  */
 function pathInBundle(bundle: string, path: string): string {
   const link = join(bundle, 'log')
@@ -256,7 +257,7 @@ export interface AttachHandlers {
 /** The most bytes of stdin that conmon reads from one packet. */
 export const attachPacketBytesMax = 8 * 1024
 
-/** Connects to the attach socket in a bundle or exec folder. Written packets go to stdin. */
+/** Connects to the attach socket in a bundle or exec directory. Written packets go to stdin. */
 export function attachTo(folder: string, handlers: AttachHandlers): Promise<SeqpacketConnection> {
   return connectSeqpacket(join(folder, 'attach'), {
     packet: (data) => {

@@ -4,10 +4,10 @@ import { ErrorBoundary } from '#base/error-boundary.js'
 import { errnoOf } from '#base/errors.js'
 
 /**
- * Reports ended containers from conmon's files in the exit folder: the name is the container's id, the content its exit
- * code. The inotify watch starts before the folder is read, so no exit is missed. A code may be reported several times,
- * until it is forgotten. A file `ID.oom` means that a container ran out of memory: conmon creates it through the link
- * `oom` in its bundle.
+ * Reports ended containers from conmon's files in the exit directory: the name is the container's id, the content its
+ * exit code. The inotify watch starts before the directory is read, so no exit is missed. A code may be reported
+ * several times, until it is forgotten. A file `ID.oom` means that a container ran out of memory: conmon creates it
+ * through the link `oom` in its bundle.
  */
 export class ExitWatch implements Disposable {
   private readonly watcher: FSWatcher

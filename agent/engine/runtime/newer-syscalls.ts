@@ -2,7 +2,7 @@ import type { OciSeccomp } from './bundle/spec.js'
 import { Code, encodeProgram, type Instruction } from './classic-bpf.js'
 
 /**
- * Numbers of the system calls added after libseccomp 2.5.0 (Linux 5.10), which are the same on every processor
+ * Numbers of the system calls added after libseccomp 2.5.0 (Linux 5.10), which are the same on every CPU
  * (`include/uapi/asm-generic/unistd.h` of the kernel).
  */
 const newerCalls: Readonly<Record<string, number>> = {

@@ -17,17 +17,17 @@ export interface RuntimeChoice {
   args?: readonly string[]
 }
 
-/** An OCI runtime's program with our own state folder. */
+/** An OCI runtime's program with our own state directory. */
 export class OciRuntime implements Disposable {
   /**
-   * crun accepts a compiled seccomp filter, and waits for a byte in a FIFO of its state folder. Writing that byte saves
-   * the start of another program.
+   * crun accepts a compiled seccomp filter, and waits for a byte in a FIFO of its state directory. Writing that byte
+   * saves the start of another program.
    */
   readonly isCrun: boolean
 
   constructor(
     private readonly choice: RuntimeChoice,
-    /** Its `--root`, with one folder for each container. */
+    /** Its `--root`, with one directory for each container. */
     readonly root: string,
     private readonly mounted?: ReadOnlyProgram,
   ) {
@@ -88,8 +88,9 @@ export class OciRuntime implements Disposable {
   }
 
   /**
-   * Starts `exec` with the OCI `process.json` of a folder. The program stays until the command ends, and returns its
-   * exit code. After the start, `pid` appears in the folder. If the start fails, `execFailure` reads the reason there.
+   * Starts `exec` with the OCI `process.json` of a directory. The program stays until the command ends, and returns its
+   * exit code. After the start, `pid` appears in the directory. If the start fails, `execFailure` reads the reason
+   * there.
    */
   exec(id: string, folder: string, descriptors: readonly DescriptorUse[]): SpawnedProcess {
     const files = ['--process', join(folder, 'process.json'), '--pid-file', join(folder, 'pid')]

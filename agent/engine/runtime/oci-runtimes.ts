@@ -7,7 +7,7 @@ import { removeFolder } from './remove-folder.js'
 /** Docker's names of its default runtime, which Compose files and scripts use. */
 const dockersNames: ReadonlySet<string> = new Set(['runc', 'io.containerd.runc.v2'])
 
-/** The OCI runtimes of this daemon by name. They share one state folder, because containers have unique ids. */
+/** The OCI runtimes of this daemon by name. They share one state directory, because containers have unique ids. */
 export class OciRuntimes implements Disposable {
   private readonly byName: ReadonlyMap<string, OciRuntime>
 

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { errnoOf } from '#base/errors.js'
 
 /**
- * Removes one of our own small folders (state, bundle) with its contents, if it exists. This needs half the system
+ * Removes one of our own small directories (state, bundle) with its contents, if it exists. This needs half the system
  * calls of `rmSync`, and the end of every container removes two.
  */
 export function removeFolder(folder: string): void {

@@ -48,7 +48,7 @@ export function runtimeError(
   if (/No such file or directory|not found/i.test(text) && /exec|stat/i.test(text) && named?.includes('/')) {
     return new RuntimeError(`${prefix}: ${subject}: stat ${named}: no such file or directory: unknown`, 127)
   }
-  // crun reports folders in the same way.
+  // crun reports directories in the same way.
   if (/permission denied|open executable: Operation not permitted/i.test(text) && /exec|open executable/i.test(text)) {
     return new RuntimeError(`${prefix}: ${subject}: permission denied: unknown`, 126)
   }
@@ -72,9 +72,9 @@ export function toStatusError(thrown: unknown): unknown {
 }
 
 /**
- * Why a runtime with `failureLogArgs` and the working folder `folder` did not start a program in a container. `said` is
- * its standard error, for failures before it opened its log. With a terminal, standard error is the terminal itself, so
- * `said` is empty.
+ * Why a runtime with `failureLogArgs` and the working directory `folder` did not start a program in a container. `said`
+ * is its standard error, for failures before it opened its log. With a terminal, standard error is the terminal itself,
+ * so `said` is empty.
  */
 export function execFailure(folder: string, program?: string, said = ''): RuntimeError {
   return runtimeError(
@@ -95,8 +95,8 @@ export function tailOfOutput(text: string): string {
 const failureLog = 'runtime.log'
 
 /**
- * The arguments that make an OCI runtime also write errors into its working folder. The path has no folder, because
- * crun takes text before a colon for the kind of log.
+ * The arguments that make an OCI runtime also write errors into its working directory. The path has no directory,
+ * because crun takes text before a colon for the kind of log.
  */
 export const failureLogArgs: readonly string[] = ['--log', failureLog, '--log-format', 'json']
 

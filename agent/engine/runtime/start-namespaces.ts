@@ -29,7 +29,7 @@ export class StartNamespaces implements Disposable {
   private hasLogged = false
 
   constructor(
-    /** The programs and folders that all containers need. */
+    /** The programs and directories that all containers need. */
     private readonly paths: readonly string[],
     private readonly clock: Clock,
     private readonly log: Logger,

@@ -13,7 +13,7 @@ const listBytesMax = 512 * 1024 * 1024
 
 export const databaseAdvice = 'download the database of grype or Trivy, or all.zip of ecosystems from osv.dev'
 
-/** The files of a database: `path` itself, or the archives and JSON files in that folder. Throws `invalid`. */
+/** The files of a database: `path` itself, or the archives and JSON files in that directory. Throws `invalid`. */
 export function databaseFiles(path: string): { path: string; bytes: number; modifiedMs: number }[] {
   if (!existsSync(path)) throw invalid(`the vulnerability database ${path} does not exist`)
   const paths = statSync(path).isDirectory()

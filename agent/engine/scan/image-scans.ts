@@ -53,7 +53,7 @@ interface ImageScansDeps {
   bucket: Bucket<ScanSummary>
   /** For the index or copy of the database. */
   folder: string
-  /** The file or folder of the database, or undefined. */
+  /** The file or directory of the database, or undefined. */
   database?: string
   /** Containers of images with a vulnerability of this severity or a higher one are refused. */
   limit?: Severity
@@ -70,7 +70,7 @@ const summariesMax = 10_000
 /** Lists the packages in images, and their known vulnerabilities. */
 export class ImageScans {
   private readonly summaries: RecentEntries<ScanSummary>
-  /** Each scan uses a processor for seconds. */
+  /** Each scan uses a CPU for seconds. */
   private readonly atOnce = new Semaphore(1)
 
   constructor(private readonly deps: ImageScansDeps) {

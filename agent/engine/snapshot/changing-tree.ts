@@ -5,13 +5,13 @@ import { TarError } from '#base/tar/header.js'
 import { SharedTree } from './tree-paths.js'
 
 /**
- * The files below a folder, for reading while a container changes them. Links that the container creates are not
- * followed, and what disappears counts as missing. Paths are relative to the folder, and '' is the folder itself.
+ * The files below a directory, for reading while a container changes them. Links that the container creates are not
+ * followed, and what disappears counts as missing. Paths are relative to the directory, and '' is the directory itself.
  */
 export class ChangingTree implements Disposable {
   private readonly paths: SharedTree
 
-  /** Throws like `openSync` if there is no such folder. */
+  /** Throws like `openSync` if there is no such directory. */
   constructor(folder: string) {
     this.paths = new SharedTree(byteString(folder))
   }
@@ -21,7 +21,7 @@ export class ChangingTree implements Disposable {
     return readIfPresent(() => this.paths.of(path))
   }
 
-  /** The path of a folder, to append names to. Valid until the next call. */
+  /** The path of a directory, to append names to. Valid until the next call. */
   folder(path: ByteString): ByteString | undefined {
     return readIfPresent(() => this.paths.folder(path))
   }
@@ -31,7 +31,7 @@ export class ChangingTree implements Disposable {
     return hostPath === undefined ? undefined : lstatSync(osPath(hostPath), { bigint: true, throwIfNoEntry: false })
   }
 
-  /** Empty if it is not a folder. */
+  /** Empty if it is not a directory. */
   names(path: ByteString): ByteString[] {
     const folder = this.folder(path)
     const names = folder === undefined ? undefined : ignoreVanished(() => readdirSync(osPath(folder), 'buffer'))
@@ -48,7 +48,7 @@ function readIfPresent(read: () => string | Buffer): ByteString | undefined {
     const path = ignoreVanished(read)
     return typeof path === 'string' ? path : path?.toString('latin1')
   } catch (thrown) {
-    // A link or file has replaced the folder.
+    // A link or file has replaced the directory.
     if (thrown instanceof TarError) return undefined
     throw thrown
   }

@@ -17,19 +17,19 @@ export interface Change {
   kind: ChangeKind
 }
 
-/** A folder that is being compared. */
+/** A directory that is being compared. */
 interface ComparedFolder {
   /** Relative to the root, which is ''. */
   path: ByteString
-  /** The folders of lower layers that are visible at the same path. */
+  /** The directories of lower layers that are visible at the same path. */
   lowers: ByteString[]
 }
 
 /**
- * The changes of a container to its file system, ordered by path. This compares the upper folder of its overlay with
- * the layers below. A folder counts as modified if its content or its own attributes changed. Empty files and folders
- * at `mountPoints` (absolute) only exist for mounts and are left out, like a link there to the mount table. The
- * container may run.
+ * The changes of a container to its file system, ordered by path. This compares the upper directory of its overlay with
+ * the layers below. A directory counts as modified if its content or its own attributes changed. Empty files and
+ * directories at `mountPoints` (absolute) only exist for mounts and are left out, like a link there to the mount table.
+ * The container may run.
  */
 export async function changesOf(view: LayerView, mountPoints: ReadonlySet<ByteString> = noPaths): Promise<Change[]> {
   const changes = new Map<ByteString, ChangeKind>()
@@ -94,8 +94,8 @@ export function isMountPoint(
 }
 
 /**
- * Whether a top-level folder is in the upper layer only because the runtime created mount points in it. `lowers` are
- * the layers below, topmost first, which have the same folder.
+ * Whether a top-level directory is in the upper layer only because the runtime created mount points in it. `lowers` are
+ * the layers below, topmost first, which have the same directory.
  */
 export function holdsMountPointsOnly(
   tree: ChangingTree,
@@ -117,7 +117,7 @@ export function holdsMountPointsOnly(
   return below !== undefined && below.stat.isDirectory() && sameFolder(stat, below.stat)
 }
 
-/** Records a change, and marks every folder above as modified. */
+/** Records a change, and marks every directory above as modified. */
 function mark(changes: Map<ByteString, ChangeKind>, path: ByteString, kind: ChangeKind): void {
   if (kind !== ChangeKind.modified || !changes.has(path)) changes.set(path, kind)
   for (let at = path.lastIndexOf('/'); at > 0; at = path.lastIndexOf('/', at - 1)) {
@@ -152,7 +152,7 @@ function lowerNames(lowers: ByteString[]): Set<ByteString> {
   return names
 }
 
-/** Ignore the time, because overlayfs stores the upper folder's, which changes with its content. */
+/** Ignore the time, because overlayfs stores the upper directory's, which changes with its content. */
 function sameFolder(a: BigIntStats, b: BigIntStats): boolean {
   return a.mode === b.mode && a.uid === b.uid && a.gid === b.gid
 }
@@ -161,7 +161,7 @@ function statOf(path: ByteString): BigIntStats | undefined {
   try {
     return lstatSync(osPath(path), { bigint: true, throwIfNoEntry: false })
   } catch (thrown) {
-    // A parent is not a folder, so this name does not exist.
+    // A parent is not a directory, so this name does not exist.
     if (errnoOf(thrown) === 'ENOTDIR') return undefined
     throw thrown
   }

@@ -5,7 +5,7 @@ import { ignoreVanished } from './pack-file.js'
 import { osPath, type ByteString } from './paths.js'
 
 /**
- * The size of all files below a folder, each inode once, as `docker ps -s` counts. A container may change them, and
+ * The size of all files below a directory, each inode once, as `docker ps -s` counts. A container may change them, and
  * what disappears is not counted.
  */
 export async function diskUsage(folder: string): Promise<number> {
@@ -17,7 +17,7 @@ export async function diskUsage(folder: string): Promise<number> {
   let total = 0
   for (let at = todo.pop(); at !== undefined; at = todo.pop()) {
     const names = tree.names(at)
-    // The path stays valid, because the tree is not used until the next folder.
+    // The path stays valid, because the tree is not used until the next directory.
     const folder = tree.folder(at)
     for (const name of folder === undefined ? [] : names) {
       const stat = lstatSync(osPath(`${folder}/${name}`), { bigint: true, throwIfNoEntry: false })

@@ -25,9 +25,9 @@ const singleFilesMax = 32
 
 /** Makes files durable. */
 export interface FileSync {
-  /** Everything on the file system of this folder. */
+  /** Everything on the file system of this directory. */
   fileSystem(folder: string): Promise<void>
-  /** Single files of a folder. Missing ones are ignored. */
+  /** Single files of a directory. Missing ones are ignored. */
   files(folder: string, files: readonly string[]): Promise<void>
 }
 

@@ -16,16 +16,19 @@ export interface OverlayFolders {
  * process, which outlives the daemon and ends with the mount.
  */
 export class FuseOverlay {
-  /** Mounts that are being made, by their folder. */
+  /** Mounts that are being made, by their directory. */
   private readonly mounting = new Map<string, Promise<void>>()
 
   constructor(
     private readonly program: string,
-    /** Called before the program starts in a process. It passes its control group on to the process of the mount. */
+    /** Called before the program starts in a process. It passes its cgroup on to the process of the mount. */
     private readonly onProcess: (pid: number) => Promise<void>,
   ) {}
 
-  /** All folders are below `root`. With `isVolatile`, nothing is synced. Throws `internal` with the program's reason. */
+  /**
+   * All directories are below `root`. With `isVolatile`, nothing is synced. Throws `internal` with the program's
+   * reason.
+   */
   mount(root: string, folders: OverlayFolders, isVolatile: boolean): Promise<void> {
     const { merged } = folders
     const begun =

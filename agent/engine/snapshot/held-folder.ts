@@ -6,12 +6,12 @@ import type { IdMapping } from '#model/id-mapping.js'
 import { byteString, osPath, textOf, type ByteString } from './paths.js'
 import { linksMax } from './resolve-in-root.js'
 
-/** Each folder of a path is an open descriptor. */
+/** Each directory of a path is an open descriptor. */
 const foldersDeepMax = 256
 
 /**
- * An open folder. Its content is reached through the descriptor (`/proc/self/fd/N/name`), so a process in a container
- * cannot replace the folder between two steps.
+ * An open directory. Its content is reached through the descriptor (`/proc/self/fd/N/name`), so a process in a
+ * container cannot replace the directory between two steps.
  */
 export class HeldFolder implements Disposable {
   private constructor(private readonly fd: number) {}
@@ -21,14 +21,14 @@ export class HeldFolder implements Disposable {
     return new HeldFolder(openSync(path, constants.O_RDONLY | constants.O_DIRECTORY))
   }
 
-  /** A folder in this one. Throws `ENOTDIR` or `ELOOP` for anything else, including links. */
+  /** A directory in this one. Throws `ENOTDIR` or `ELOOP` for anything else, including links. */
   folder(name: ByteString): HeldFolder {
     return new HeldFolder(
       openSync(osPath(this.child(name)), constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW),
     )
   }
 
-  /** The path of a file in this folder, or with `.` of the folder itself, for calls that do not follow links. */
+  /** The path of a file in this directory, or with `.` of the directory itself, for calls that do not follow links. */
   child(name: ByteString): ByteString {
     return `/proc/self/fd/${this.fd}/${name}`
   }
@@ -60,7 +60,7 @@ export interface ResolvedPath extends Disposable {
   /** The absolute path in the tree, with links resolved except in its last part. The root is `/`. */
   path: ByteString
   stat: BigIntStats
-  /** Set for a folder. */
+  /** Set for a directory. */
   folder?: HeldFolder
   /** Set for any other file: a path for calls that do not follow links, valid while the result is held. */
   leaf?: ByteString
@@ -109,7 +109,8 @@ export function resolveInTree(tree: Tree, path: ByteString, follow: boolean): Re
         if (pending.some((more) => more !== '' && more !== '.')) throw notFoundError(path)
         return { path: at, stat, leaf: full, [Symbol.dispose]: release }
       }
-      if (held.length >= foldersDeepMax) throw invalid(`${textOf(path)} is more than ${foldersDeepMax} folders deep`)
+      if (held.length >= foldersDeepMax)
+        throw invalid(`${textOf(path)} is more than ${foldersDeepMax} directories deep`)
       held.push({ folder: cover === undefined ? here.folder(part) : HeldFolder.open(cover), name: part })
     }
     const folder = held.at(-1)?.folder ?? tree.root
@@ -125,8 +126,8 @@ export function resolveInTree(tree: Tree, path: ByteString, follow: boolean): Re
 }
 
 /**
- * Looks up `path` below the host's folder `root`, with `root` as `/` for links, and then `part` below that, whose links
- * must not lead out of it. Throws like `resolveInTree`, and `invalid` for such a link.
+ * Looks up `path` below the host's directory `root`, with `root` as `/` for links, and then `part` below that, whose
+ * links must not lead out of it. Throws like `resolveInTree`, and `invalid` for such a link.
  */
 export function resolveBelow(root: string, path: string, part = ''): ResolvedPath {
   const held: Disposable[] = []
@@ -153,7 +154,7 @@ export function resolveBelow(root: string, path: string, part = ''): ResolvedPat
   }
 }
 
-/** A folder below another, without links in `path` ('' is the folder itself). Undefined if there is none. */
+/** A directory below another, without links in `path` ('' is the directory itself). Undefined if there is none. */
 export function folderBelow(root: HeldFolder, path: ByteString): HeldFolder | undefined {
   let at = root.folder('.')
   for (const part of path === '' ? [] : path.split('/')) {
@@ -172,7 +173,7 @@ export function folderBelow(root: HeldFolder, path: ByteString): HeldFolder | un
 
 /** A path for calls that do not follow links, valid while the result is held. */
 export function pathOf({ folder, leaf }: ResolvedPath): ByteString {
-  return folder?.child('.') ?? must(leaf, 'a resolved path is a folder or in one')
+  return folder?.child('.') ?? must(leaf, 'a resolved path is a directory or in one')
 }
 
 const notFoundError = (path: ByteString) => notFound(`no such file or directory: ${textOf(path)}`)

@@ -4,17 +4,17 @@ import { copyXattrs } from './entry-xattrs.js'
 import { hasWhiteoutFile, hidesLower } from './overlay-marks.js'
 import { byteString, osPath, type ByteString } from './paths.js'
 
-/** A folder of a layer on disk. */
+/** A directory of a layer on disk. */
 interface Found {
   path: ByteString
   stat: Stats
 }
 
 /**
- * Gives folders that a layer's archive did not list the owner, mode, time and attributes of the same folders in the
- * layers below, because overlayfs takes them from the topmost layer. `unlisted` are paths in the layer's `folder` (''
- * is the folder itself), parents first. `lowers` are the folders of the layers below, topmost first. Links are not
- * followed.
+ * Gives directories that a layer's archive did not list the owner, mode, time and attributes of the same directories in
+ * the layers below, because overlayfs takes them from the topmost layer. `unlisted` are paths in the layer's `folder`
+ * ('' is the directory itself), parents first. `lowers` are the directories of the layers below, topmost first. Links
+ * are not followed.
  */
 export async function inheritFolders(
   folder: string,
@@ -25,7 +25,7 @@ export async function inheritFolders(
   const merged = new Map<ByteString, Found[]>([['', lowers.map((lower) => found(byteString(lower))).filter(isFolder)]])
   const slice = new TimeSlice()
 
-  /** The folders of lower layers that are visible at `path`, topmost first. */
+  /** The directories of lower layers that are visible at `path`, topmost first. */
   const findInLowers = (path: ByteString): readonly Found[] => {
     const known = merged.get(path)
     if (known) return known

@@ -16,21 +16,23 @@ export interface PackedLayer {
   entries: number
   /** The size of all files. */
   bytes: number
-  /** Paths in the folder that are not in the archive. */
+  /** Paths in the directory that are not in the archive. */
   omitted: ByteString[]
 }
 
-/** The folders of a writable layer. */
+/** The directories of a writable layer. */
 export interface LayerChanges {
   upper: string
-  /** Omitted as in `changesOf`, with folders that only contain such if the layers below, `lowers`, have them too. */
+  /**
+   * Omitted as in `changesOf`, with directories that only contain such if the layers below, `lowers`, have them too.
+   */
   mountPoints?: ReadonlySet<ByteString>
   lowers?: readonly string[]
   /** Files that were changed later get this time. */
   newestMs?: number
 }
 
-/** An entry of a layer's archive, or a file that is not a folder, which `openEntry` takes. */
+/** An entry of a layer's archive, or a file that is not a directory, which `openEntry` takes. */
 type LayerItem = { entry: TarEntry } | { path: ByteString; hostPath: ByteString; stat: BigIntStats }
 
 /**
@@ -90,7 +92,7 @@ export async function writeLayerArchive(
 }
 
 /**
- * Walks through the upper folder of an overlay, with overlayfs's marks converted to whiteouts. Names are sorted, so
+ * Walks through the upper directory of an overlay, with overlayfs's marks converted to whiteouts. Names are sorted, so
  * equal changes give equal archives. The host path of an item is valid until the next one.
  */
 function* layerItems(

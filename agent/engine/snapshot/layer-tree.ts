@@ -40,9 +40,11 @@ export interface LayerNode {
   entry: TarEntry
   /** For files with content. */
   content?: Content
-  /** For folders. */
+  /** For directories. */
   children?: Map<ByteString, LayerNode>
-  /** For a folder that lower layers have too: its path, from which it takes attributes that archives do not contain. */
+  /**
+   * For a directory that lower layers have too: its path, from which it takes attributes that archives do not contain.
+   */
   inherits?: ByteString
 }
 
@@ -66,7 +68,7 @@ export interface PresentLayer {
 
 /** Where a layer is written. */
 export interface LayerTarget {
-  /** An empty folder. */
+  /** An empty directory. */
   folder: ByteString
   archivePath: string
   /** The archives with the content of files. */
@@ -79,10 +81,10 @@ const createExclusive = constants.O_WRONLY | constants.O_CREAT | constants.O_EXC
 const chunkBytes = 1024 * 1024
 
 /**
- * Creates the files of a layer in the empty folder `folder`, and its archive at `archivePath` on the way, so that each
- * content is read only once. Both are as if the archive had been unpacked. Names are sorted, so equal files give equal
- * archives. Calls are synchronous, so use it on a thread for work on files. Throws system errors. The caller then removes
- * both.
+ * Creates the files of a layer in the empty directory `folder`, and its archive at `archivePath` on the way, so that
+ * each content is read only once. Both are as if the archive had been unpacked. Names are sorted, so equal files give
+ * equal archives. Calls are synchronous, so use it on a thread for work on files. Throws system errors. The caller then
+ * removes both.
  */
 export async function writeLayer(
   root: LayerNode,
@@ -107,7 +109,7 @@ export async function writeLayer(
   return { archive: written, entries, bytes, isPresent }
 }
 
-/** Creates only the files of a layer in the empty folder `folder`. See `writeLayer`. */
+/** Creates only the files of a layer in the empty directory `folder`. See `writeLayer`. */
 export async function writeFiles(
   root: LayerNode,
   { folder, source }: Required<Pick<LayerTarget, 'folder' | 'source'>>,
@@ -151,11 +153,11 @@ async function writeTree(root: LayerNode, writer: LayerWriter, signal: AbortSign
   return writer
 }
 
-/** A folder whose content is being written. */
+/** A directory whose content is being written. */
 interface Level {
   node: LayerNode
   path: ByteString
-  /** The names in this folder that are still to be written. The next one is at the end. */
+  /** The names in this directory that are still to be written. The next one is at the end. */
   names: ByteString[]
 }
 
@@ -172,7 +174,7 @@ class LayerWriter {
   /** The owner of new files. */
   private readonly uid = process.geteuid?.() ?? 0
   private readonly gid = process.getegid?.() ?? 0
-  /** Bits that the kernel removes from the modes of new files. All, if the folder has rules of its own for them. */
+  /** Bits that the kernel removes from the modes of new files. All, if the directory has rules of its own for them. */
   private readonly masked: number
 
   constructor(
@@ -207,7 +209,8 @@ class LayerWriter {
     if (full === undefined) return
     switch (entry.type) {
       case TarType.directory:
-        // Its attributes follow when it is complete: a new file changes its time, and inherits a setgid folder's group.
+        // Its attributes follow when it is complete: a new file changes its time, and inherits a setgid directory's
+        // group.
         return mkdirSync(full, 0o755)
       case TarType.symlink:
         symlinkSync(osPath(entry.linkName), full)

@@ -28,7 +28,7 @@ import type {
 
 /** The record of a committed layer. */
 interface LayerRecord {
-  /** The name of its folder. */
+  /** The name of its directory. */
   id: string
   diffId: string
   parent?: string
@@ -45,18 +45,18 @@ interface WritableRecord {
 const layersDeepMax = 125
 /** Fewer bytes than this are not synced early, because the sync at the end of the build writes them quickly. */
 const syncedBytesMin = 16 * 1024 * 1024
-/** The folder where all layers are mounted with other owners, while an overlay of them is mounted. */
+/** The directory where all layers are mounted with other owners, while an overlay of them is mounted. */
 const mappedName = 'mapped'
 const fuseDriver = 'fuse-overlayfs'
 
 /**
- * Snapshots on overlayfs. Each layer is a folder below the root:
+ * Snapshots on overlayfs. Each layer is a directory below the root:
  *
  *     <id>/diff                the files of a layer, or what a container wrote
  *     <id>/work, <id>/merged   only for writable layers
  *     mapped                   see `mappedName`
  *
- * Records are in the key-value store. A folder without a record was left by a crash, and `recover` removes it. A
+ * Records are in the key-value store. A directory without a record was left by a crash, and `recover` removes it. A
  * layer's record is written only when its files are on disk (see `FileRecords`).
  */
 export class OverlaySnapshotter implements Snapshotter {
@@ -70,10 +70,10 @@ export class OverlaySnapshotter implements Snapshotter {
   private readonly writablesByKey = new Map<string, WritableRecord>()
   /** Keys of writable layers without a record in the store. */
   private readonly temporary = new Set<string>()
-  /** Folders in use without a record. */
+  /** Directories in use without a record. */
   private readonly unrecorded = new Set<string>()
   private readonly mounted = new Set<string>()
-  /** Mounts that were removed but still keep the kernel busy, by folder. */
+  /** Mounts that were removed but still keep the kernel busy, by directory. */
   private readonly leaving = new Map<string, Promise<void>>()
   private syncing: Promise<void> | undefined
   /** Whether layers were committed since their files were last made durable. */
@@ -86,10 +86,10 @@ export class OverlaySnapshotter implements Snapshotter {
     store: KeyValueStore,
     private readonly ids: IdSource,
     private readonly log: Logger,
-    /** Removes a folder, as `removeTree` does. */
+    /** Removes a directory, as `removeTree` does. */
     private readonly remove: (path: string) => Promise<void> = removeTree,
   ) {
-    if (!isAbsolute(root)) throw internal(`the layers' folder must be an absolute path, not ${root}`)
+    if (!isAbsolute(root)) throw internal(`the layers' directory must be an absolute path, not ${root}`)
     this.records = FileRecords.of(store)
     this.records.follow(() => {
       const written = this.hasNewLayers ? { folder: root } : undefined
@@ -218,12 +218,12 @@ export class OverlaySnapshotter implements Snapshotter {
       ephemeral: options.ephemeral === true || options.temporary === true,
       ...(chainId !== undefined && { chainId }),
     }
-    // Record it first, so that nothing below it can be removed while its folders are created.
+    // Record it first, so that nothing below it can be removed while its directories are created.
     this.writablesByKey.set(key, record)
     try {
       const base = join(this.root, id)
       const upper = join(base, 'diff')
-      // Synchronous, because creating four folders takes less time than using another thread.
+      // Synchronous, because creating four directories takes less time than using another thread.
       mkdirSync(base, { mode: 0o710 })
       mkdirSync(upper)
       this.copyRootAttributes(lowers[0], upper)
@@ -259,10 +259,10 @@ export class OverlaySnapshotter implements Snapshotter {
     const record = this.record(key)
     const { merged, lowers } = this.describe(key, record)
     if (this.mounted.has(merged)) return merged
-    // overlayfs does not support two mounts with the same folders.
+    // overlayfs does not support two mounts with the same directories.
     await this.leaving.get(merged)
     if (record.ephemeral) {
-      // A mount without syncing marks its work folder, which is then not trusted after a crash.
+      // A mount without syncing marks its work directory, which is then not trusted after a crash.
       const mark = join(this.root, record.id, 'work', 'work', 'incompat')
       if (existsSync(mark)) await removeTree(mark)
     }
@@ -288,7 +288,7 @@ export class OverlaySnapshotter implements Snapshotter {
     const { upper, merged } = this.describe(key, this.record(key))
     this.unmount(key)
     await this.leaving.get(merged)
-    // The empty folder of the draft is replaced.
+    // The empty directory of the draft is replaced.
     await rename(upper, draft.folder)
   }
 
@@ -358,8 +358,8 @@ export class OverlaySnapshotter implements Snapshotter {
         `lowerdir=${names.map(escapeOption).join(':')}`,
         `upperdir=${escapeOption(upper)}`,
         `workdir=${escapeOption(work)}`,
-        // Renamed folders, and files of which only the metadata was copied, would refer to lower layers, so an image
-        // layer made from such a container would not be complete.
+        // Renamed directories, and files of which only the metadata was copied, would refer to lower layers, so an
+        // image layer made from such a container would not be complete.
         isInUserNamespace()
           ? 'userxattr,redirect_dir=nofollow,metacopy=off,index=off'
           : 'redirect_dir=off,metacopy=off,index=off',
@@ -374,7 +374,7 @@ export class OverlaySnapshotter implements Snapshotter {
     mountInside(root, { source: 'overlay', target: merged, type: 'overlay', data: options(relative) })
   }
 
-  /** The folders of a layer and those below it, topmost first. */
+  /** The directories of a layer and those below it, topmost first. */
   private lowers(chainId: string | undefined): string[] {
     const folders: string[] = []
     for (let at = chainId; at !== undefined; at = this.layersByChain.get(at)?.parent) {
@@ -399,7 +399,7 @@ export class OverlaySnapshotter implements Snapshotter {
     return false
   }
 
-  /** The folders of the layers below a draft, which may be drafts too. */
+  /** The directories of the layers below a draft, which may be drafts too. */
   private lowersOfDraft({ parent }: DraftToCommit, drafts: ReadonlyMap<string, DraftToCommit>): string[] {
     const folders: string[] = []
     let at = parent
@@ -440,7 +440,7 @@ export class OverlaySnapshotter implements Snapshotter {
     }
   }
 
-  /** The root of the mounted file system has the owner and mode of the upper folder. */
+  /** The root of the mounted file system has the owner and mode of the upper directory. */
   private copyRootAttributes(from: string | undefined, to: string): void {
     const stat = from === undefined ? undefined : lstatSync(from)
     if (stat && (stat.uid !== 0 || stat.gid !== 0)) chownSync(to, stat.uid, stat.gid)
@@ -463,7 +463,7 @@ export class OverlaySnapshotter implements Snapshotter {
     await this.remove(join(this.root, name))
   }
 
-  /** Removes records without a folder, which was never created or was deleted by hand. */
+  /** Removes records without a directory, which was never created or was deleted by hand. */
   private async dropIncompleteRecords(): Promise<void> {
     const hasDiffFolder = (id: string): boolean =>
       lstatSync(join(this.root, id, 'diff'), { throwIfNoEntry: false }) !== undefined

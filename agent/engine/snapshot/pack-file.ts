@@ -26,8 +26,8 @@ export interface OpenedEntry {
 }
 
 /**
- * The entry of anything but a folder. `linked` finds the first name of a file with several. Undefined if it disappeared
- * or changed its type since `stat`. `users` as in `entryOf`.
+ * The entry of anything but a directory. `linked` finds the first name of a file with several. Undefined if it
+ * disappeared or changed its type since `stat`. `users` as in `entryOf`.
  */
 export function openEntry(
   name: ByteString,

@@ -6,7 +6,7 @@ import { entryOf, openEntry, packEntry, ignoreVanished } from './pack-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'
 import { encodeHeader, endOfArchive } from '#base/tar/writer.js'
 
-/** Each folder on the path is an open file. */
+/** Each directory on the path is an open file. */
 const foldersDeepMax = 256
 /**
  * The size of chunks. Sending headers, small files and padding one by one would cost the reader more than their
@@ -88,7 +88,8 @@ async function* packChunks(
         yield* packEntry(openEntry(entryName, full, stat, linked, tree.users))
         continue
       }
-      if (levels.length >= foldersDeepMax) throw invalid(`${textOf(path)} is more than ${foldersDeepMax} folders deep`)
+      if (levels.length >= foldersDeepMax)
+        throw invalid(`${textOf(path)} is more than ${foldersDeepMax} directories deep`)
       const folder = ignoreVanished(() => (cover === undefined ? at.folder.folder(next) : HeldFolder.open(cover)))
       if (!folder) continue
       levels.push(level(folder, path, entryName))

@@ -15,7 +15,7 @@ export interface Snapshotter {
   layer(chainId: string): LayerInfo
   layers(): LayerInfo[]
 
-  /** A new empty folder to unpack a layer into. Dispose it unless it was committed. */
+  /** A new empty directory to unpack a layer into. Dispose it unless it was committed. */
   draft(): Promise<LayerDraft>
   /**
    * Begins to write what was unpacked to the disk, so that less is left at the end. The kernel would do so only after a
@@ -43,8 +43,8 @@ export interface Snapshotter {
   writable(key: string): Writable | undefined
   writables(): Writable[]
   /**
-   * Mounts it, if necessary, and returns the folder of the whole file system. With `user`, its files have the owners of
-   * that user namespace, but on the disk they keep the image's owners. Throws `internal` if the host cannot do that.
+   * Mounts it, if necessary, and returns the directory of the whole file system. With `user`, its files have the owners
+   * of that user namespace, but on the disk they keep the image's owners. Throws `internal` if the host cannot do that.
    */
   mount(key: string, user?: FileUsers): Promise<string>
   /** Unmounts it, if necessary. */
@@ -53,7 +53,7 @@ export interface Snapshotter {
   moveInto(key: string, draft: LayerDraft): Promise<void>
   /** Unmounts and removes it, if it exists. */
   removeWritable(key: string): Promise<void>
-  /** The folders of the writable layer's view, for comparing and packing. */
+  /** The directories of the writable layer's view, for comparing and packing. */
   view(key: string): LayerView
 }
 
@@ -73,14 +73,14 @@ export interface LayerInfo {
   parent?: string
   /** The size of its files. */
   sizeBytes: number
-  /** The folder with its files, in overlayfs' format. */
+  /** The directory with its files, in overlayfs' format. */
   folder: string
 }
 
 export interface LayerDraft {
   /** The absolute path to unpack into. */
   readonly folder: string
-  /** Removes the folder. Does nothing after the commit. */
+  /** Removes the directory. Does nothing after the commit. */
   discard(): Promise<void>
 }
 
@@ -91,8 +91,8 @@ export interface DraftToCommit {
   parent?: string
   sizeBytes: number
   /**
-   * Folders of the draft that its archive did not list, parents first. They get owner, mode, time and attributes from
-   * the layers below. '' is the root.
+   * Directories of the draft that its archive did not list, parents first. They get owner, mode, time and attributes
+   * from the layers below. '' is the root.
    */
   unlisted?: readonly ByteString[]
 }
@@ -118,7 +118,7 @@ export interface Writable {
   merged: string
   upper: string
   work: string
-  /** The folders below, topmost first. */
+  /** The directories below, topmost first. */
   lowers: string[]
 }
 

@@ -5,19 +5,19 @@ import { TarError } from '#base/tar/header.js'
 import { shown } from '#base/tar/reader.js'
 
 /**
- * Paths for the kernel to what is below a folder. They are relative to it, and must not contain links. '' is the
- * folder.
+ * Paths for the kernel to what is below a directory. They are relative to it, and must not contain links. '' is the
+ * directory.
  */
 export interface TreePaths extends Disposable {
   /** For calls that do not follow a link at the end. */
   of(path: ByteString): string | Buffer
-  /** For calls that would follow a link: the path must be a folder. Throws like `openSync` if it does not exist. */
+  /** For calls that would follow a link: the path must be a directory. Throws like `openSync` if it does not exist. */
   folder(path: ByteString): string | Buffer
-  /** The folder with everything below it is being removed. */
+  /** The directory with everything below it is being removed. */
   forget(path: ByteString): void
 }
 
-/** For a folder to which nobody else writes. */
+/** For a directory to which nobody else writes. */
 export class PrivateTree implements TreePaths {
   private readonly root: ByteString
 
@@ -42,16 +42,16 @@ export class PrivateTree implements TreePaths {
   }
 }
 
-/** The number of open folders besides the root. The last used ones stay open. */
+/** The number of open directories besides the root. The last used ones stay open. */
 const heldMax = 32
 
 /**
- * For a folder to which others may write, such as a shared volume. Each folder on the path is opened from its parent
- * and kept open, so that replacing it with a link has no effect. Throws `TarError` then.
+ * For a directory to which others may write, such as a shared volume. Each directory on the path is opened from its
+ * parent and kept open, so that replacing it with a link has no effect. Throws `TarError` then.
  */
 export class SharedTree implements TreePaths {
   private readonly root: HeldFolder
-  /** The last used folder is at the end. */
+  /** The last used directory is at the end. */
   private readonly held = new Map<ByteString, HeldFolder>()
 
   constructor(root: ByteString) {
@@ -94,7 +94,7 @@ export class SharedTree implements TreePaths {
     return folder
   }
 
-  /** Called before folders are opened, never during a call, because the last path is still in use. */
+  /** Called before directories are opened, never during a call, because the last path is still in use. */
   private trim(): void {
     for (const [path, folder] of this.held) {
       if (this.held.size <= heldMax) return
@@ -108,7 +108,7 @@ export class SharedTree implements TreePaths {
     } catch (thrown) {
       const code = errnoOf(thrown)
       if (code === 'ELOOP' || code === 'ENOTDIR')
-        throw new TarError(`${shown(path)} is not a folder any more: others write to it at the same time`)
+        throw new TarError(`${shown(path)} is not a directory any more: others write to it at the same time`)
       throw thrown
     }
   }

@@ -57,29 +57,30 @@ const symlinksFollowedMax = 40
 
 /** How to treat whiteouts in the archive. */
 export const WhiteoutMode = {
-  /** They are converted to overlayfs' marks, because the folder becomes a layer. */
+  /** They are converted to overlayfs' marks, because the directory becomes a layer. */
   overlay: 'overlay',
-  /** They are ordinary files, because the folder is a complete root filesystem. */
+  /** They are ordinary files, because the directory is a complete root filesystem. */
   plain: 'plain',
 } as const
 export type WhiteoutMode = (typeof WhiteoutMode)[keyof typeof WhiteoutMode]
 
 /**
- * Creates the files of tar entries below one folder, and never outside of it. Each part of an entry's path is checked
- * before it is used, and symbolic links are resolved here with the folder as their root, so the kernel never follows
- * one. That is safe if nobody else writes to the folder, or if paths keep the checked folders open (`SharedTree`).
+ * Creates the files of tar entries below one directory, and never outside of it. Each part of an entry's path is
+ * checked before it is used, and symbolic links are resolved here with the directory as their root, so the kernel never
+ * follows one. That is safe if nobody else writes to the directory, or if paths keep the checked directories open
+ * (`SharedTree`).
  *
  * Calls are synchronous, because a layer can have ten thousand small files, and using another thread for each would
  * cost more than the call. The caller's `TimeSlice` keeps the event loop running.
  */
 export class TreeWriter {
-  /** Folders that are known to be real, by their path below the root ('' is the root). */
+  /** Directories that are known to be real, by their path below the root ('' is the root). */
   private readonly folders = new Set<ByteString>([''])
-  /** Folders without an entry of their own, which are created for what is in them. */
+  /** Directories without an entry of their own, which are created for what is in them. */
   private readonly unlisted = new Set<ByteString>([''])
   /** Whiteouts from this archive. */
   private readonly whiteouts = new Set<ByteString>()
-  /** Set at the end, because creating files in a folder changes its time. */
+  /** Set at the end, because creating files in a directory changes its time. */
   private readonly folderTimes = new Map<ByteString, number>()
   private readonly paths: TreePaths
   private reserve: DiskReserve | undefined
@@ -145,12 +146,12 @@ export class TreeWriter {
     return parent === undefined ? undefined : this.lstat(parent === '' ? base : `${parent}/${base}`)
   }
 
-  /** Folders without an entry of their own that lower layers may have too, parents first. '' is the root. */
+  /** Directories without an entry of their own that lower layers may have too, parents first. '' is the root. */
   unlistedFolders(): ByteString[] {
     return [...this.unlisted].filter((path) => this.folders.has(path))
   }
 
-  /** Sets the times of folders. Call it after the last entry. */
+  /** Sets the times of directories. Call it after the last entry. */
   async finish(slice: TimeSlice): Promise<void> {
     for (const [path, seconds] of this.folderTimes) {
       if (path === '' || this.folders.has(path)) utimesSync(this.paths.folder(path), seconds, seconds)
@@ -326,7 +327,7 @@ export class TreeWriter {
     return creatingFor(this.creator, act)
   }
 
-  /** The real folder of the entry. Created if it does not exist. */
+  /** The real directory of the entry. Created if it does not exist. */
   private parent(parts: ByteString[], name: ByteString): ByteString {
     const direct = parts.join('/')
     if (this.folders.has(direct)) return direct
@@ -349,7 +350,7 @@ export class TreeWriter {
   }
 
   /**
-   * Follows a path from the root, resolving symbolic links with the root as `/`. If there is no folder, `missing`
+   * Follows a path from the root, resolving symbolic links with the root as `/`. If there is no directory, `missing`
    * creates one, or returns false, and the result is undefined.
    */
   private walk(parts: ByteString[], name: ByteString, missing: (path: ByteString) => boolean): ByteString | undefined {

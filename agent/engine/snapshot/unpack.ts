@@ -21,7 +21,7 @@ export interface UnpackResult {
 }
 
 /**
- * Unpacks an uncompressed tar stream into an existing folder to which nobody else may write, and reads the stream to
+ * Unpacks an uncompressed tar stream into an existing directory to which nobody else may write, and reads the stream to
  * its end. Throws `TarError` for malformed archives, and `internal` for one that does not fit on the disk. The caller
  * removes what was unpacked until then.
  */

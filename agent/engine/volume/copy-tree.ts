@@ -24,10 +24,10 @@ import { below, inFolder, pathInFolder } from './folder-bytes.js'
 const slash = Buffer.from('/')
 
 /**
- * Copies the content of a folder that nobody changes into another one, with owners, modes, times, hard links, devices
- * and extended attributes, and gives the target the source's attributes. Links are copied, not followed. Others may
- * write to the target: existing files stay, and its folders are kept open, so that links have no effect. If the copy
- * fails, its files are removed, but not the files of others, or the folders that contain them.
+ * Copies the content of a directory that nobody changes into another one, with owners, modes, times, hard links,
+ * devices and extended attributes, and gives the target the source's attributes. Links are copied, not followed. Others
+ * may write to the target: existing files stay, and its directories are kept open, so that links have no effect. If the
+ * copy fails, its files are removed, but not the files of others, or the directories that contain them.
  */
 export async function copyTree(source: string, target: string): Promise<void> {
   const root = await open(target, constants.O_RDONLY | constants.O_DIRECTORY)
@@ -85,7 +85,7 @@ const timeErrorNs = 1_000_000n
 
 async function removeMade({ root, made }: Copy): Promise<void> {
   for (const one of made.reverse()) {
-    // The folder is not empty, or is gone, because others use it too.
+    // The directory is not empty, or is gone, because others use it too.
     await below(root, one.at, async (path) => {
       const present = await lstat(path, { bigint: true })
       if (present.ino !== one.inode) return

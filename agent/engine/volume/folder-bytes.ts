@@ -2,12 +2,12 @@ import { constants } from 'node:fs'
 import { lstat, open, readdir, type FileHandle } from 'node:fs/promises'
 import { errnoOf } from '#base/errors.js'
 
-/** The path of something in an open folder. */
+/** The path of something in an open directory. */
 export function pathInFolder(folder: FileHandle, name: Buffer): Buffer {
   return Buffer.concat([Buffer.from(`/proc/self/fd/${folder.fd}/`), name])
 }
 
-/** Opens a folder for `act`. Rejects with `ELOOP` or `ENOTDIR` for a link. */
+/** Opens a directory for `act`. Rejects with `ELOOP` or `ENOTDIR` for a link. */
 export async function inFolder<T>(path: Buffer, act: (folder: FileHandle) => Promise<T>): Promise<T> {
   const folder = await open(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW)
   try {
@@ -17,7 +17,7 @@ export async function inFolder<T>(path: Buffer, act: (folder: FileHandle) => Pro
   }
 }
 
-/** Opens the folders for a list of names, one after another. */
+/** Opens the directories for a list of names, one after another. */
 export function below<T>(
   folder: FileHandle,
   [name = Buffer.from('.'), ...rest]: readonly Buffer[],
@@ -27,12 +27,12 @@ export function below<T>(
   return rest.length === 0 ? act(path) : inFolder(path, (next) => below(next, rest, act))
 }
 
-/** Each level keeps a folder open. */
+/** Each level keeps a directory open. */
 const levelsMax = 256
 
 /**
- * The size of all files below a folder, each inode once. Containers may change them at the same time: links have no effect,
- * and files that disappear are not counted, like those below the 256th level.
+ * The size of all files below a directory, each inode once. Containers may change them at the same time: links have no
+ * effect, and files that disappear are not counted, like those below the 256th level.
  */
 export async function folderBytes(folder: string): Promise<number> {
   const root = await ignoreVanished(open(folder, constants.O_RDONLY | constants.O_DIRECTORY), undefined)

@@ -5,23 +5,23 @@ import { copyIntoEmpty } from './copy-tree.js'
 import { folderBytes } from './folder-bytes.js'
 
 /**
- * Operations on the folders of volumes, which may be on a disk or file server that does not answer. Then they throw
+ * Operations on the directories of volumes, which may be on a disk or file server that does not answer. Then they throw
  * `deadline` after a while, without delaying anything else.
  */
 export interface VolumeFiles {
   makeFolder(path: string): Promise<void>
   /** Calls mount(2). Rejects with the error's `code`. */
   mount(request: MountRequest): Promise<void>
-  /** Unmounts everything at a folder. */
+  /** Unmounts everything at a directory. */
   unmountAll(folder: string): Promise<void>
-  /** The size of all files below a folder. */
+  /** The size of all files below a directory. */
   folderBytes(folder: string): Promise<number>
   /**
-   * Copies the content and attributes of a folder into an empty one, which is `folder` or at the relative path `part`
-   * in it. Does nothing if that is not empty. Throws `ELOOP` or `ENOTDIR` if there is a link in `part`.
+   * Copies the content and attributes of a directory into an empty one, which is `folder` or at the relative path
+   * `part` in it. Does nothing if that is not empty. Throws `ELOOP` or `ENOTDIR` if there is a link in `part`.
    */
   fillEmpty(folder: string, part: string, source: string): Promise<void>
-  /** Removes a folder with its content. */
+  /** Removes a directory with its content. */
   removeTree(folder: string): Promise<void>
 }
 

@@ -63,7 +63,7 @@ export class VolumePlugin {
     await this.call('Remove', { Name: name }, storageTimeoutMs)
   }
 
-  /** Mounts a volume for a user, and returns its folder. Throws `internal` if the plugin names none. */
+  /** Mounts a volume for a user, and returns its directory. Throws `internal` if the plugin names none. */
   async mount(name: string, userId: string): Promise<VolumeFolder> {
     const { Mountpoint } = await this.call('Mount', { Name: name, ID: userId }, storageTimeoutMs)
     if (typeof Mountpoint !== 'string' || !Mountpoint.startsWith('/'))

@@ -47,13 +47,13 @@ interface VolumeEvent {
 interface VolumeInfo {
   name: string
   driver: string
-  /** The folder with its content. */
+  /** The directory with its content. */
   mountpoint: string
 }
 
 /**
- * The named volumes of this host. With the driver `local`, each is a folder `<root>/<name>/_data`. The options `type`,
- * `o` and `device` mount another file system there while a container uses it. Other volumes come from plugins.
+ * The named volumes of this host. With the driver `local`, each is a directory `<root>/<name>/_data`. The options
+ * `type`, `o` and `device` mount another file system there while a container uses it. Other volumes come from plugins.
  */
 export class VolumeStore {
   private readonly bucket: Bucket<VolumeRecord>
@@ -231,7 +231,7 @@ export class VolumeStore {
   }
 
   /**
-   * Mounts the volume's options once for all containers, or lets its plugin mount it, and returns the folder. May be
+   * Mounts the volume's options once for all containers, or lets its plugin mount it, and returns the directory. May be
    * repeated for the same container. Throws `notFound`, and `internal` if it cannot be mounted.
    */
   async acquire(
@@ -256,13 +256,13 @@ export class VolumeStore {
     return this.records.has(name)
   }
 
-  /** Whether it is a folder in the data root, and not a mount or a plugin's. */
+  /** Whether it is a directory in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean {
     const record = this.records.get(name)
     return record?.driver === localDriver && !needsMount(record)
   }
 
-  /** Whether only containers put files into it: a plain folder or a new tmpfs. Others may show files of the host. */
+  /** Whether only containers put files into it: a plain directory or a new tmpfs. Others may show files of the host. */
   isPrivate(name: string): boolean {
     const record = this.records.get(name)
     if (record?.driver !== localDriver) return false
@@ -277,7 +277,8 @@ export class VolumeStore {
   }
 
   /**
-   * Runs `act` with the volume's folder while it is mounted for a container that has not acquired it. Sends no events.
+   * Runs `act` with the volume's directory while it is mounted for a container that has not acquired it. Sends no
+   * events.
    */
   async use<T>(name: string, containerId: string, act: (folder: VolumeFolder) => Promise<T>): Promise<T> {
     const { folder } = await this.hold(name, containerId)
@@ -298,8 +299,8 @@ export class VolumeStore {
   }
 
   /**
-   * Fills an empty volume, or an empty folder in it, with the content and attributes of the image's folder at that
-   * path. The path in `target` has no links. Does nothing if there is content, or `source` is not a folder.
+   * Fills an empty volume, or an empty directory in it, with the content and attributes of the image's directory at
+   * that path. The path in `target` has no links. Does nothing if there is content, or `source` is not a directory.
    */
   async copyUp(name: string, source: string, target: VolumeFolder): Promise<void> {
     await this.changes.run(name, async () => {
@@ -365,7 +366,7 @@ export class VolumeStore {
   private async drop(name: string, force = false): Promise<void> {
     const record = this.records.get(name)
     if (!record) return
-    // Remove the record last, because no one would find a folder without one.
+    // Remove the record last, because no one would find a directory without one.
     if (record.driver !== localDriver)
       await (
         await this.pluginOf(record.driver, `remove ${name}`).catch((thrown: unknown) => ignoreIfGone(thrown, force))
@@ -414,7 +415,7 @@ export class VolumeStore {
     return location
   }
 
-  /** The kernel's unwritten data for an unreachable server may delay this. The folder is already free then. */
+  /** The kernel's unwritten data for an unreachable server may delay this. The directory is already free then. */
   private async unmount(name: string): Promise<void> {
     const folder = this.folder(name)
     await this.files.unmountAll(folder).catch((thrown: unknown) => {
@@ -567,7 +568,7 @@ function needsMount(record: VolumeRecord): boolean {
 }
 
 const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/
-/** The name of a volume is also the name of its folder. */
+/** The name of a volume is also the name of its directory. */
 const nameLengthMax = 255
 
 /** Throws `invalid` with Docker's text for a malformed name. */

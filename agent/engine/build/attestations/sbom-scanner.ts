@@ -17,8 +17,8 @@ const documentType = 'https://spdx.dev/Document'
 
 /**
  * Runs a scanner image on the files of an image, by BuildKit's protocol (github.com/moby/buildkit,
- * docs/attestations/sbom-protocol.md): it reads one folder and writes in-toto statements to another. Throws `invalid` if
- * it fails or writes something else.
+ * docs/attestations/sbom-protocol.md): it reads one directory and writes in-toto statements to another. Throws
+ * `invalid` if it fails or writes something else.
  */
 export async function scanWith(
   { engine, ids, folder: buildsFolder }: Pick<BuildDeps, 'engine' | 'ids' | 'folder'>,

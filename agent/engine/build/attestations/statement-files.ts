@@ -16,11 +16,11 @@ const fileNames: readonly [RegExp, string][] = [
 
 /** Where the files of statements are. */
 export interface StatementLocation {
-  /** The folder of the platform, or ''. */
+  /** The directory of the platform, or ''. */
   folder: string
   /** Stands before each name (BuildKit's attribute `attestation-prefix`). */
   prefix: string
-  /** The platform, if the names need it because several platforms share a folder. */
+  /** The platform, if the names need it because several platforms share a directory. */
   platform?: string
   modifiedMs: number
 }

@@ -33,7 +33,7 @@ export interface KeptDownload {
   fileName?: string
 }
 
-/** A folder that one RUN uses alone or shares, until released. */
+/** A directory that one RUN uses alone or shares, until released. */
 export interface CacheFolder {
   path: string
   /** Whether it was just created. */
@@ -42,15 +42,15 @@ export interface CacheFolder {
 }
 
 /**
- * Folders of `RUN --mount=type=cache`, and files that ADD downloaded. Each is `<folder>/<id>`, with a record in the
+ * Directories of `RUN --mount=type=cache`, and files that ADD downloaded. Each is `<folder>/<id>`, with a record in the
  * store.
  */
 export class BuildCache {
   private readonly bucket: Bucket<CacheRecord>
   private readonly records = new Map<string, CacheRecord>()
-  /** The number of current users of each folder. */
+  /** The number of current users of each directory. */
   private readonly users = new Map<string, number>()
-  /** Users that wait for a locked folder, in order. */
+  /** Users that wait for a locked directory, in order. */
   private readonly locks = new Map<string, Promise<void>>()
 
   private constructor(
@@ -73,7 +73,7 @@ export class BuildCache {
   }
 
   /**
-   * The folder of a cache mount. `locked` waits until nobody else uses it, `private` creates another one if it is in
+   * The directory of a cache mount. `locked` waits until nobody else uses it, `private` creates another one if it is in
    * use. A new one gets this owner and mode.
    */
   async acquire(
@@ -85,7 +85,7 @@ export class BuildCache {
     let id = idOf(`mount:${key}`)
     if (sharing === 'private') for (let n = 1; (this.users.get(id) ?? 0) > 0; n++) id = idOf(`mount:${key}:${n}`)
     const unlock = sharing === 'locked' ? await this.lock(id, signal) : undefined
-    // Reserve it before any await, so that two users never get the same private folder.
+    // Reserve it before any await, so that two users never get the same private directory.
     const unused = this.use(id)
     const release = once(() => {
       unused()
@@ -187,7 +187,7 @@ export class BuildCache {
 
   private async remove(id: string): Promise<boolean> {
     if (!this.records.has(id) || this.users.has(id)) return false
-    // Remove the record before any await, so that later steps create a new folder.
+    // Remove the record before any await, so that later steps create a new directory.
     const leaving = this.newTemporaryPath()
     if (existsSync(join(this.folder, id))) renameSync(join(this.folder, id), leaving)
     await this.forget(id)
@@ -237,7 +237,7 @@ export class BuildCache {
     const own = new Promise<void>((resolve) => (free = resolve))
     const after = before.then(() => own)
     this.locks.set(id, after)
-    // Release it only now: a user that stopped waiting must not free another's folder.
+    // Release it only now: a user that stopped waiting must not free another's directory.
     void after.then(() => {
       if (this.locks.get(id) === after) this.locks.delete(id)
     })

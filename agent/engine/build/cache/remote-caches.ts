@@ -5,7 +5,7 @@ import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import { topChain, type ImageStore } from '../../image/image-store.js'
 import type { FindLayers } from './cache-config.js'
 
-/** A cache that another build wrote, in a registry or in a folder of the client. */
+/** A cache that another build wrote, in a registry or in a directory of the client. */
 export interface RemoteCache {
   /** The name in warnings. */
   name: string

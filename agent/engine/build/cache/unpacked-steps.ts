@@ -1,7 +1,8 @@
 /**
  * Stages that only hand files to others, such as a stage that compiles, need no archives of their layers. Reading,
  * hashing and writing those would take most of the builder's own time, and double their space. So their layers are only
- * folders, under a random digest that no blob has. If a later build needs such steps in its result, they are packed then.
+ * directories, under a random digest that no blob has. If a later build needs such steps in its result, they are packed
+ * then.
  */
 import { notFound } from '#base/errors.js'
 import { digestOf } from '#sys/digest.js'

@@ -4,11 +4,11 @@ import { HeldFolder } from '../../snapshot/held-folder.js'
 import type { BuildSession } from './session.js'
 
 /**
- * Serves the client's ssh agent as `agent.sock` in a folder of the host, until disposed. Throws `invalid` if that
+ * Serves the client's ssh agent as `agent.sock` in a directory of the host, until disposed. Throws `invalid` if that
  * fails.
  */
 export async function serveAgent(session: BuildSession, id: string, folder: string): Promise<AsyncDisposable> {
-  // Use the folder's descriptor, because a socket's path may have only 107 bytes.
+  // Use the directory's descriptor, because a socket's path may have only 107 bytes.
   const held = HeldFolder.open(folder)
   const sockets = new Set<{ destroy(): void }>()
   const server = createServer((socket) => {

@@ -39,7 +39,8 @@ export class BuildContext implements AsyncDisposable {
     private readonly folder: string,
     readonly index: ContextIndex,
     /**
-     * Other trees in the same archive, by name: the folders below `prefix`, which the main context does not contain.
+     * Other trees in the same archive, by name: the directories below `prefix`, which the main context does not
+     * contain.
      */
     readonly named: ReadonlyMap<string, ContextIndex>,
     private readonly prefix: string | undefined,
@@ -159,11 +160,11 @@ export class BuildContext implements AsyncDisposable {
     return this.tree
   }
 
-  /** The folder with the unpacked files, or the folder of a named context. */
+  /** The directory with the unpacked files, or the directory of a named context. */
   filesFolder(name?: string): string {
     if (name === undefined) return join(this.folder, 'files')
     const folder = join(this.folder, 'named', name)
-    if (this.tree && !lstatSync(folder).isDirectory()) throw invalid(`the context ${name} is not a folder`)
+    if (this.tree && !lstatSync(folder).isDirectory()) throw invalid(`the context ${name} is not a directory`)
     return folder
   }
 
@@ -200,7 +201,7 @@ export class BuildContext implements AsyncDisposable {
 interface ReceiveOptions {
   /** Files whose text is needed. */
   wanted: readonly string[]
-  /** The folder of the archive whose subfolders are named contexts. */
+  /** The directory of the archive whose subdirectories are named contexts. */
   prefix?: string
   work: Pick<BuildFiles, 'unpackContext'>
   /** An earlier context. The archive has its unchanged files as hard links to a file that has its key as name. */

@@ -21,7 +21,7 @@ interface Node {
   linked?: true
   /** Set if there are any. */
   details?: Pick<TarEntry, 'device' | 'xattrs'>
-  /** For folders. */
+  /** For directories. */
   children?: Map<ByteString, Node>
 }
 
@@ -92,7 +92,7 @@ export class ContextIndex {
   }
 
   /**
-   * Removes the paths that `ignores` selects (called without a leading slash), and returns them. Folders that still
+   * Removes the paths that `ignores` selects (called without a leading slash), and returns them. Directories that still
    * contain something stay.
    */
   async removeIgnored(ignores: (path: string) => boolean): Promise<ByteString[]> {
@@ -119,7 +119,7 @@ export class ContextIndex {
     return removed
   }
 
-  /** Removes a folder of the root, and returns its subfolders as separate indexes, by name. */
+  /** Removes a directory of the root, and returns its subdirectories as separate indexes, by name. */
   takeFolders(name: ByteString): Map<string, ContextIndex> {
     const taken = this.root.children?.get(name)
     this.root.children?.delete(name)
@@ -177,7 +177,7 @@ export class ContextIndex {
       const found = this.resolve(path)
       if (!found) continue
       const todo: { node: Node; name: ByteString }[] = [{ node: found.node, name: '' }]
-      // A folder's own name does not matter, because its content is copied.
+      // A directory's own name does not matter, because its content is copied.
       if (!found.node.children)
         hash.update(`${path.split('/').findLast((part) => part !== '' && part !== '.')}\0`, 'latin1')
       /** The first names of files with several. */

@@ -50,7 +50,7 @@ export class KnownContexts {
   private archives = 0
 
   constructor(
-    /** The folder for archives, which is created for the first one. */
+    /** The directory for archives, which is created for the first one. */
     private readonly folder: string,
     private readonly clock: Clock,
     private readonly max = { files: filesMax, archiveBytes: archiveBytesMax },
@@ -83,8 +83,8 @@ export class KnownContexts {
   }
 
   /**
-   * Gives the archives of a context names in this folder too, which stay valid whatever is removed here. Undefined if they
-   * are not kept. With `toChange`, another one may follow them.
+   * Gives the archives of a context names in this directory too, which stay valid whatever is removed here. Undefined
+   * if they are not kept. With `toChange`, another one may follow them.
    */
   linkArchives(key: string, folder: string, toChange = false): string[] | undefined {
     const kept = this.known.get(key)?.kept

@@ -15,7 +15,7 @@ export const downloadBytesMax = 16 * 1024 ** 3
 export interface UrlOptions {
   cache: BuildCache
   proxies: Proxies
-  /** A new folder for the file. */
+  /** A new directory for the file. */
   folder: string
   /** The file's name. By default, that from the server. */
   name?: string
@@ -83,8 +83,8 @@ export async function fetchUrl(
 }
 
 /**
- * Fetches the current content for a git address into a folder below `folder`. `contextPath` is the requested part: the
- * whole repository, or a folder in it, whose links may lead anywhere in the repository.
+ * Fetches the current content for a git address into a directory below `folder`. `contextPath` is the requested part:
+ * the whole repository, or a directory in it, whose links may lead anywhere in the repository.
  */
 export async function fetchGit(
   address: GitAddress,
@@ -100,6 +100,6 @@ export async function fetchGit(
   await checkOut(address, commit, files, address.keepGitDir ?? keepGitDir, environment.variables, signal)
   const contextPath = resolveInRoot(files, address.folder)
   if (lstatSync(contextPath, { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw invalid(`the repository has no folder ${JSON.stringify(address.folder)}`)
+    throw invalid(`the repository has no directory ${JSON.stringify(address.folder)}`)
   return { commit, folder: files, contextPath }
 }

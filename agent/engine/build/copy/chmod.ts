@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 
-/** Returns the new permission bits of a file or folder. */
+/** Returns the new permission bits of a file or directory. */
 export type ModeChange = (mode: number, isFolder: boolean) => number
 
 const modeMax = 0o7777

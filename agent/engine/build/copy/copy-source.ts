@@ -18,7 +18,7 @@ export interface DescribeOptions {
 
 /** Files on the host that stay until disposed. */
 export interface HeldFiles extends AsyncDisposable {
-  /** Their root folder. */
+  /** Their root directory. */
   root: string
 }
 
@@ -38,7 +38,7 @@ export interface HeldSources extends AsyncDisposable {
   sources: LayerSources
 }
 
-/** The sources in a folder. */
+/** The sources in a directory. */
 async function sourcesIn(
   source: CopySource,
   patterns: readonly string[],
@@ -179,7 +179,7 @@ export async function holdImage(
   }
 }
 
-/** A folder of the host with downloads or files from the Dockerfile. */
+/** A directory of the host with downloads or files from the Dockerfile. */
 export class FolderSource implements CopySource {
   readonly keepsOwners = false
 

@@ -9,11 +9,11 @@ import type { CopyOptions } from './sources.js'
 export interface CopyTarget {
   /** Relative to the root. '' is the root. */
   path: ByteString
-  /** Whether it is a folder for the sources, and not the name of a copied file. */
+  /** Whether it is a directory for the sources, and not the name of a copied file. */
   wantsFolder: boolean
 }
 
-/** Decides whether a target is a folder, as BuildKit does. Throws `invalid` if it cannot be one. */
+/** Decides whether a target is a directory, as BuildKit does. Throws `invalid` if it cannot be one. */
 export function copyTarget(
   tree: Tree,
   sources: readonly { isFolder: boolean; keepsParents: boolean }[],
@@ -29,7 +29,7 @@ export function copyTarget(
     /\/\.?$/.test(target) ||
     isFolder ||
     sources.some(({ keepsParents }) => keepsParents) ||
-    // The first folder is the destination of what follows.
+    // The first directory is the destination of what follows.
     ((several || sources.length > 1) && !present && sources[0]?.isFolder === true)
   if (several && !wantsFolder)
     throw invalid(
@@ -57,12 +57,12 @@ export function copyAttributes({
   }
 }
 
-/** The mode of folders on the way. As in BuildKit, they have a mode that is given as a number. */
+/** The mode of directories on the way. As in BuildKit, they have a mode that is given as a number. */
 export function parentMode(chmod = ''): number {
   return octalMode(chmod) ?? 0o755
 }
 
-/** The file or folder at this path, with links followed. Undefined if there is nothing. */
+/** The file or directory at this path, with links followed. Undefined if there is nothing. */
 export function lookUp(tree: Tree, path: ByteString): ResolvedPath | undefined {
   try {
     return resolveInTree(tree, path, true)

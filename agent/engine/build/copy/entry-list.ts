@@ -21,8 +21,8 @@ interface Listed {
 }
 
 /**
- * A file or folder of an archive, with all that is in it. This form has few objects, because sending one for each of ten
- * thousand files to a thread would block the sender.
+ * A file or directory of an archive, with all that is in it. This form has few objects, because sending one for each of
+ * ten thousand files to a thread would block the sender.
  */
 export interface EntryList {
   /** Separated by zero bytes. */
@@ -33,7 +33,7 @@ export interface EntryList {
   details: ReadonlyMap<number, Pick<TarEntry, 'device' | 'xattrs'>>
 }
 
-/** Collects entries, each folder before its content. */
+/** Collects entries, each directory before its content. */
 export class EntryListBuilder {
   length = 0
   private readonly names: ByteString[] = []
@@ -41,7 +41,7 @@ export class EntryListBuilder {
   private readonly linkNames = new Map<number, ByteString>()
   private readonly details = new Map<number, Pick<TarEntry, 'device' | 'xattrs'>>()
 
-  /** `depth` is the number of folders above it. `first` is the number of an earlier entry for the same file. */
+  /** `depth` is the number of directories above it. `first` is the number of an earlier entry for the same file. */
   add(name: ByteString, depth: number, entry: Listed, first: number | undefined): void {
     const at = this.length * fields
     if (at === this.numbers.length) {

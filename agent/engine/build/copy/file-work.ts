@@ -24,9 +24,9 @@ export const contextLimits: TarLimits = { ...layerLimits, entriesMax: 1_000_000,
 export interface ContextJob {
   /** An uncompressed archive on disk. */
   archive: string
-  /** The folder to create. */
+  /** The directory to create. */
   folder: string
-  /** A folder of the archive that is not part of the context, and its destination. */
+  /** A directory of the archive that is not part of the context, and its destination. */
   aside?: { name: string; folder: string }
   /** Paths to exclude, relative to the context's root. */
   removed: readonly ByteString[]
@@ -69,7 +69,7 @@ export interface Described {
 
 /** Work of builds on many files. The daemon does it on another thread. */
 export interface BuildFiles {
-  /** Throws `TarError` for a malformed archive. The caller then removes the folder. */
+  /** Throws `TarError` for a malformed archive. The caller then removes the directory. */
   unpackContext(job: ContextJob, signal: AbortSignal): Promise<void>
   /** Throws `invalid`. */
   copy(job: CopyJob, signal: AbortSignal): Promise<void>
@@ -158,7 +158,7 @@ export function skipOf(patterns: readonly string[]): Skip | undefined {
   return (path) => ignored.ignores(textOf(path))
 }
 
-/** Removes paths below a folder, without following links. Missing ones are ignored. */
+/** Removes paths below a directory, without following links. Missing ones are ignored. */
 export async function removeBelow(folder: string, paths: readonly ByteString[], signal: AbortSignal): Promise<void> {
   using root = HeldFolder.open(folder)
   const slice = new TimeSlice()
@@ -185,5 +185,5 @@ function moveAside(from: string, to: string): void {
   const present = lstatSync(from, { throwIfNoEntry: false })
   if (!present) mkdirSync(to)
   else if (present.isDirectory()) renameSync(from, to)
-  else throw new TarError(`${basename(from)} is not a folder`)
+  else throw new TarError(`${basename(from)} is not a directory`)
 }

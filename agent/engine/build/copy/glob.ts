@@ -17,7 +17,7 @@ export function mayMatchNothing(pattern: string): boolean {
 }
 
 /**
- * The paths that match a pattern, sorted in each folder. `names` lists a folder (undefined if it is not one), and
+ * The paths that match a pattern, sorted in each directory. `names` lists a directory (undefined if it is not one), and
  * `exists` tells whether a path exists.
  */
 export function matchingPaths(
@@ -56,7 +56,7 @@ function withFoldersBelow(path: string, names: (folder: string) => readonly stri
     const inside = names(at)
     if (!inside) continue
     found.push(at)
-    if (found.length > foldersMax) throw invalid(`more than ${foldersMax} folders for a pattern with **`)
+    if (found.length > foldersMax) throw invalid(`more than ${foldersMax} directories for a pattern with **`)
     todo.push(
       ...[...inside]
         .sort()

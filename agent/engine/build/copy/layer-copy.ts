@@ -21,7 +21,7 @@ export interface ListedSource {
   list: EntryList
 }
 
-/** The sources of COPY: parts of archives, or the files that patterns match below a folder. */
+/** The sources of COPY: parts of archives, or the files that patterns match below a directory. */
 export type LayerSources =
   | { archives: readonly string[]; listed: readonly ListedSource[] }
   | { from: string; patterns: readonly string[]; keepParents: boolean }
@@ -30,7 +30,7 @@ export type LayerSources =
 export interface LayerTarget {
   /** The file system below the layer. It stays unchanged. */
   root: string
-  /** The empty folder for the layer's files. */
+  /** The empty directory for the layer's files. */
   folder: string
   /** The layer's archive, which is created. */
   archivePath: string
@@ -46,8 +46,8 @@ type CopyChange = (entry: TarEntry) => TarEntry
 /**
  * Creates a layer with the files that COPY takes, and its archive, in one go: each file is read and written once. The
  * result is as if the files had been copied into the file system and its changes packed. Undefined for what needs that:
- * archives to unpack, files that replace folders, targets that are links to nothing, and more than `limit` files. Throws
- * `invalid`.
+ * archives to unpack, files that replace directories, targets that are links to nothing, and more than `limit` files.
+ * Throws `invalid`.
  */
 export async function copyToLayer(
   sources: LayerSources,
@@ -72,7 +72,7 @@ export async function copyToLayer(
     options,
   )
   const layer = new NewLayer(byteString(root), { ...options.owner, mode: parentMode(options.chmod) })
-  /** Creates a folder that keeps its attributes, unless it exists. */
+  /** Creates a directory that keeps its attributes, unless it exists. */
   const keep = (path: ByteString, entry: TarEntry): void => {
     if (layer.typeAt(path) === undefined) layer.folder(path).entry = entry
   }
@@ -87,7 +87,7 @@ export async function copyToLayer(
       const into = realPath(tree, parents ? pathBelow(above, [{ name }]) : above)
       if (into === undefined) return undefined
       if (parents && name !== '') keep(into, node.entry)
-      // A folder that gets nothing stays out of the layer.
+      // A directory that gets nothing stays out of the layer.
       if (node.children.size > 0 || layer.typeAt(into) === undefined) layer.merge(layer.folder(into), node, into)
     } else {
       if (options.skip?.(name)) continue

@@ -20,7 +20,7 @@ export async function mergeLayer(root: string, layerFolder: string, signal: Abor
     const name = entry.name.slice(slash)
     const folder = osPath(`${root}/${entry.name.slice(0, slash)}`)
     if (name === opaqueMark) {
-      // Process it before the layer's own files in the folder.
+      // Process it before the layer's own files in the directory.
       for (const inside of readdirSync(folder, 'buffer')) await removeTree(Buffer.concat([Buffer.from(folder), inside]))
     } else if (name.startsWith(whiteoutPrefix)) {
       await removeTree(Buffer.concat([Buffer.from(folder), Buffer.from(name.slice(whiteoutPrefix.length), 'latin1')]))

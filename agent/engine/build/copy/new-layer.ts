@@ -8,16 +8,16 @@ import { osPath, textOf, type ByteString } from '../../snapshot/paths.js'
 
 /**
  * The files of a new layer on top of a file system, which stays unchanged. Paths are relative to the root, without links.
- * Like BuildKit, it refuses to replace a folder by something else, and the reverse: a `bin/` over the link `/bin` would
- * take the shell away.
+ * Like BuildKit, it refuses to replace a directory by something else, and the reverse: a `bin/` over the link `/bin`
+ * would take the shell away.
  */
 export class NewLayer {
   readonly root: LayerNode
-  /** The paths of folders that exist below. */
+  /** The paths of directories that exist below. */
   private readonly below = new Map<LayerNode, ByteString>()
   private readonly names = new Map<LayerNode, ReadonlySet<ByteString>>()
 
-  /** `newFolder` has the owner and mode of folders that are created on the way. */
+  /** `newFolder` has the owner and mode of directories that are created on the way. */
   constructor(
     lower: ByteString,
     private readonly newFolder: Pick<TarEntry, 'uid' | 'gid' | 'mode'>,
@@ -45,7 +45,7 @@ export class NewLayer {
     return node.entry.type
   }
 
-  /** The folder at this path, which is created if necessary. Throws `invalid` if something else is there. */
+  /** The directory at this path, which is created if necessary. Throws `invalid` if something else is there. */
   folder(path: ByteString): LayerNode {
     let node = this.root
     let at = ''
@@ -59,7 +59,7 @@ export class NewLayer {
     return node
   }
 
-  /** Adds everything in `from` to a folder at `path`. Throws `invalid`. */
+  /** Adds everything in `from` to a directory at `path`. Throws `invalid`. */
   merge(into: LayerNode, from: LayerNode, path: ByteString): void {
     for (const [name, node] of from.children ?? []) {
       const at = `${path}/${name}`
@@ -84,7 +84,9 @@ export class NewLayer {
     return { entry: tarEntry({ name: '', type: TarType.directory, ...this.newFolder }), children: new Map() }
   }
 
-  /** A folder of the lower file system. Undefined if it has nothing there. Throws `invalid` if it is something else. */
+  /**
+   * A directory of the lower file system. Undefined if it has nothing there. Throws `invalid` if it is something else.
+   */
   private folderBelow(parent: LayerNode, name: ByteString, shown: ByteString): LayerNode | undefined {
     if (!this.namesBelow(parent).has(name)) return undefined
     const path = `${this.below.get(parent)}/${name}`

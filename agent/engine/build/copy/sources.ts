@@ -16,7 +16,7 @@ import { copyAttributes, copyTarget, lookUp, parentMode } from './copy-target.js
 import { isPattern, matchingPaths, mayMatchNothing } from './glob.js'
 import type { Owner } from './owner.js'
 
-/** A source of COPY or ADD: an open file or folder in a tree. */
+/** A source of COPY or ADD: an open file or directory in a tree. */
 export interface Source {
   tree: Tree
   resolved: ResolvedPath
@@ -26,10 +26,10 @@ export interface Source {
   parents?: readonly KeptFolder[]
 }
 
-/** A folder above a source, as `--parents` copies it. */
+/** A directory above a source, as `--parents` copies it. */
 export type KeptFolder = Pick<TarEntry, 'mode' | 'uid' | 'gid'> & { name: ByteString }
 
-/** The path of kept folders below a target. */
+/** The path of kept directories below a target. */
 export function pathBelow(target: ByteString, parents: readonly Pick<KeptFolder, 'name'>[] = []): ByteString {
   return [target, ...parents.map(({ name }) => name)].filter((part) => part !== '').join('/')
 }
@@ -38,17 +38,17 @@ export function pathBelow(target: ByteString, parents: readonly Pick<KeptFolder,
 export type Skip = (path: ByteString) => boolean
 
 export interface CopyOptions {
-  /** An absolute path. A slash at its end means a folder. */
+  /** An absolute path. A slash at its end means a directory. */
   target: string
   /**
-   * Whether several sources are named, which need a folder. Of a wildcard's matches, the last one stays, as in
+   * Whether several sources are named, which need a directory. Of a wildcard's matches, the last one stays, as in
    * BuildKit.
    */
   several: boolean
   owner: Owner
   /** Owners in unpacked archives stay unless the user gives one. */
   ownerGiven: boolean
-  /** Copied files keep their owners, and only folders on the way belong to `owner`. */
+  /** Copied files keep their owners, and only directories on the way belong to `owner`. */
   keepOwners?: boolean
   /** The value of `--chmod`. */
   chmod?: string
@@ -103,8 +103,8 @@ function notFoundError(path: string): Error {
 }
 
 /**
- * The folders of a path that `--parents` keeps: those after a `/./`, or all. `attributes` gets the attributes of a
- * folder.
+ * The directories of a path that `--parents` keeps: those after a `/./`, or all. `attributes` gets the attributes of a
+ * directory.
  */
 export function parentsOf(
   path: ByteString,
@@ -241,7 +241,7 @@ export async function copySources(
 }
 
 /**
- * Throws `invalid` for a folder over a file or link, and the reverse. As in BuildKit, a copy does not remove what an
+ * Throws `invalid` for a directory over a file or link, and the reverse. As in BuildKit, a copy does not remove what an
  * image has there: a `bin/` over the link `/bin` would take the shell away.
  */
 function requireSameKind(writer: TreeWriter, { name, type }: TarEntry): void {

@@ -56,7 +56,7 @@ export function parseRunMount(text: string, expand: (value: string) => string, w
     const given = fields.get(key)
     return given === undefined ? undefined : expand(given)
   }
-  // As in BuildKit, files are mounted in the working folder if no target is given.
+  // As in BuildKit, files are mounted in the working directory if no target is given.
   const target = toAbsolutePath(value('target') ?? (type === 'bind' ? '.' : ''), workingFolder)
   const from = value('from')
   const size = value('size')

@@ -71,7 +71,7 @@ function finish(path: string, owner: Owner | undefined, timestampMs: number | un
   if (timestampMs !== undefined) lutimesSync(path, timestampMs / 1000, timestampMs / 1000)
 }
 
-/** The host's path of a file whose folder exists. The last part may be a link, which is not followed. */
+/** The host's path of a file whose directory exists. The last part may be a link, which is not followed. */
 function hostPathIn(root: string, path: string): string {
   const whole = posix.join('/', path)
   const folder = resolveInRoot(root, posix.dirname(whole))
@@ -80,7 +80,7 @@ function hostPathIn(root: string, path: string): string {
   return join(folder, posix.basename(whole))
 }
 
-/** Returns the new folders, the outermost first. */
+/** Returns the new directories, the outermost first. */
 function makeFolders(root: string, path: string, parents: boolean, mode: number): string[] {
   const made: string[] = []
   const parts = posix
@@ -134,7 +134,7 @@ async function copy(change: FileCopy, { root, from, owner, files, signal }: Chan
     const found = lstatSync(resolveInRoot(from, one), { throwIfNoEntry: false })
     if (!found) throw invalid(`${one}: no such file or directory`)
     const isPresent = existsSync(resolveInRoot(root, target))
-    // Like `cp`: a folder goes into one that exists, unless only its content is wanted.
+    // Like `cp`: a directory goes into one that exists, unless only its content is wanted.
     const inside = found.isDirectory() && !contentOnly && isPresent && one !== '/'
     const resolvedPath = inside ? posix.join(target, basename(one)) : target
     const options = {

@@ -9,7 +9,7 @@ import { osPath, textOf, type ByteString } from '../../snapshot/paths.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import type { HeldFiles } from '../copy/copy-source.js'
 
-/** Each folder on the path is an open file. */
+/** Each directory on the path is an open file. */
 const foldersDeepMax = 256
 
 const kinds = {
@@ -38,8 +38,8 @@ export class ImageFiles implements AsyncDisposable {
   }
 
   /**
-   * All files: folders before their content, sorted by the bytes of their names. Throws `invalid` for a name that is
-   * not UTF-8.
+   * All files: directories before their content, sorted by the bytes of their names. Throws `invalid` for a name that
+   * is not UTF-8.
    */
   async *entries(): AsyncGenerator<BuiltFile, void, undefined> {
     const slice = new TimeSlice()
@@ -74,7 +74,7 @@ export class ImageFiles implements AsyncDisposable {
         if (!entry) continue
         if (entry.type === TarType.directory) {
           if (levels.length >= foldersDeepMax)
-            throw invalid(`${textOf(path)} is more than ${foldersDeepMax} folders deep`)
+            throw invalid(`${textOf(path)} is more than ${foldersDeepMax} directories deep`)
           const folder = at.folder.folder(next)
           levels.push({ folder, path, names: listNamesDescending(folder) })
         } else if (stat.nlink > 1n) {

@@ -34,7 +34,7 @@ export class PlatformFiles implements AsyncDisposable {
 
   /**
    * Opens the files of each platform. Throws `invalid` if two of them have a file of the same name, which they cannot if
-   * each has a folder of its own.
+   * each has a directory of its own.
    */
   static async open(
     parts: readonly { platform: string; open: () => Promise<{ files: ResultFiles; added?: ResultFiles }> }[],
@@ -122,7 +122,7 @@ export function platformFolder(platform: string): string {
   return platform.replace(/\/arm64\/v8$/, '/arm64').replaceAll('/', '_')
 }
 
-/** Folders before their content, and names by their bytes. */
+/** Directories before their content, and names by their bytes. */
 function comparePaths(a: string, b: string): number {
   return Buffer.compare(Buffer.from(a.replaceAll('/', '\0')), Buffer.from(b.replaceAll('/', '\0')))
 }

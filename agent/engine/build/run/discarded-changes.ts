@@ -9,8 +9,9 @@ import type { FileUsers } from '../../snapshot/snapshotter.js'
 const overlayMagic = 0x794c7630
 
 /**
- * Mounts the files in `root` so that changes go into the folder `base`, which is empty. Returns the mount point, which
- * the caller unmounts. With `users`, the files belong to the users of a user namespace, also if they do in `root` already.
+ * Mounts the files in `root` so that changes go into the directory `base`, which is empty. Returns the mount point,
+ * which the caller unmounts. With `users`, the files belong to the users of a user namespace, also if they do in `root`
+ * already.
  */
 export function mountDiscarding(root: string, base: string, users: FileUsers | undefined): string {
   for (const name of ['changes', 'lower', 'merged']) mkdirSync(join(base, name))

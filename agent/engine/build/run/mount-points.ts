@@ -19,7 +19,7 @@ export function findMissingMountPoints(root: string, targets: readonly string[])
   return [...missing].sort((a, b) => b.length - a.length)
 }
 
-/** Creates the missing folders that contain mount points: the runtime would set their sticky bit. */
+/** Creates the missing directories that contain mount points: the runtime would set their sticky bit. */
 export function makeFoldersAbove(root: string, mountPoints: readonly string[]): void {
   const above = mountPoints.filter((mountPoint) => mountPoints.some((other) => other.startsWith(`${mountPoint}/`)))
   for (const mountPoint of above.sort((a, b) => a.length - b.length)) {
@@ -30,7 +30,7 @@ export function makeFoldersAbove(root: string, mountPoints: readonly string[]): 
 
 /**
  * Removes the empty mount points from a writable layer. Links are not followed, because the command may have created
- * one that leads to a folder of the host.
+ * one that leads to a directory of the host.
  */
 export function removeEmptyMountPoints(upper: string, mountPoints: readonly string[]): void {
   using root = HeldFolder.open(upper)
@@ -43,7 +43,7 @@ export function removeEmptyMountPoints(upper: string, mountPoints: readonly stri
 }
 
 /**
- * Whether it is an empty folder or an empty file, as the runtime creates for mounts. Anything that the command wrote
+ * Whether it is an empty directory or an empty file, as the runtime creates for mounts. Anything that the command wrote
  * stays.
  */
 function removeIfEmpty(path: string | Buffer): void {

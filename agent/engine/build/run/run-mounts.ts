@@ -24,7 +24,7 @@ const secretsBytesMax = 16 * 1024 * 1024
 /** The parts that mounts need. */
 export interface MountSurroundings {
   cache: BuildCache
-  /** Creates a folder for this RUN. The caller removes it. */
+  /** Creates a directory for this RUN. The caller removes it. */
   folder: string
   /** The files for `from`. By default, the context's. */
   sourceOf: (from: string | undefined) => Promise<CopySource>
@@ -110,14 +110,14 @@ export class RunMounts implements AsyncDisposable {
       this.mounts.push({ Type: 'bind', Source: this.mountThrowaway(held.root, wanted.source), Target: wanted.target })
   }
 
-  /** Mounts the files so that changes to them go to a temporary folder. */
+  /** Mounts the files so that changes to them go to a temporary directory. */
   private mountThrowaway(root: string, source: string): string {
     const merged = mountDiscarding(root, this.newFolder(), this.around.users)
     this.undo.push(() => unmountAll(merged))
     return resolveInRoot(merged, source === '' ? '/' : source)
   }
 
-  /** Each folder once, in a fixed order, so that two RUNs with the same locks never wait for each other. */
+  /** Each directory once, in a fixed order, so that two RUNs with the same locks never wait for each other. */
   private async takeFolders(mounts: readonly RunMount[]): Promise<void> {
     const { cache, sourceOf, emptiedMounts, signal } = this.around
     const wanted: { key: string; one: RunMount }[] = []
@@ -138,7 +138,7 @@ export class RunMounts implements AsyncDisposable {
 
   private async cache(wanted: RunMount): Promise<void> {
     const { signal } = this.around
-    const folder = must(this.folders.get(wanted), 'cache folders are taken first')
+    const folder = must(this.folders.get(wanted), 'cache directories are taken first')
     if (folder.fresh && wanted.from !== undefined) {
       const source = await this.around.sourceOf(wanted.from)
       await using held = await source.hold()
@@ -149,7 +149,7 @@ export class RunMounts implements AsyncDisposable {
         await copySources(
           folder.path,
           sources,
-          // Another RUN may use the folder already.
+          // Another RUN may use the directory already.
           {
             ...{ target: '/', several: false, owner: { uid, gid }, ownerGiven: false, unpack: false, shared: true },
             keepOwners: source.keepsOwners,

@@ -5,13 +5,13 @@ import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
 import { ownerIn, type Owner } from '../copy/owner.js'
 import type { StageBuilder } from './stage-builder.js'
 
-/** WORKDIR: the folder is created if the image does not have it. */
+/** WORKDIR: the directory is created if the image does not have it. */
 export async function workingFolderInstruction(stage: StageBuilder, given: string): Promise<void> {
   const folder = posix.join(stage.toAbsolutePath(given), '.').replace(/(?<=.)\/$/, '')
   // BuildKit keeps an absolute path as it is written.
   const written = stage.isBuildKit && given.startsWith('/') ? given : folder
   stage.config.WorkingDir = written
-  // The classic builder gives new folders to root.
+  // The classic builder gives new directories to root.
   const user = stage.isBuildKit ? (stage.config.User ?? '') : ''
   const { epochMs } = stage.around.args
   const inputs = { folder, user, epochMs }
@@ -26,8 +26,8 @@ export async function workingFolderInstruction(stage: StageBuilder, given: strin
 }
 
 /**
- * Creates a folder and its missing parents. As in BuildKit, they all belong to the owner. Returns false if a file is in
- * the way.
+ * Creates a directory and its missing parents. As in BuildKit, they all belong to the owner. Returns false if a file is
+ * in the way.
  */
 function makeFolder(path: string, owner: Owner, modifiedMs: number | undefined): boolean {
   const present = lstatSync(path, { throwIfNoEntry: false })

@@ -101,7 +101,7 @@ export async function runInstruction(stage: StageBuilder, instruction: Instructi
     undefined,
     { temporary: true, withoutImageVolumes: stage.isBuildKit },
   )
-  // Commands mostly need the processor, so the disk can write the steps before meanwhile.
+  // Commands mostly need the CPU, so the disk can write the steps before meanwhile.
   store.snapshots.beginSyncOfLayers()
   let remove = true
   try {

@@ -50,7 +50,7 @@ export interface StageSurroundings {
   saveSteps(): void
   /** Whether the stage's layers may leave this host. See `unpacked-steps.ts`. */
   needsArchives: boolean
-  /** The stage may create folders here, which are removed with the build. */
+  /** The stage may create directories here, which are removed with the build. */
   newFolder(): string
   /** The files for `--from`: an earlier stage, an image or a named context. By default, the context. */
   sourceOf(from: string | undefined): Promise<CopySource>

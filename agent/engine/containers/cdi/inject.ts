@@ -56,7 +56,7 @@ function deviceFile(node: CdiDeviceNode, owner: { uid: number; gid: number }, ho
   return { path, ...found, fileMode, uid, gid }
 }
 
-/** The rule of the device control group. A pipe needs none. */
+/** The rule of the device cgroup. A pipe needs none. */
 function accessRule({ device, permissions }: { device: OciDevice; permissions: string | undefined }): OciDeviceRule[] {
   const { type, major, minor } = device
   if (type === 'p' || permissions === 'none') return []

@@ -6,14 +6,14 @@ import type { CdiSpec, ContainerEdits } from './spec-file.js'
 
 const fileBytesMax = 4 * 1024 * 1024
 const filesPerFolderMax = 256
-/** These folders are on the host's own disk, which always answers. */
+/** These directories are on the host's own disk, which always answers. */
 const localFolder = /^\/(etc|run|var\/run)\//
 
 /** The devices in this host's files of the Container Device Interface. */
 export interface CdiDevices {
   /** By full name, `vendor.com/class=name`. */
   devices: ReadonlyMap<string, FoundDevice>
-  /** The unusable files and folders, with the reason. */
+  /** The unusable files and directories, with the reason. */
   problems: { path: string; reason: string }[]
 }
 
@@ -30,13 +30,13 @@ interface KnownFile {
 }
 
 /**
- * Reads the folders with vendors' device descriptions. They are checked at each use, because files change while the
+ * Reads the directories with vendors' device descriptions. They are checked at each use, because files change while the
  * daemon runs.
  */
 export class CdiRegistry {
   private known = new Map<string, KnownFile>()
 
-  /** A device in a later folder replaces one with the same name in an earlier folder. */
+  /** A device in a later directory replaces one with the same name in an earlier directory. */
   constructor(
     readonly folders: readonly string[],
     private readonly files: Pick<UserFiles, 'find' | 'readDevices'>,
@@ -87,7 +87,7 @@ export class CdiRegistry {
     }
   }
 
-  /** The folder's files of this format. None if the folder does not exist. */
+  /** The directory's files of this format. None if the directory does not exist. */
   private async specFiles(folder: string, problems: CdiDevices['problems']): Promise<string[]> {
     try {
       if (!localFolder.test(folder)) await this.files.find(folder)

@@ -52,16 +52,16 @@ export async function readArchive(
 }
 
 export interface WriteArchiveOptions {
-  /** Refuse to replace a folder by another kind of file, and the reverse. */
+  /** Refuse to replace a directory by another kind of file, and the reverse. */
   keepKinds: boolean
   /** Give the files to the container's user. */
   ownedByUser: boolean
 }
 
 /**
- * Unpacks an archive, compressed or not, into a folder of a container. A running container is frozen until the end, because
- * its processes could replace folders by links. Throws `notFound`, `forbidden` for a read-only mount, and `invalid` for
- * a damaged archive or a path that is not a folder.
+ * Unpacks an archive, compressed or not, into a directory of a container. A running container is frozen until the end,
+ * because its processes could replace directories by links. Throws `notFound`, `forbidden` for a read-only mount, and
+ * `invalid` for a damaged archive or a path that is not a directory.
  */
 export async function writeArchive(
   context: EngineContext,

@@ -2,9 +2,9 @@ import { invalid } from '#base/errors.js'
 import type { PlannedMount } from './planned-mount.js'
 
 /**
- * How mounts spread between the host and a new container. `dataRoot` is the daemon's data folder. A container that has
- * it must not keep private copies of the mounts in it, because the daemon could not remove their folders. Throws
- * `invalid` for a request that would do that.
+ * How mounts spread between the host and a new container. `dataRoot` is the daemon's data directory. A container that
+ * has it must not keep private copies of the mounts in it, because the daemon could not remove their directories.
+ * Throws `invalid` for a request that would do that.
  */
 export function propagationOf({ type, source, propagation }: PlannedMount, dataRoot: string): string {
   if (type !== 'bind' || !(isWithin(source, dataRoot) || isWithin(dataRoot, source))) return propagation || 'rprivate'

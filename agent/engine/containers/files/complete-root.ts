@@ -15,7 +15,7 @@ export function completeRoot(rootfs: string): void {
   const folder = lstatSync(etc, { throwIfNoEntry: false })
   if (!folder?.isDirectory()) return
   const made = createIfMissing(() => symlinkSync(mountTable, join(etc, 'mtab')))
-  // Restore the folder's time, because it becomes part of layers.
+  // Restore the directory's time, because it becomes part of layers.
   if (made) utimesSync(etc, folder.atime, folder.mtime)
 }
 

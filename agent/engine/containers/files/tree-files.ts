@@ -21,14 +21,14 @@ import { byteString, osPath, textOf, type ByteString } from '../../snapshot/path
 export interface TreePlan {
   /** The caller's name for the container. */
   name: string
-  /** The folder that is its `/`. */
+  /** The directory that is its `/`. */
   root: string
   /** The process whose `/` it is, for a running container. */
   process?: ProcessIdentity
   /** Its users, if they are others on the host. */
   users?: IdMapping
   /**
-   * The mounts of a stopped container: `subpath` of `path` below the host's folder `source`. `users` is set where
+   * The mounts of a stopped container: `subpath` of `path` below the host's directory `source`. `users` is set where
    * its files have the host's owners, and the container's users are others.
    */
   covers: readonly { target: string; source: string; path?: string; subpath?: string; users?: IdMapping }[]
@@ -64,8 +64,8 @@ export async function* readTree(
 }
 
 /**
- * Unpacks an archive into a folder of a container. Without an archive, only checks that this is possible. Throws
- * `notFound`, `invalid` for a path that is not a folder, `forbidden` for a read-only mount, and the errors of
+ * Unpacks an archive into a directory of a container. Without an archive, only checks that this is possible. Throws
+ * `notFound`, `invalid` for a path that is not a directory, `forbidden` for a read-only mount, and the errors of
  * `unpackArchive`.
  */
 export async function writeTree(
@@ -132,7 +132,7 @@ function refuseReadOnly({ writable: { root, mounts } }: TreePlan, path: string):
   if (!covering && !root) throw new StatusError(ErrorKind.forbidden, 'container rootfs is marked read-only')
 }
 
-/** Looks up the requested path. With a slash or a dot at its end, it must be a folder. */
+/** Looks up the requested path. With a slash or a dot at its end, it must be a directory. */
 function lookUpWhole(tree: Tree, path: string, container: string): ResolvedPath {
   const resolved = lookUp(tree, path, container)
   if (resolved.folder || !endsInFolder.test(path)) return resolved

@@ -19,18 +19,18 @@ export interface UserFiles extends TreeFiles {
   /** The file at a path of the host. Undefined if there is none. */
   find(path: string): Promise<{ isFolder: boolean; uid: number } | undefined>
   /**
-   * Resolves a path below a folder of the host, with the folder as `/` for links. Returns the path without links, and
-   * an identity that no other file ever has (`inode`). `part` is looked up below that. Throws `notFound`, and `invalid`
-   * if a link in `part` leads out of the path.
+   * Resolves a path below a directory of the host, with the directory as `/` for links. Returns the path without links,
+   * and an identity that no other file ever has (`inode`). `part` is looked up below that. Throws `notFound`, and
+   * `invalid` if a link in `part` leads out of the path.
    */
   findBelow(folder: string, path: string, part?: string): Promise<{ path: string; inode: string }>
-  /** The texts of files below a folder, with the folder as `/` for links. Empty for missing ones. */
+  /** The texts of files below a directory, with the directory as `/` for links. Empty for missing ones. */
   readBelow(folder: string, paths: readonly string[]): Promise<string[]>
   /** The devices that a file describes. Parsing a large one takes longer than the daemon may pause. */
   readDevices(path: string): Promise<CdiSpec>
-  /** The size of all files below a folder. Each inode counts once. */
+  /** The size of all files below a directory. Each inode counts once. */
   diskUsage(folder: string): Promise<number>
-  /** Creates a folder and its parents, unless they exist. */
+  /** Creates a directory and its parents, unless they exist. */
   makeFolder(path: string): Promise<void>
   /**
    * Bind-mounts `source` with the owners of a user namespace, given by its file (see `mountMapped`). False if the file
@@ -54,14 +54,14 @@ export interface TreeFiles {
 }
 
 /**
- * The kernel caches the attributes of paths. Only opening a folder, as OCI runtimes do for mounts, asks the file
+ * The kernel caches the attributes of paths. Only opening a directory, as OCI runtimes do for mounts, asks the file
  * server. Its refusal does not matter here.
  */
 function touch(folder: string): void {
   try {
     closeSync(openSync(folder, constants.O_RDONLY | constants.O_DIRECTORY))
   } catch {
-    // On a file server, root may lack access to folders of other owners.
+    // On a file server, root may lack access to directories of other owners.
   }
 }
 

@@ -3,8 +3,8 @@ import { errnoOf, invalid } from '#base/errors.js'
 import { resolveInRoot } from '../../snapshot/resolve-in-root.js'
 
 /**
- * Creates a container's working folder if its image lacks it, unless one of the `mounts` (absolute) covers it. Throws
- * `invalid` if the path is another kind of file.
+ * Creates a container's working directory if its image lacks it, unless one of the `mounts` (absolute) covers it.
+ * Throws `invalid` if the path is another kind of file.
  */
 export function makeWorkingFolder(rootfs: string, mounts: readonly string[], folder: string | undefined): void {
   if (!folder || folder === '/') return

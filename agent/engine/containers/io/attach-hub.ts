@@ -38,7 +38,7 @@ export class AttachHub {
     return this.connection !== undefined
   }
 
-  /** Connects to the supervisor in a bundle folder. Output from then on is received. */
+  /** Connects to the supervisor in a bundle directory. Output from then on is received. */
   async connect(folder: string): Promise<void> {
     this.connection = await attachTo(folder, {
       output: (stream, data) => {

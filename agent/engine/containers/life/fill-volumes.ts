@@ -64,7 +64,7 @@ export async function fillVolume(
     const { path } = isPart ? await context.files.findBelow(folder.root, folder.path, subpath) : folder
     await context.volumes.copyUp(mount.name ?? '', source, { root: folder.root, path })
   } catch (thrown) {
-    // The volume has no such folder. The start of the container fails with that reason.
+    // The volume has no such directory. The start of the container fails with that reason.
     if (kindOf(thrown) !== 'notFound') throw thrown
   }
 }

@@ -38,7 +38,7 @@ export function hostDefaults(context: EngineContext, asked: HostConfig): HostCon
 
 /**
  * The daemon's setting or Docker's default: the host's namespace with cgroup v1. A container that may write to its
- * control groups must not see the cgroups of other containers.
+ * cgroups must not see the cgroups of other containers.
  */
 function defaultCgroupNamespace({ cgroups, settings }: EngineContext, asked: HostConfig): 'host' | 'private' {
   const isFirstVersion = cgroups.mode.version === 1

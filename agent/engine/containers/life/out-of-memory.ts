@@ -25,8 +25,8 @@ export function noteOutOfMemory(context: EngineContext, container: Container): b
 }
 
 /**
- * The supervisor created its mark. The bundle has a link to the watched folder, or the mark itself if an older release
- * started the container.
+ * The supervisor created its mark. The bundle has a link to the watched directory, or the mark itself if an older
+ * release started the container.
  */
 export function ranOutOfMemory({ paths }: Pick<EngineContext, 'paths'>, { id }: Container): boolean {
   return existsSync(join(paths.bundle(id), 'oom'))

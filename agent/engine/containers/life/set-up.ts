@@ -63,12 +63,12 @@ export interface SetUpStep {
 }
 
 const bundleFolder: SetUpStep = {
-  name: 'bundle folder',
+  name: 'bundle directory',
   up: (context, { id }) => {
     context.exitWatch.forget(id)
     removeFolder(context.paths.bundle(id))
     mkdirSync(context.paths.bundle(id), { recursive: true, mode: 0o711 })
-    // The supervisor creates this file when memory runs out. Through the link, it appears in the watched folder.
+    // The supervisor creates this file when memory runs out. Through the link, it appears in the watched directory.
     symlinkSync(context.exitWatch.outOfMemoryMark(id), join(context.paths.bundle(id), 'oom'))
   },
   down: (context, { id }) => removeFolder(context.paths.bundle(id)),
@@ -299,7 +299,7 @@ const bundle: SetUpStep = {
 }
 
 const cgroup: SetUpStep = {
-  name: 'control group',
+  name: 'cgroup',
   // The runtime creates it.
   up: () => undefined,
   down: (context, container) => context.cgroups.remove(cgroupPath(context, container)),
@@ -398,7 +398,7 @@ async function takeDown(context: EngineContext, container: Container, step: SetU
   }
 }
 
-/** The control group of the container's processes. */
+/** The cgroup of the container's processes. */
 export function cgroupPath(context: EngineContext, container: Container): string {
   const parent = container.record.hostConfig.CgroupParent || context.settings.cgroupParent || context.paths.cgroupParent
   return groupPath(parent, container.id)
@@ -418,7 +418,7 @@ function endProcesses(context: EngineContext, container: Container): void {
   }
 }
 
-/** Whether the process's command line or control group names the container, because its id may have been reused. */
+/** Whether the process's command line or cgroup names the container, because its id may have been reused. */
 export function belongsTo(pid: number, containerId: string): boolean {
   return ['cmdline', 'cgroup'].some((file) => readIfPresent(`/proc/${pid}/${file}`)?.includes(containerId))
 }

@@ -49,9 +49,10 @@ export class StagedMounts {
   }
 
   /**
-   * Mounts a file or folder with owners as the container's users have them. Returns `source` itself if its file system
-   * cannot do that, such as a file server's: then its files have the host's owners. A file is copied to `copy` instead,
-   * if given, because containers must be able to read their secrets: file systems in memory cannot do it before Linux 6.3.
+   * Mounts a file or directory with owners as the container's users have them. Returns `source` itself if its file
+   * system cannot do that, such as a file server's: then its files have the host's owners. A file is copied to `copy`
+   * instead, if given, because containers must be able to read their secrets: file systems in memory cannot do it
+   * before Linux 6.3.
    */
   async stageMapped(source: string, isFolder: boolean, copy?: string): Promise<string> {
     const target = this.makeMountPoint(isFolder)

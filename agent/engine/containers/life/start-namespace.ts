@@ -13,7 +13,7 @@ export function suitsStartNamespaces({ runtimes, settings, store }: EngineContex
 
 /**
  * A small mount namespace for the container's start, if all that it needs is known to be the daemon's own. Hooks may use
- * any file of the host, and a user's folder may be on a disk that does not answer.
+ * any file of the host, and a user's directory may be on a disk that does not answer.
  */
 export function openStartNamespace(
   context: EngineContext,
@@ -32,7 +32,7 @@ export function openStartNamespace(
   const own = [spec.root.path]
   for (const { destination, type, source = '', options = [] } of spec.mounts) {
     if (type !== 'bind' && !options.some((option) => /^r?bind$/.test(option))) continue
-    // These are plain files in a folder that every start has.
+    // These are plain files in a directory that every start has.
     const isEtcFile = isIn('/etc', destination) && !record.mounts.some((mount) => mount.destination === destination)
     if (isEtcFile && isIn(paths.containersDir, source)) continue
     if (!plainVolumes.includes(source) && !isIn(paths.taskFilesDir, source)) return undefined

@@ -6,7 +6,7 @@ import type { EngineContext } from '../context.js'
 import { neededContainers, startOrder } from './dependencies.js'
 import { restart } from './start.js'
 
-/** The number of parallel starts after a boot. More would leave no processor for running containers. */
+/** The number of parallel starts after a boot. More would leave no CPU for running containers. */
 const startsAtOnce = Math.max(4, 2 * availableParallelism())
 /** A start that takes longer is not busy but waits, for example for a cluster network, and no longer counts. */
 const releaseSlotAfterMs = 5_000

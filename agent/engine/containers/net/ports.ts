@@ -49,7 +49,7 @@ export type NetworkProvider = Pick<
 export interface VolumeInfo {
   name: string
   driver: string
-  /** The folder with its content. */
+  /** The directory with its content. */
   mountpoint: string
 }
 
@@ -72,24 +72,24 @@ export interface VolumeProvider {
     options?: Record<string, string>
     labels?: Record<string, string>
   }): Promise<VolumeInfo>
-  /** Mounts it for a container and returns the folder. May be repeated. Throws `notFound`. */
+  /** Mounts it for a container and returns the directory. May be repeated. Throws `notFound`. */
   acquire(name: string, containerId: string, mountPoint?: VolumeMountPoint): Promise<VolumeFolder>
-  /** Whether it is a folder in the data root, and not a mount or a plugin's. */
+  /** Whether it is a directory in the data root, and not a mount or a plugin's. */
   isPlainFolder(name: string): boolean
   /** Whether only containers put files into it, so that it cannot show files of the host. */
   isPrivate(name: string): boolean
   /** The container no longer uses it. May be repeated. */
   release(name: string, containerId: string): Promise<void>
   /**
-   * Runs `act` with its folder while it is mounted for a container that has not acquired it. Sends no events. Throws
+   * Runs `act` with its directory while it is mounted for a container that has not acquired it. Sends no events. Throws
    * `notFound`.
    */
   use<T>(name: string, containerId: string, act: (folder: VolumeFolder) => Promise<T>): Promise<T>
   /** Keeps a plugin's volume mounted until the result is disposed, also if its container ends. Does nothing for others. */
   keepMounted(name: string): Promise<AsyncDisposable>
   /**
-   * Fills an empty volume, or an empty folder in it, with the content of the image's folder `source`, with owners and
-   * modes. The path in `target` has no links. Does nothing if there is content or the image has no such folder.
+   * Fills an empty volume, or an empty directory in it, with the content of the image's directory `source`, with owners
+   * and modes. The path in `target` has no links. Does nothing if there is content or the image has no such directory.
    */
   copyUp(name: string, source: string, target: VolumeFolder): Promise<void>
   /** Removes a volume that was created for this container, unless others use it. */

@@ -121,7 +121,7 @@ export class StatsSampler {
 
   private sample(one: Watched, moment: Moment): ContainerStatsResponse {
     const { container } = one
-    // Another run has its own control group.
+    // Another run has its own cgroup.
     if (!container.isUp || one.startedMs !== container.record.state.startedMs) this.closeUsage(one)
     if (container.isUp && !one.usage) {
       one.usage = this.deps.openReader(container)

@@ -27,7 +27,7 @@ import { dropBody, Transport } from '#registry/transport.js'
 import { TrustStore } from '#registry/trust-store.js'
 
 export interface RegistriesOptions extends RegistrySettings {
-  /** Folders with certificates, such as `/etc/docker/certs.d`. */
+  /** Directories with certificates, such as `/etc/docker/certs.d`. */
   certificates: readonly string[]
   downloadsAtOnce: number
   uploadsAtOnce: number

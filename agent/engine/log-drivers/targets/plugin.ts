@@ -14,7 +14,7 @@ import type { LogOptions } from '../options.js'
 import type { LogContext } from '../tag.js'
 import type { LogTarget } from './target.js'
 
-/** The folder of the streams, as plugins see it (docs.docker.com, "Docker log driver plugins"). */
+/** The directory of the streams, as plugins see it (docs.docker.com, "Docker log driver plugins"). */
 export const streamsFolder = '/run/docker/logging'
 const callMsMax = 30_000
 /** A plugin that reads nothing for this long has failed. */

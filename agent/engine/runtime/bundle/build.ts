@@ -19,7 +19,7 @@ export interface BundleInput {
   /** Absolute path of the mounted root file system. */
   rootfs: string
   hostname: string
-  /** The path from the cgroup mount's root: `/skep-1a2b3c4d/<id>`. Undefined without a control group. */
+  /** The path from the cgroup mount's root: `/skep-1a2b3c4d/<id>`. Undefined without a cgroup. */
   cgroupPath: string | undefined
   namespaces: NamespaceInput
   shm: SharedMemory

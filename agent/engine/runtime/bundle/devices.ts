@@ -38,7 +38,7 @@ const defaultRules: readonly OciDeviceRule[] = [
   { allow: true, type: 'c', major: 136, access: 'rwm' }, // pts
 ]
 
-/** The rules of the device control group. Privileged containers may use everything. */
+/** The rules of the device cgroup. Privileged containers may use everything. */
 export function deviceRules(
   devices: readonly ResolvedDevice[],
   rules: readonly string[],

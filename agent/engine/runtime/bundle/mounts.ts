@@ -15,14 +15,16 @@ export type BundleMount =
     }
   | { kind: 'tmpfs'; target: string; options: string[] }
 
-/** The source of /dev/shm: a new one, none, or a folder of the host. */
+/** The source of /dev/shm: a new one, none, or a directory of the host. */
 export type SharedMemory = 'own' | 'none' | { path: string }
 
 export interface MountInput {
   hostConfig: HostConfig
   mounts: readonly BundleMount[]
   shm: SharedMemory
-  /** Leaves out the folder of the host's message queues, which a user namespace cannot mount. They work without it. */
+  /**
+   * Leaves out the directory of the host's message queues, which a user namespace cannot mount. They work without it.
+   */
   withoutQueues?: boolean
 }
 

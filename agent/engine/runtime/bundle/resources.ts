@@ -8,8 +8,8 @@ const cpuPeriodUs = 100_000
 export type DeviceNumbers = (path: string) => { major: number; minor: number }
 
 /**
- * The limits in the runtime's format, which it converts for both control group versions. The values were checked
- * before. -1 in the API means no limit and is omitted: a new control group has none, and crun would write the number to
+ * The limits in the runtime's format, which it converts for both cgroup versions. The values were checked
+ * before. -1 in the API means no limit and is omitted: a new cgroup has none, and crun would write the number to
  * files that do not accept it. Devices are handled elsewhere.
  */
 export function ociResources(resources: Resources, deviceNumbers: DeviceNumbers): OciResources {

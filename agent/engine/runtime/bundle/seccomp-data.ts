@@ -65,7 +65,7 @@ export const allowedByCapability: Readonly<Record<string, readonly string[]>> = 
   CAP_SYS_TTY_CONFIG: ['vhangup'],
 }
 
-/** Node.js's name of the processor (`process.arch`). */
+/** Node.js's name of the CPU (`process.arch`). */
 export interface SeccompArchitecture {
   /** The native architecture first, then others whose programs it can run. */
   architectures: readonly string[]

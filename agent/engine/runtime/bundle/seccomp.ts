@@ -14,7 +14,7 @@ const enosys = 38
 
 /**
  * The default profile for a container with these capabilities: a list of allowed calls. All others fail with EPERM.
- * Undefined on processors without a list. The result is shared: do not change it.
+ * Undefined on CPUs without a list. The result is shared: do not change it.
  */
 export function defaultSeccomp(capabilities: readonly string[], arch: string): OciSeccomp | undefined {
   const key = [arch, ...capabilities].join()

@@ -17,7 +17,7 @@ const sigkill = 9
 const removalTriesMax = 100
 const removalRetryMs = 20
 
-/** The control groups of containers, by path (`/skep-1a2b3c4d/<id>`), for both versions. */
+/** The cgroups of containers, by path (`/skep-1a2b3c4d/<id>`), for both versions. */
 export class Cgroups {
   private knownSupport: CgroupSupport | undefined
 
@@ -26,7 +26,7 @@ export class Cgroups {
     private readonly clock: Clock,
   ) {}
 
-  /** The folders of a group: one with v2, one for each hierarchy with v1 (the one without controllers last). */
+  /** The directories of a group: one with v2, one for each hierarchy with v1 (the one without controllers last). */
   folders(path: string): string[] {
     const inside = groupPath(path)
     if (this.mode.isForbidden) return []
@@ -43,7 +43,7 @@ export class Cgroups {
     return this.mode.version === 2 ? groupPath(this.mode.root ?? '/', groupPath(path)) : path
   }
 
-  /** The folder of all groups of version 2. */
+  /** The directory of all groups of version 2. */
   private get root(): string {
     return join(cgroupRoot, (this.mode.version === 2 && this.mode.root) || '/')
   }
@@ -65,7 +65,7 @@ export class Cgroups {
   async setFrozen(path: string, frozen: boolean): Promise<void> {
     if (this.mode.isForbidden)
       throw conflict(
-        'containers cannot be paused without control groups; skepd without root has them if it runs as a service of "systemctl --user" on a host with control groups of version 2',
+        'containers cannot be paused without cgroups; skepd without root has them if it runs as a service of "systemctl --user" on a host with cgroups of version 2',
       )
     if (this.mode.version === 2) {
       const folder = join(this.root, path)
@@ -133,7 +133,7 @@ export class Cgroups {
         const process = identify(pid)
         if (process) sendSignal(process, sigkill)
       }
-      if (tries >= removalTriesMax) throw new Error(`control group ${path} stays busy: ${busy.join(', ')}`)
+      if (tries >= removalTriesMax) throw new Error(`cgroup ${path} stays busy: ${busy.join(', ')}`)
       await delay(this.clock, removalRetryMs)
     }
   }
@@ -162,7 +162,7 @@ export class Cgroups {
         if (folder !== undefined) return folder
       }
     }
-    throw new Error(`this host has no control group hierarchy for ${controllers.join(' or ')}`)
+    throw new Error(`this host has no cgroup hierarchy for ${controllers.join(' or ')}`)
   }
 
   private async waitUntil(condition: () => boolean): Promise<void> {
@@ -211,7 +211,7 @@ function readOr(path: string, fallback: string): string {
 }
 
 /**
- * The path of a control group below a parent that the user gave, from the root of the hierarchies. As in Docker, `..`
+ * The path of a cgroup below a parent that the user gave, from the root of the hierarchies. As in Docker, `..`
  * does not lead above that root: `../../web` becomes `/web`.
  */
 export function groupPath(parent: string, name = ''): string {

@@ -5,8 +5,8 @@ import type { CgroupMode } from './mode.js'
 import { cgroupRoot } from './root.js'
 
 /**
- * The part of the host's control groups that belongs to this process in its user namespace: all below the group that
- * systemd gives to a user's services, for example. Containers have no control groups if there is none.
+ * The part of the host's cgroups that belongs to this process in its user namespace: all below the group that
+ * systemd gives to a user's services, for example. Containers have no cgroups if there is none.
  */
 export function delegatedMode(mode: CgroupMode): CgroupMode {
   if (mode.version === 1)
@@ -14,7 +14,7 @@ export function delegatedMode(mode: CgroupMode): CgroupMode {
   const own = ownGroup()
   const group = delegatedGroup()
   if (own === undefined || group === undefined) return { version: 2, controllers: [], isForbidden: true }
-  // Only groups without processes of their own can share out processors and memory.
+  // Only groups without processes of their own can share out CPUs and memory.
   if (own === group && group !== '/') moveInto(join(cgroupRoot, group, 'skepd'))
   return { version: 2, controllers: enabledControllers(join(cgroupRoot, group)), root: group }
 }

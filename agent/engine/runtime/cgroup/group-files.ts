@@ -10,7 +10,7 @@ const shared = Buffer.allocUnsafeSlow(bufferBytes)
  * The files of one group, which are opened once and then read repeatedly. This costs a third of opening them each time.
  */
 export class GroupFiles implements Disposable {
-  /** Descriptors by folder and name, so that each path is built only once. */
+  /** Descriptors by directory and name, so that each path is built only once. */
   private readonly open = new Map<string, Map<string, number | undefined>>()
   private found = 0
   private gone = false

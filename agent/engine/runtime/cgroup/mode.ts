@@ -6,7 +6,7 @@ import { errnoOf, internal, messageOf } from '#base/errors.js'
 import { delegatedMode } from './delegated.js'
 import { cgroupRoot } from './root.js'
 
-/** The set-up of control groups on this host. `isForbidden` is set if this process may not make any. */
+/** The set-up of cgroups on this host. `isForbidden` is set if this process may not make any. */
 export type CgroupMode = { isForbidden?: true } & (
   | {
       version: 2
@@ -15,7 +15,7 @@ export type CgroupMode = { isForbidden?: true } & (
       root?: string
     }
   /**
-   * `hierarchies`: the folder of each controller's hierarchy. `unified`: another hierarchy without controllers, in
+   * `hierarchies`: the directory of each controller's hierarchy. `unified`: another hierarchy without controllers, in
    * which runtimes also create groups.
    */
   | { version: 1; hierarchies: ReadonlyMap<string, string>; unified?: string }
@@ -39,7 +39,7 @@ export interface CgroupFacts {
 
 /**
  * The mode, and the v1 hierarchies to mount first: if a `unified` mount beside v1 hierarchies still has controllers,
- * crun does not work until they have their own hierarchies. Throws `internal` if no control groups are mounted.
+ * crun does not work until they have their own hierarchies. Throws `internal` if no cgroups are mounted.
  */
 export function planCgroups(facts: CgroupFacts): { mode: CgroupMode; toMount: string[] } {
   const mounts = parseCgroupMounts(facts.mountInfo)
@@ -62,7 +62,7 @@ export function planCgroups(facts: CgroupFacts): { mode: CgroupMode; toMount: st
       if (names.has(option) || option.startsWith('name=')) hierarchies.set(option, one.folder)
   }
   if (hierarchies.size === 0) {
-    throw internal(`no control groups are mounted on ${cgroupRoot}; mount them: mount -t cgroup2 cgroup2 ${cgroupRoot}`)
+    throw internal(`no cgroups are mounted on ${cgroupRoot}; mount them: mount -t cgroup2 cgroup2 ${cgroupRoot}`)
   }
   const toMount = facts.unifiedControllers.split(/\s+/).filter((name) => name !== '' && !hierarchies.has(name))
   for (const name of toMount) hierarchies.set(name, join(cgroupRoot, name))
@@ -97,7 +97,7 @@ export function prepareCgroups(): CgroupMode {
       // Another daemon on this kernel may have mounted it first.
       if (errnoOf(thrown) === 'EBUSY') continue
       throw internal(
-        `cannot mount the control group hierarchy ${name}: ${messageOf(thrown)}; run as root, or: mount -t cgroup -o ${name} cgroup ${target}`,
+        `cannot mount the cgroup hierarchy ${name}: ${messageOf(thrown)}; run as root, or: mount -t cgroup -o ${name} cgroup ${target}`,
         thrown,
       )
     }

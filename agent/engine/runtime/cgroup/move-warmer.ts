@@ -11,7 +11,7 @@ const repeatPeriodMs = 5
 const moveExpectedWithinMs = 60
 
 /**
- * Prepares the kernel for moving a process into a control group. The first move after a pause waits for an RCU grace
+ * Prepares the kernel for moving a process into a cgroup. The first move after a pause waits for an RCU grace
  * period (10 to 20 ms), and the next ones do not, until another such period passes without any. Moving this process to
  * its own group, on another thread, takes that wait while a container or an exec is being set up.
  */

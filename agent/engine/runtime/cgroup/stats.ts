@@ -1,4 +1,4 @@
-/** The usage of one control group, the same for both versions. Times are in nanoseconds, sizes in bytes. */
+/** The usage of one cgroup, the same for both versions. Times are in nanoseconds, sizes in bytes. */
 export interface CgroupStats {
   cpu: {
     totalNs: number
@@ -31,7 +31,7 @@ export interface BlkioEntry {
   value: number
 }
 
-/** Reads a file of a group's folder. Empty if it does not exist. */
+/** Reads a file of a group's directory. Empty if it does not exist. */
 export type ReadGroupFile = (folder: string | undefined, file: string) => string
 
 /**

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { CgroupMode } from './mode.js'
 import { cgroupRoot } from './root.js'
 
-/** Which optional limits this host's control groups support. */
+/** Which optional limits this host's cgroups support. */
 export interface CgroupSupport {
   memory: boolean
   pids: boolean
@@ -16,7 +16,7 @@ export interface CgroupSupport {
   cpuRealtime: boolean
   blockWeight: boolean
   blockThrottle: boolean
-  /** Processors and memory nodes that containers may use, in the kernel's format: `0-3,6`. */
+  /** CPUs and memory nodes that containers may use, in the kernel's format: `0-3,6`. */
   cpus: string
   memoryNodes: string
 }

@@ -12,20 +12,20 @@ export interface ProcessOrigin {
   isService: boolean
   /** The text of /proc/self/cgroup. */
   groups: string
-  /** Where control groups are mounted. */
+  /** Where cgroups are mounted. */
   root: string
 }
 
 /** One hierarchy in which systemd keeps the processes of its units. */
 interface UnitHierarchy {
-  /** The folder of this process's unit. */
+  /** The directory of this process's unit. */
   unit: string
-  /** The folder of the group for processes that outlive the daemon. */
+  /** The directory of the group for processes that outlive the daemon. */
   outside: string
 }
 
 /**
- * Moves processes that outlive the daemon, such as the supervisors of containers, out of the control group of its
+ * Moves processes that outlive the daemon, such as the supervisors of containers, out of the cgroup of its
  * systemd unit. Otherwise systemd warns about them at each restart of the daemon, `systemctl kill` reaches them, and
  * they count as the daemon's memory. Does nothing for a daemon that systemd did not start.
  */
@@ -35,7 +35,7 @@ export class UnitGroup {
     private readonly log: Logger,
   ) {}
 
-  /** `group`: the path of the group for the processes, below the part of the control groups that this process has. */
+  /** `group`: the path of the group for the processes, below the part of the cgroups that this process has. */
   static open(group: string, log: Logger, origin: ProcessOrigin = ownOrigin()): UnitGroup {
     const part = delegatedGroup()
     // All processes of the unit would stay in it.
@@ -79,7 +79,7 @@ export class UnitGroup {
     } catch (thrown) {
       // The process has ended.
       if (errnoOf(thrown) === 'ESRCH') return
-      this.log.warn('cannot move a process out of the control group of the daemon', { pid, err: thrown })
+      this.log.warn('cannot move a process out of the cgroup of the daemon', { pid, err: thrown })
     }
   }
 }

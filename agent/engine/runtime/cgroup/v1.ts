@@ -8,7 +8,7 @@ const ticksFile = new FlatKeyedFile()
 const throttlingFile = new FlatKeyedFile()
 
 /**
- * Reads a group from its folder for each controller (the files of the kernel's Documentation/admin-guide/cgroup-v1).
+ * Reads a group from its directory for each controller (the files of the kernel's Documentation/admin-guide/cgroup-v1).
  */
 export function readStatsV1(folders: ReadonlyMap<string, string>, read: ReadGroupFile): CgroupStats {
   const folder = (controller: string): string | undefined => folders.get(controller)

@@ -54,7 +54,7 @@ export const grype: Scanner = {
       return name === databaseName || downloadName.test(name) || /\.tar\.(zst|xz)$/.test(name) ? [path] : []
     }
     const names = namesIn(path)
-    // Its cache has a folder for each schema.
+    // Its cache has a directory for each schema.
     const schemas = names.filter((name) => /^\d+$/.test(name)).sort((a, b) => Number(b) - Number(a))
     const downloads = names.filter((name) => downloadName.test(name)).sort((a, b) => (dateOf(a) < dateOf(b) ? 1 : -1))
     return [databaseName, ...schemas.map((schema) => join(schema, databaseName)), ...downloads]

@@ -7,7 +7,7 @@ export type RunScanner = (args: readonly string[], env?: Record<string, string>)
 
 /** The paths of one scan. */
 export interface ScanPaths {
-  /** The folder with the scanner's own copy of its database. */
+  /** The directory with the scanner's own copy of its database. */
   cache: string
   /** An archive as of `docker save`. */
   image: string
@@ -23,9 +23,12 @@ export interface ScannerReport {
 
 /** A program of others that finds vulnerabilities in images. */
 export interface Scanner {
-  /** Its files in the file or folder that the administrator has named. None if that is not a database of this scanner. */
+  /**
+   * Its files in the file or directory that the administrator has named. None if that is not a database of this
+   * scanner.
+   */
   databaseFiles(path: string): string[]
-  /** Fills the empty folder `cache` from these files, which stay unchanged. */
+  /** Fills the empty directory `cache` from these files, which stay unchanged. */
   importDatabase(files: readonly string[], cache: string, run: RunScanner, signal: AbortSignal): Promise<void>
   /** Writes the report, and returns the warnings. Throws if the image or the database cannot be read. */
   scan(paths: ScanPaths, run: RunScanner): Promise<string[]>

@@ -68,7 +68,7 @@ export const trivy: Scanner = {
       ...[...offline, '--disable-telemetry'],
     ]).catch((thrown: Error) => {
       if (!/skip-java-db-update/.test(thrown.message)) throw thrown
-      throw new Error(`the image has Java archives: name a folder that also has Trivy's ${javaIndex.archive}`)
+      throw new Error(`the image has Java archives: name a directory that also has Trivy's ${javaIndex.archive}`)
     })
     return [...log.matchAll(/^\S+\tWARN\t(.*)$/gm)]
       .map(([, text = '']) => text.replaceAll('\t', ' '))

@@ -21,7 +21,7 @@ const levels: Readonly<Record<string, Level>> = {
   audit: { authenticity: 'log', authenticTimestamp: 'log', expiry: 'log', revocation: 'log' },
 }
 
-/** The kinds of trust stores, by their folders. */
+/** The kinds of trust stores, by their directories. */
 const storeKinds = ['ca', 'signingAuthority', 'tsa'] as const
 type StoreKind = (typeof storeKinds)[number]
 
@@ -48,13 +48,13 @@ const policyFiles = ['trustpolicy.oci.json', 'trustpolicy.json']
 const everywhere = '*'
 
 /**
- * Reads the trust policy and the trust stores in a folder of Notation (notaryproject/specifications,
+ * Reads the trust policy and the trust stores in a directory of Notation (notaryproject/specifications,
  * trust-store-trust-policy.md). Throws `invalid` with the location of a mistake.
  */
 export function readNotationPolicy(folder: string): NotationPolicy {
   const path = policyFiles.map((name) => join(folder, name)).find((one) => existsSync(one))
   if (path === undefined)
-    throw invalid(`the folder ${folder} has no trust policy of Notation: ${policyFiles.join(' or ')}`)
+    throw invalid(`the directory ${folder} has no trust policy of Notation: ${policyFiles.join(' or ')}`)
   try {
     const top = fieldsOf(JSON.parse(readSmallFile(path)), 'it', ['version', 'trustPolicies'])
     if (top['version'] !== '1.0') throw new Error('its version is not 1.0')
@@ -148,7 +148,7 @@ function storesOf(names: readonly string[], folder: string): NotationRule['store
 /** Links are refused, as the specification asks, so that nobody else decides what is trusted. */
 function readStore(folder: string): Certificate[] {
   const stat = lstatSync(folder, { throwIfNoEntry: false })
-  if (!stat?.isDirectory()) throw new Error(`the trust store ${folder} is not a folder`)
+  if (!stat?.isDirectory()) throw new Error(`the trust store ${folder} is not a directory`)
   const found = readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name)
     if (entry.isDirectory()) return []

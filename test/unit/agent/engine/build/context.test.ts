@@ -167,7 +167,7 @@ describe('a build context', () => {
     }
   })
 
-  it('removes nothing outside its folder, even through links', async () => {
+  it('removes nothing outside its directory, even through links', async () => {
     mkdirSync(join(folder, 'outside'))
     writeFileSync(join(folder, 'outside/x.log'), 'kept')
     writeFileSync(join(folder, 'outside/file'), 'kept')

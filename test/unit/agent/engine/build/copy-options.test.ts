@@ -82,7 +82,7 @@ describe('files copied with COPY', () => {
     await assert.rejects(copy(['package.json', 'yarn.lock'], '/app/'), /stat yarn.lock: file does not exist/)
   })
 
-  it('need a folder as destination if several are named, but not if a wildcard finds them', async () => {
+  it('need a directory as destination if several are named, but not if a wildcard finds them', async () => {
     for (const name of ['a.json', 'b.json']) writeFileSync(join(from, name), name)
     await copy(['*.json'], '/all')
     assert.equal(readFileSync(join(root, 'all'), 'utf8'), 'b.json')
@@ -92,13 +92,13 @@ describe('files copied with COPY', () => {
     assert.deepEqual(readdirSync(join(root, 'merged')), ['a.json', 'x', 'y'])
   })
 
-  it('belong to the given user, and so do the folders created for them', async () => {
+  it('belong to the given user, and so do the directories created for them', async () => {
     writeFileSync(join(from, 'file'), 'x')
     await copy(['file'], '/a/b/c', { owner: { uid: 7, gid: 8 }, ownerGiven: true, chmod: '+x' })
     assert.deepEqual(['a', 'a/b', 'a/b/c'].map(shown), ['755 7:8', '755 7:8', '755 7:8'])
   })
 
-  it('never replace a folder or a link to one', async () => {
+  it('never replace a directory or a link to one', async () => {
     mkdirSync(join(root, 'usr/bin'), { recursive: true })
     symlinkSync('usr/bin', join(root, 'bin'))
     writeFileSync(join(root, 'usr/bin/sh'), 'shell')

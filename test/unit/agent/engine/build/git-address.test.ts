@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { gitAddress } from '#sys/git-source.js'
 
 describe('addresses of repositories', () => {
-  it('are distinguished from other URLs, with their reference and folder', () => {
+  it('are distinguished from other URLs, with their reference and directory', () => {
     assert.deepEqual(gitAddress('https://host/a/b.git#v1:sub/dir/'), {
       remote: 'https://host/a/b.git',
       ref: 'v1',

@@ -80,7 +80,7 @@ describe('git repositories for builds', () => {
     rmSync(folder, { recursive: true })
   })
 
-  it('are fetched at a branch, a tag or a commit, as a whole or only one folder', async () => {
+  it('are fetched at a branch, a tag or a commit, as a whole or only one directory', async () => {
     const [head, first] = [git('rev-parse', 'HEAD'), git('rev-parse', 'v1^{}')]
     const whole = await get(at(''))
     assert.deepEqual(
@@ -101,10 +101,10 @@ describe('git repositories for builds', () => {
     await assert.rejects(get(at('#none')), /does not contain ref none/)
   })
 
-  it('cannot lead out of their folder through links', async () => {
+  it('cannot lead out of their directory through links', async () => {
     assert.equal(readFileSync(join((await get(at('#main:inner'))).contextPath, 'file'), 'utf8'), 'below')
-    await assert.rejects(get(at('#main:out')), { kind: 'invalid', message: /the repository has no folder "out"/ })
-    await assert.rejects(get(at('#main:file')), { kind: 'invalid', message: /no folder "file"/ })
+    await assert.rejects(get(at('#main:out')), { kind: 'invalid', message: /the repository has no directory "out"/ })
+    await assert.rejects(get(at('#main:file')), { kind: 'invalid', message: /no directory "file"/ })
   })
 
   it('are fetched with the client’s secrets if they are private, first with those for the host', async () => {

@@ -7,7 +7,7 @@ describe('patterns of COPY', () => {
     path in tree || Object.entries(tree).some(([folder, names]) => names.some((name) => `${folder}/${name}` === path))
   const match = (pattern: string): string[] => matchingPaths(pattern, (folder) => tree[folder], exists)
 
-  it('match as in Go, and ** matches any number of folders', () => {
+  it('match as in Go, and ** matches any number of directories', () => {
     assert.deepEqual(match('*.txt'), ['/a.txt'])
     assert.deepEqual(match('[ab].*'), ['/a.txt', '/b.md'])
     assert.deepEqual(match('?.[^m]*'), ['/a.txt'])

@@ -54,7 +54,7 @@ describe('COPY straight into a layer', () => {
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'skep-layer-copy-'))))
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  /** A small image with links, and folders with attributes of their own. */
+  /** A small image with links, and directories with attributes of their own. */
   const image = (name: string): string => {
     const root = join(folder, name)
     for (const path of ['usr/bin', 'app/sub', 'etc']) mkdirSync(join(root, path), { recursive: true })
@@ -196,8 +196,8 @@ describe('COPY straight into a layer', () => {
       assert.deepEqual(fromFolder, copied)
     })
 
-  // BuildKit 0.35.1 gives folders these modes and places.
-  it('keeps folders with the folders above, and their modes', async () => {
+  // BuildKit 0.35.1 gives directories these modes and places.
+  it('keeps directories with the directories above, and their modes', async () => {
     const options = { patterns: ['src/sub/first', 'none'], target: '/kept', several: true, keepParents: true }
     const { copied, fromArchive } = await results(options)
     assert.deepEqual(fromArchive, copied)

@@ -36,7 +36,7 @@ describe('the mount points of a RUN', () => {
     )
   })
 
-  it('are in folders with the usual mode, which stay if the command wrote something there', () => {
+  it('are in directories with the usual mode, which stay if the command wrote something there', () => {
     const mountPoints = findMissingMountPoints(layer, targets)
     makeFoldersAbove(layer, mountPoints)
     const above = ['m', 'm/a', 'etc/full']

@@ -50,7 +50,7 @@ describe('the files of several platforms', () => {
     return [...new Set(names.map((name) => name.replace(/\/$/, '')))].sort()
   }
 
-  it('have a folder for each', async () => {
+  it('have a directory for each', async () => {
     assert.deepEqual(['linux/arm64/v8', 'linux/arm/v7'].map(platformFolder), ['linux_arm64', 'linux_arm_v7'])
     await using files = await open({ 'linux/amd64': ['bin/a'], 'linux/arm64': ['bin/a', 'b'] }, true)
     const expected = ['linux_amd64', 'linux_amd64/bin', 'linux_amd64/bin/a', 'linux_arm64', 'linux_arm64/b']
@@ -61,9 +61,9 @@ describe('the files of several platforms', () => {
     assert.equal(text, 'linux/arm64 bin/a')
   })
 
-  it('are in the same folders if they should be, and have different names', async () => {
+  it('are in the same directories if they should be, and have different names', async () => {
     const files = await open({ 'linux/amd64': ['a-b', 'a/z', 'c'], 'linux/arm64': ['a/b', 'd'] }, false)
-    // A folder comes before its content, and that before names that only start like it.
+    // A directory comes before its content, and that before names that only start like it.
     assert.deepEqual(await listed(files), ['a', 'a/b', 'a/z', 'a-b', 'c', 'd'])
     assert.deepEqual(await packed(files), ['a', 'a-b', 'a/b', 'a/z', 'c', 'd'])
     await files[Symbol.asyncDispose]()

@@ -73,7 +73,7 @@ describe('downloads of builds', () => {
     assert.match(requests[0] ?? '', /^http:\/\/git\.test\/a\.git\/info\/refs/)
   })
 
-  it('with git report whether git or the folder is missing', async () => {
+  it('with git report whether git or the directory is missing', async () => {
     const address = gitAddress('http://git.test/a.git#main') as GitAddress
     const { PATH } = process.env
     try {
@@ -84,7 +84,7 @@ describe('downloads of builds', () => {
         kind: 'unsupported',
         message: /needs the program git/,
       })
-      // This program deletes the folder in which it runs.
+      // This program deletes the directory in which it runs.
       writeFileSync(join(folder, 'git'), `#!/bin/sh\nexec /bin/rm -rf ${join(folder, 'checkout')}\n`, { mode: 0o755 })
       await assert.rejects(checkOut(address, commit, join(folder, 'checkout'), false, variables, signal), {
         kind: 'internal',

@@ -15,12 +15,12 @@ describe('the files of a commit', () => {
   })
 })
 
-describe('copies into a folder that others write to', () => {
+describe('copies into a directory that others write to', () => {
   let folder: string
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'skep-sources-'))))
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  it('stay inside it, even if a folder is replaced with a link', async () => {
+  it('stay inside it, even if a directory is replaced with a link', async () => {
     const [from, cache, host] = ['from', 'cache', 'host'].map((name) => join(folder, name)) as [string, string, string]
     mkdirSync(join(from, 'd'), { recursive: true })
     // The files are larger than a chunk, so that the first is written before the second is checked.

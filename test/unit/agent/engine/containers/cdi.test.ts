@@ -66,7 +66,7 @@ describe('devices of the Container Device Interface', () => {
     for (const [more, reason] of refused) await assert.rejects(parse(more), reason)
   })
 
-  it('are found in folders whose files may change, and the last folder has priority', async () => {
+  it('are found in directories whose files may change, and the last directory has priority', async () => {
     const registry = new CdiRegistry([join(folder, 'etc'), join(folder, 'run'), join(folder, 'none')], userFilesHere)
     const found = async (): Promise<string[]> => [...(await registry.read()).devices.keys()].sort()
     assert.deepEqual(await found(), [])
@@ -80,7 +80,7 @@ describe('devices of the Container Device Interface', () => {
     assert.match(problems[0]?.reason ?? '', /^YAML:1: Flow sequence/)
     assert.equal(problems.length, 1)
     write('run/b.json', { ...described, devices: [device, { ...device, name: 'bar' }] })
-    // Two files in the same folder describe the device foo, so it is ambiguous.
+    // Two files in the same directory describe the device foo, so it is ambiguous.
     assert.deepEqual(await found(), ['vendor.com/device=bar'])
     rmSync(join(folder, 'run'), { recursive: true })
     assert.deepEqual(await found(), ['vendor.com/device=foo'])

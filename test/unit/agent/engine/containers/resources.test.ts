@@ -107,7 +107,7 @@ describe('limits of containers', () => {
     assert.deepEqual(discardUnsupported({ MemorySwappiness: -1, OomKillDisable: false }, nothing), [])
   })
 
-  it('are discarded without control groups, which a daemon without root may not have', () => {
+  it('are discarded without cgroups, which a daemon without root may not have', () => {
     const none = { ...everything, memory: false, pids: false, cpu: false, cpuset: false }
     const asked = { Memory: 1e8, MemoryReservation: 1e7, PidsLimit: 5, CpuShares: 2, CpuQuota: 5000, CpusetCpus: '0' }
     assert.deepEqual(

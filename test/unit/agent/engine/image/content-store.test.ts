@@ -117,7 +117,7 @@ describe('descriptors', () => {
       ],
       [2, 2, 2, 0],
     )
-    // A 64-bit processor also runs 32-bit programs, but 64-bit ones are preferred.
+    // A 64-bit CPU also runs 32-bit programs, but 64-bit ones are preferred.
     assert.deepEqual(
       [linux('amd64'), linux('386'), arm('v7'), linux('arm64')].map((offered) => [
         platformPreference(linux('amd64'), offered),

@@ -16,7 +16,7 @@ async function textOf(process: SpawnedProcess, descriptor: number): Promise<stri
 }
 
 describe('a spawned process', () => {
-  it('has the given environment and folder, and returns its output and exit code', async () => {
+  it('has the given environment and directory, and returns its output and exit code', async () => {
     const child = shell('pwd; echo "$NAME"; echo bad >&2; exit 7', ['ignore', 'output', 'output'], '/usr')
     const [out, err] = await Promise.all([textOf(child, 1), textOf(child, 2)])
     assert.equal(out, '/usr\na value\n')
@@ -64,7 +64,7 @@ describe('a spawned process', () => {
 
   it('inherits no other descriptors from this process', async () => {
     const child = shell('exec ls /proc/self/fd', ['ignore', 'output', 'ignore'])
-    // Descriptors 0 to 2 are the standard ones, and 3 is the folder that `ls` reads.
+    // Descriptors 0 to 2 are the standard ones, and 3 is the directory that `ls` reads.
     const beyond = (await textOf(child, 1))
       .trim()
       .split('\n')

@@ -82,7 +82,7 @@ describe('configurations of plugins', () => {
         ['capabilities', ['CAP_A', 'CAP_B']],
       ],
     )
-    // An overlay shows the host's folders without naming one as its source.
+    // An overlay shows the host's directories without naming one as its source.
     const overlay = parse({
       mounts: [{ source: 'overlay', destination: '/x', type: 'overlay', options: ['ro', 'lowerdir=/etc:/root'] }],
     })

@@ -169,7 +169,7 @@ describe('the control of a plugin', () => {
   })
 
   it('does not block the daemon if leftover processes cannot be ended', async () => {
-    removeCgroup = () => Promise.reject(new Error('control group stays busy'))
+    removeCgroup = () => Promise.reject(new Error('cgroup stays busy'))
     await make(recordOf({ enabled: false })).recover()
   })
 

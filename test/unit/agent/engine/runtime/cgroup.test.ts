@@ -10,7 +10,7 @@ const line = (folder: string, type: string, options: string): string =>
   `30 25 0:26 / ${folder} rw,relatime shared:4 - ${type} cgroup ${options}`
 const table = '#subsys_name\thierarchy\tnum_cgroups\tenabled\ncpu\t1\t1\t1\nmemory\t2\t1\t1\nhugetlb\t0\t1\t1\n'
 
-describe('control groups', () => {
+describe('cgroups', () => {
   it('use the unified hierarchy if it is mounted', () => {
     const plan = planCgroups({
       mountInfo: line('/sys/fs/cgroup', 'cgroup2', 'rw'),

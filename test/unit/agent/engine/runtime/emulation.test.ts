@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { formatPlatform, runnablePlatforms } from '#engine/image/descriptor.js'
 import { emulatedArchitectures, isEmulated } from '#engine/runtime/emulation.js'
 
-describe('the emulation of other processors', () => {
+describe('the emulation of other CPUs', () => {
   it('is known from the handlers of the kernel', () => {
     const folder = mkdtempSync(join(tmpdir(), 'skep-binfmt-'))
     try {

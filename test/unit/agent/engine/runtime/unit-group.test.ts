@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { nullLogger } from '#base/log.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 
-describe('the control group of the daemon under systemd', () => {
+describe('the cgroup of the daemon under systemd', () => {
   let root: string
   beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'unit-group-'))))
   afterEach(() => rmSync(root, { recursive: true }))
@@ -13,7 +13,7 @@ describe('the control group of the daemon under systemd', () => {
   const unit = '/system.slice/skepd.service'
   const open = (groups: string, isService = true): UnitGroup =>
     UnitGroup.open('/skep-1/supervisors', nullLogger, { groups, isService, root })
-  /** The process that was moved last below a folder. */
+  /** The process that was moved last below a directory. */
   const moved = (mounted: string): string | undefined => {
     const path = join(root, mounted, 'skep-1/supervisors/cgroup.procs')
     return existsSync(path) ? readFileSync(path, 'utf8') : undefined

@@ -263,7 +263,7 @@ describe('vulnerabilities of packages', () => {
       assert.equal(read, database.length, 'it was read again')
       assert.deepEqual([index.description.advisories, index.description.modified], [7, '2026-01-02T00:00:00Z'])
     }
-    // A folder may have several exports, also as JSON with a byte-order mark, and some records twice.
+    // A directory may have several exports, also as JSON with a byte-order mark, and some records twice.
     writeFileSync(join(folder, 'more.JSON'), `\ufeff${JSON.stringify([database[3], { ...database[8], id: 'GO-2' }])}`)
     {
       using index = await open(folder)

@@ -20,7 +20,7 @@ describe('the layer of a running container', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  /** Reads the layer, and replaces a folder with a link to the host's as soon as its header was read. */
+  /** Reads the layer, and replaces a directory with a link to the host's as soon as its header was read. */
   const layerWhile = async (replaced: string): Promise<string> => {
     let text = ''
     for await (const chunk of layerOf({ upper })) {
@@ -32,12 +32,12 @@ describe('the layer of a running container', () => {
     return text.replaceAll('\0', '')
   }
 
-  it('contains no files of the host, even if the container replaces a folder with a link', async () => {
+  it('contains no files of the host, even if the container replaces a directory with a link', async () => {
     assert.match(await layerWhile('none'), /of the container/)
     assert.doesNotMatch(await layerWhile('a/b'), /of the host/)
   })
 
-  it('contains no files of the host if a parent folder is replaced', async () => {
+  it('contains no files of the host if a parent directory is replaced', async () => {
     assert.doesNotMatch(await layerWhile('a'), /of the host/)
     assert.equal(await diskUsage(upper), 0)
   })

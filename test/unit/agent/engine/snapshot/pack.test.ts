@@ -6,7 +6,7 @@ import { HeldFolder } from '#engine/snapshot/held-folder.js'
 import { packResolvedPath } from '#engine/snapshot/pack.js'
 import { TarReader } from '#base/tar/reader.js'
 
-describe('packing a folder', () => {
+describe('packing a directory', () => {
   let folder: string
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'skep-pack-'))))
   afterEach(() => rmSync(folder, { recursive: true, force: true }))

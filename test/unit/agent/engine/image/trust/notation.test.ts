@@ -203,7 +203,7 @@ describe('signatures by Notation', () => {
     wrong({ signatureVerification: { level: 'x' } }, /signatureVerification.level is "x": strict, permissive, audit or/)
     wrong({ signatureVerification: { level: 'skip' } }, /trustPolicies\[0\] may not skip all images/)
     wrong({ registryScopes: ['r.test/*'] }, /has the scope "r.test\/\*": only "\*" alone/)
-    wrong({ trustStores: ['ca:none'] }, /the trust store \S+ca\/none is not a folder/)
+    wrong({ trustStores: ['ca:none'] }, /the trust store \S+ca\/none is not a directory/)
     wrong({ trustStores: ['tsa:time'] }, /trustStores needs a store of the type ca or signingAuthority/)
     wrong({ trustedIdentities: ['x509.subject: C=NL, O=a'] }, /has a subject without ST: C=NL, O=a/)
     const subject = 'x509.subject: C=NL, ST=Utrecht, O=a'
