@@ -10,7 +10,7 @@ export interface DrainManagers {
   awaitDrain(taskId: string, timeoutMs: number, signal: AbortSignal): Promise<void>
 }
 
-export interface DrainGiven {
+export interface DrainDeps {
   managers: DrainManagers
   clock: Clock
   log: Logger
@@ -31,11 +31,11 @@ const settleMaxMs = 2_000
  * Waits for a limited time until the other nodes have removed a task from load balancing, and until requests on their
  * way have arrived. If the leader changes, asks the next one. Rejects only with the signal's reason.
  */
-export async function drainTask(given: DrainGiven, taskId: string, signal: AbortSignal): Promise<void> {
-  const { clock, log } = given
+export async function drainTask(deps: DrainDeps, taskId: string, signal: AbortSignal): Promise<void> {
+  const { clock, log } = deps
   using limit = new TimeLimit(clock, drainTimeoutMs, () => unavailable('no manager answered in time'), signal)
   try {
-    while (!(await asked(given, taskId, limit.signal))) await delay(clock, retryMs, limit.signal)
+    while (!(await asked(deps, taskId, limit.signal))) await delay(clock, retryMs, limit.signal)
   } catch (thrown) {
     signal.throwIfAborted()
     log.info(`task ${taskId} ends without waiting for the other nodes`, { err: thrown })
@@ -47,7 +47,7 @@ export async function drainTask(given: DrainGiven, taskId: string, signal: Abort
 }
 
 /** False if the managers have to be asked again. */
-async function asked({ managers, clock }: DrainGiven, taskId: string, signal: AbortSignal): Promise<boolean> {
+async function asked({ managers, clock }: DrainDeps, taskId: string, signal: AbortSignal): Promise<boolean> {
   using connecting = new TimeLimit(clock, connectTimeoutMs, () => unavailable('no manager can be reached'), signal)
   await managers.connected(connecting.signal)
   try {

@@ -8,7 +8,7 @@ import type { Leadership } from './raft/node-types.js'
 const retryFirstMs = 50
 const retryMaxMs = 5_000
 
-export interface TermParts {
+export interface TermDeps {
   /** The member of the Raft group, as far as terms need it. */
   node: {
     readonly isLeader: boolean
@@ -34,17 +34,17 @@ export interface TermParts {
  * Starts to lead in each term in which this manager is the leader, and stops when the term ends. Returns a function
  * that stops it.
  */
-export function followTerms(parts: TermParts): () => void {
-  const { node, log } = parts
+export function followTerms(deps: TermDeps): () => void {
+  const { node, log } = deps
   return node.onLeadership(({ isLeader, term }) => {
-    if (isLeader) void beginTerm(parts, term)
-    else parts.resign().catch((thrown: unknown) => log.error('cannot stop the loops of the leader', { err: thrown }))
+    if (isLeader) void beginTerm(deps, term)
+    else deps.resign().catch((thrown: unknown) => log.error('cannot stop the loops of the leader', { err: thrown }))
   })
 }
 
 /** A leader that does not serve would block the others all the same, so it retries as long as its term lasts. */
 async function beginTerm(
-  { node, prepare, lead, ready, signal, clock, rng, log }: TermParts,
+  { node, prepare, lead, ready, signal, clock, rng, log }: TermDeps,
   term: number,
 ): Promise<void> {
   const leads = (): boolean => !signal.aborted && node.isLeader && node.status().term === term

@@ -7,7 +7,7 @@ const lookPeriodMs = 5_000
 /** A driver that does not answer for a moment is still reported. */
 const silentLooksMax = 3
 
-export interface DriverWatchGiven {
+export interface DriverWatchDeps {
   /** Describes the drivers that answer, and names all that are registered. */
   look: () => Promise<{ answering: CsiDriver[]; registered: readonly string[] }>
   clock: Clock
@@ -18,13 +18,13 @@ export class DriverWatch {
   private known = new Map<string, { driver: CsiDriver; silentLooks: number }>()
   private timer: Timer | undefined
 
-  constructor(private readonly given: DriverWatchGiven) {}
+  constructor(private readonly deps: DriverWatchDeps) {}
 
   /** Calls `changed` whenever `describe` would return something else than before. */
   begin(changed: () => void): void {
     this.end()
     const next = (): void => {
-      const timer = this.given.clock.setTimer(lookPeriodMs, () => {
+      const timer = this.deps.clock.setTimer(lookPeriodMs, () => {
         const before = this.drivers
         void this.look().then(() => {
           if (this.timer !== timer) return
@@ -53,7 +53,7 @@ export class DriverWatch {
   }
 
   private async look(): Promise<void> {
-    const { answering, registered } = await this.given.look()
+    const { answering, registered } = await this.deps.look()
     const next: typeof this.known = new Map(answering.map((driver) => [driver.name, { driver, silentLooks: 0 }]))
     for (const [name, { driver, silentLooks }] of this.known) {
       if (next.has(name) || !registered.includes(name) || silentLooks + 1 >= silentLooksMax) continue

@@ -30,7 +30,7 @@ export interface AttachedContainers {
   restart(containerId: string): Promise<void>
 }
 
-export interface AttachedNetworksGiven {
+export interface AttachedNetworksDeps {
   controller: NetworkController
   clock: Clock
   log: Logger
@@ -82,7 +82,7 @@ export class AttachedNetworks implements NetworkProvider {
   /** The number of requests to send names. */
   private sendRounds = 0
 
-  constructor(private readonly given: AttachedNetworksGiven) {}
+  constructor(private readonly deps: AttachedNetworksDeps) {}
 
   /** The containers of these networks. Until they are set, every container counts as a user's. */
   serve(containers: AttachedContainers): void {
@@ -104,24 +104,24 @@ export class AttachedNetworks implements NetworkProvider {
       this.containers
         ?.restart(id)
         .catch((err: unknown) =>
-          this.given.log.warn('cannot restart a container of a swarm network', { container: id, err }),
+          this.deps.log.warn('cannot restart a container of a swarm network', { container: id, err }),
         )
     }
   }
 
   get hasDefault(): boolean {
-    return this.given.controller.hasDefault
+    return this.deps.controller.hasDefault
   }
 
   async nameOf(ref: string): Promise<string> {
     const local = await this.meantLocally(ref)
     if (local) return local.name
     const network = await this.ask(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
-    return network?.spec.name ?? this.given.controller.find(ref).name
+    return network?.spec.name ?? this.deps.controller.find(ref).name
   }
 
   async connect(containerId: string, ref: string, settings: EndpointSettings): Promise<EndpointInfo> {
-    const { controller } = this.given
+    const { controller } = this.deps
     const local = await this.meantLocally(ref)
     if ((local && local.scope !== 'swarm') || this.containers?.isOfTask(containerId))
       return controller.connect(containerId, ref, settings)
@@ -143,7 +143,7 @@ export class AttachedNetworks implements NetworkProvider {
   }
 
   async disconnect(containerId: string, ref: string): Promise<void> {
-    const { controller } = this.given
+    const { controller } = this.deps
     const { id } = controller.find(ref)
     await controller.disconnect(containerId, ref)
     await this.giveBack(this.held.get(keyOf(containerId, id)))
@@ -152,14 +152,14 @@ export class AttachedNetworks implements NetworkProvider {
   async removeSandbox(containerId: string): Promise<void> {
     this.stranded.delete(containerId)
     // Disconnect first: the address may be assigned again as soon as it is returned.
-    const removed = this.given.controller.removeSandbox(containerId)
+    const removed = this.deps.controller.removeSandbox(containerId)
     await Promise.all([removed, ...this.heldBy(containerId).map((held) => this.giveBack(held))])
   }
 
   createSandbox(containerId: string, mode?: SandboxMode, made?: string): Promise<SandboxInfo> {
     // The state of the container's earlier run would be taken for that of this one.
     for (const held of this.heldBy(containerId)) void this.giveBack(held)
-    return this.given.controller.createSandbox(containerId, mode, made)
+    return this.deps.controller.createSandbox(containerId, mode, made)
   }
 
   /**
@@ -167,21 +167,21 @@ export class AttachedNetworks implements NetworkProvider {
    * learn it too.
    */
   async rename(containerId: string, containerName: string): Promise<void> {
-    await this.given.controller.rename(containerId, containerName)
+    await this.deps.controller.rename(containerId, containerName)
     for (const { taskId } of this.heldBy(containerId)) this.unsentNames.set(taskId, containerName)
     await this.sendNames()
   }
 
-  sandbox: NetworkProvider['sandbox'] = (containerId) => this.given.controller.sandbox(containerId)
-  publish: NetworkProvider['publish'] = (containerId, bindings) => this.given.controller.publish(containerId, bindings)
-  published: NetworkProvider['published'] = (containerId) => this.given.controller.published(containerId)
-  endpointsOf: NetworkProvider['endpointsOf'] = (containerId) => this.given.controller.endpointsOf(containerId)
-  recover: NetworkProvider['recover'] = (live) => this.given.controller.recover(live)
-  find: NetworkProvider['find'] = (ref) => this.given.controller.find(ref)
+  sandbox: NetworkProvider['sandbox'] = (containerId) => this.deps.controller.sandbox(containerId)
+  publish: NetworkProvider['publish'] = (containerId, bindings) => this.deps.controller.publish(containerId, bindings)
+  published: NetworkProvider['published'] = (containerId) => this.deps.controller.published(containerId)
+  endpointsOf: NetworkProvider['endpointsOf'] = (containerId) => this.deps.controller.endpointsOf(containerId)
+  recover: NetworkProvider['recover'] = (live) => this.deps.controller.recover(live)
+  find: NetworkProvider['find'] = (ref) => this.deps.controller.find(ref)
   setLinks: NetworkProvider['setLinks'] = (containerId, network, linkedTo) =>
-    this.given.controller.setLinks(containerId, network, linkedTo)
+    this.deps.controller.setLinks(containerId, network, linkedTo)
   serveNames: NetworkProvider['serveNames'] = (containerId, resolver) =>
-    this.given.controller.serveNames(containerId, resolver)
+    this.deps.controller.serveNames(containerId, resolver)
 
   /**
    * Hands an assigned attachment to its container. Resolves when the container is connected. Rejects if it no longer
@@ -195,7 +195,7 @@ export class AttachedNetworks implements NetworkProvider {
       this.waiters.get(task.id)?.(offer)
     })
     using limit = new TimeLimit(
-      this.given.clock,
+      this.deps.clock,
       attachTimeoutMs,
       () => new TaskError('no container waits for this attachment any more'),
       signal,
@@ -234,7 +234,7 @@ export class AttachedNetworks implements NetworkProvider {
     settings: EndpointSettings,
     signal: AbortSignal,
   ): Promise<EndpointInfo> {
-    const { controller } = this.given
+    const { controller } = this.deps
     const { attachmentId, networkId } = await managers.attach(request, signal)
     try {
       const offer = await this.offered(attachmentId, signal)
@@ -281,7 +281,7 @@ export class AttachedNetworks implements NetworkProvider {
   ): Promise<T | undefined> {
     const why =
       'attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded'
-    using limit = new TimeLimit(this.given.clock, timeoutMs, () => unavailable(why))
+    using limit = new TimeLimit(this.deps.clock, timeoutMs, () => unavailable(why))
     try {
       const managers = await this.known(limit.signal)
       if (managers === 'none') return undefined
@@ -328,7 +328,7 @@ export class AttachedNetworks implements NetworkProvider {
 
   private local(ref: string): ReturnType<NetworkController['find']> | undefined {
     try {
-      return this.given.controller.find(ref)
+      return this.deps.controller.find(ref)
     } catch (thrown) {
       if (kindOf(thrown) === ErrorKind.notFound) return undefined
       throw thrown
@@ -342,7 +342,7 @@ export class AttachedNetworks implements NetworkProvider {
     if (!attachment || containerId === undefined) return false
     const held = this.held.get(placeOf(task))
     if (held) return held.taskId === task.id
-    const endpoint = this.given.controller
+    const endpoint = this.deps.controller
       .endpointsOf(containerId)
       .find(({ networkId }) => networkId === attachment.network.id)
     const own =
@@ -408,22 +408,22 @@ export class AttachedNetworks implements NetworkProvider {
   }
 
   private async sendName(managers: AttachmentManagers, attachment: string, name: string): Promise<boolean> {
-    using limit = new TimeLimit(this.given.clock, renameTimeoutMs, () => unavailable('no manager answered in time'))
+    using limit = new TimeLimit(this.deps.clock, renameTimeoutMs, () => unavailable('no manager answered in time'))
     try {
       await managers.rename(attachment, name, limit.signal)
       return true
     } catch (thrown) {
-      this.given.log.debug("cannot report a container's new name to the managers", { err: thrown, attachment })
+      this.deps.log.debug("cannot report a container's new name to the managers", { err: thrown, attachment })
       return false
     }
   }
 
   private async detach(managers: AttachmentManagers, attachmentId: string): Promise<void> {
-    using limit = new TimeLimit(this.given.clock, detachTimeoutMs, () => unavailable('no manager answered in time'))
+    using limit = new TimeLimit(this.deps.clock, detachTimeoutMs, () => unavailable('no manager answered in time'))
     try {
       await managers.detach(attachmentId, limit.signal)
     } catch (thrown) {
-      this.given.log.debug('cannot return an attachment yet', { err: thrown, attachment: attachmentId })
+      this.deps.log.debug('cannot return an attachment yet', { err: thrown, attachment: attachmentId })
     }
   }
 }

@@ -3,7 +3,7 @@ import { delay, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { NetworkFeed } from './network-feed.js'
 
-export interface DrainWatchGiven {
+export interface DrainWatchDeps {
   clock: Clock
   /** The newest tables on the node's stream. Undefined while it has none. */
   feedOf: (nodeId: string) => NetworkFeed | undefined
@@ -25,11 +25,11 @@ export class DrainWatch {
   private readonly waiting = new Set<() => void>()
   private stopped = new AbortController()
 
-  constructor(private readonly given: DrainWatchGiven) {}
+  constructor(private readonly deps: DrainWatchDeps) {}
 
   /** The node showed a sign of life. */
   heard(nodeId: string): void {
-    this.heardMs.set(nodeId, this.given.clock.monotonicMs())
+    this.heardMs.set(nodeId, this.deps.clock.monotonicMs())
   }
 
   /** A stream began or ended, or a node joined or left. */
@@ -58,7 +58,7 @@ export class DrainWatch {
     const over = new AbortController()
     const stopped = this.stopped.signal
     const ended = AbortSignal.any([signal, over.signal, stopped])
-    const bound = delay(this.given.clock, drainMaxMs, ended).catch(() => undefined)
+    const bound = delay(this.deps.clock, drainMaxMs, ended).catch(() => undefined)
     try {
       await Promise.race([
         bound,
@@ -81,15 +81,15 @@ export class DrainWatch {
   }
 
   private async caughtUp(nodeId: string, ended: AbortSignal): Promise<void> {
-    while (!ended.aborted && this.given.isUp(nodeId)) {
-      const feed = this.given.feedOf(nodeId)
+    while (!ended.aborted && this.deps.isUp(nodeId)) {
+      const feed = this.deps.feedOf(nodeId)
       if (feed ? await feed.caughtUp(ended) : await this.change(ended)) return
     }
   }
 
   /** Resolves when the node has been silent for too long, counted from now at the earliest. */
   private async silent(nodeId: string, ended: AbortSignal): Promise<void> {
-    const { clock } = this.given
+    const { clock } = this.deps
     const fromMs = clock.monotonicMs()
     while (!ended.aborted) {
       const leftMs = Math.max(fromMs, this.heardMs.get(nodeId) ?? 0) + silentMaxMs - clock.monotonicMs()

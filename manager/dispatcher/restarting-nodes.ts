@@ -6,7 +6,7 @@ import { restartGraceMs } from '#model/node.js'
 /** Asks a node on its data path whether its tasks run. False if it has not answered when the signal is aborted. */
 export type ProbeNode = (peer: NetworkPeer, signal: AbortSignal) => Promise<boolean>
 
-interface RestartingNodesGiven {
+interface RestartingNodesDeps {
   probe: ProbeNode
   /** The cluster's current heartbeat period. */
   periodMs: () => number
@@ -26,7 +26,7 @@ const probesPerPeriod = 2
 export class RestartingNodes {
   private readonly probing = new Map<string, AbortController>()
 
-  constructor(private readonly given: RestartingNodesGiven) {}
+  constructor(private readonly deps: RestartingNodesDeps) {}
 
   /** Begins the node's grace. */
   add(peer: NetworkPeer): void {
@@ -47,7 +47,7 @@ export class RestartingNodes {
   }
 
   private async keepProbing(peer: NetworkPeer, ended: AbortSignal): Promise<void> {
-    const { clock, periodMs } = this.given
+    const { clock, periodMs } = this.deps
     const untilMs = clock.monotonicMs() + restartGraceMs
     while (!ended.aborted && clock.monotonicMs() < untilMs) {
       void this.probeOnce(peer, ended)
@@ -57,7 +57,7 @@ export class RestartingNodes {
 
   /** An answer counts also after the next probe was sent, because a busy host is slow. */
   private async probeOnce(peer: NetworkPeer, ended: AbortSignal): Promise<void> {
-    const { probe, onAnswer, periodMs, clock, log } = this.given
+    const { probe, onAnswer, periodMs, clock, log } = this.deps
     const late = new AbortController()
     const timer = clock.setTimer(2 * periodMs(), () => late.abort())
     try {

@@ -13,7 +13,7 @@ import type { SnapshotStore } from './wal/snapshot-file.js'
 /** Applying pauses for other work after this time. */
 const applySliceMs = 10
 
-export interface ApplierParts {
+export interface ApplierDeps {
   readonly raft: Raft
   readonly machine: StateMachine
   readonly membership: Membership
@@ -30,11 +30,11 @@ export interface ApplierParts {
 
 /** Applies committed entries to the state machine and the roster. */
 export class Applier {
-  constructor(private readonly parts: ApplierParts) {}
+  constructor(private readonly deps: ApplierDeps) {}
 
   /** Applies the entries in order. Stops early if the member has ended. */
   async apply(entries: readonly Entry[]): Promise<void> {
-    const { machine, snapshotter, proposals, clock, ended } = this.parts
+    const { machine, snapshotter, proposals, clock, ended } = this.deps
     let sliceStartMs = clock.monotonicMs()
     for (const entry of entries) {
       if (entry.kind === EntryKind.confChange) this.applyConfChange(decodeConfChange(entry.data))
@@ -49,7 +49,7 @@ export class Applier {
   }
 
   private applyConfChange(change: ConfChange): void {
-    const { raft, membership, onMembers } = this.parts
+    const { raft, membership, onMembers } = this.deps
     const before = raft.conf
     const after = raft.applyConfChange(change)
     // The core refused it: the last voter stays, also in the roster.
@@ -60,7 +60,7 @@ export class Applier {
 
   /** Replaces everything with a snapshot that is on disk. */
   async restore(meta: Pick<SnapshotMeta, 'index' | 'term'>): Promise<void> {
-    const { machine, membership, snapshots, snapshotter, log, onMembers } = this.parts
+    const { machine, membership, snapshots, snapshotter, log, onMembers } = this.deps
     const snapshot = await snapshots.read(meta)
     try {
       await machine.restore(meta.index, snapshot.chunks)

@@ -5,7 +5,7 @@ import { abortable } from './pending.js'
 import type { Snapshotter } from './snapshotter.js'
 import type { Turns } from './turns.js'
 
-export interface RenewalParts {
+export interface RenewalDeps {
   readonly raft: Raft
   readonly storage: LogStorage
   readonly snapshotter: Snapshotter
@@ -26,7 +26,7 @@ export interface RenewalParts {
  */
 export async function renewDataKey(
   keys: readonly NamedKey[],
-  { raft, storage, snapshotter, turns, checkRunning }: RenewalParts,
+  { raft, storage, snapshotter, turns, checkRunning }: RenewalDeps,
   signal?: AbortSignal,
 ): Promise<void> {
   const checkWanted = (): void => {

@@ -8,7 +8,7 @@ import type { Interfaces } from './addresses.js'
 import { managerAt } from './manager-at.js'
 import type { SwarmState } from './state-file.js'
 
-interface AddressWatchGiven {
+interface AddressWatchDeps {
   interfaces: () => Interfaces
   engineId: string
   /** Undefined while this node takes part in no swarm. */
@@ -29,13 +29,13 @@ const checkPeriodMs = 2_000
 export class AddressWatch implements Disposable {
   private timer: Timer | undefined
 
-  constructor(private readonly given: AddressWatchGiven) {
+  constructor(private readonly deps: AddressWatchDeps) {
     this.schedule()
   }
 
   /** The state with newly chosen addresses, prepared for their changes. */
   follow(state: SwarmState): SwarmState {
-    return { ...state, followed: addressesToFollow(state, this.given.interfaces()), engineId: this.given.engineId }
+    return { ...state, followed: addressesToFollow(state, this.deps.interfaces()), engineId: this.deps.engineId }
   }
 
   /**
@@ -43,7 +43,7 @@ export class AddressWatch implements Disposable {
    * `CopyOfManagerError`, because a copy must take neither the original's vote nor its workers, nor run its tasks again.
    */
   async update(stored: SwarmState, identity: Pick<NodeIdentity, 'nodeId' | 'role' | 'current'>): Promise<SwarmState> {
-    const { interfaces, clock, log } = this.given
+    const { interfaces, clock, log } = this.deps
     const state = stored.followed ? stored : this.follow(stored)
     const changed = withChangedAddresses(state, identity.nodeId, interfaces())
     if (!changed) return state
@@ -54,7 +54,7 @@ export class AddressWatch implements Disposable {
       if ((await managerAt(old, identity.current(), clock)) === identity.nodeId)
         throw new CopyOfManagerError(`another host with the same certificate is the manager at ${old}`)
       // The original may only be restarting, or out of this host's reach.
-      if (state.engineId !== this.given.engineId) {
+      if (state.engineId !== this.deps.engineId) {
         log.warn(
           `this host has a backup of the manager at ${old}, and does not take its place: to make a swarm of it, run "skep swarm init --force-new-cluster --advertise-addr ${next}"`,
         )
@@ -72,15 +72,15 @@ export class AddressWatch implements Disposable {
   }
 
   private schedule(): void {
-    this.timer = this.given.clock.setTimer(checkPeriodMs, () => {
+    this.timer = this.deps.clock.setTimer(checkPeriodMs, () => {
       void this.check()
-        .catch((err: unknown) => this.given.log.warn('cannot follow the addresses of this host', { err }))
+        .catch((err: unknown) => this.deps.log.warn('cannot follow the addresses of this host', { err }))
         .then(() => this.timer && this.schedule())
     })
   }
 
   private async check(): Promise<void> {
-    const { member, interfaces, onChange } = this.given
+    const { member, interfaces, onChange } = this.deps
     const now = member()
     if (now && withChangedAddresses(now.state, now.identity.nodeId, interfaces())) await onChange()
   }

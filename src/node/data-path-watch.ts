@@ -10,7 +10,7 @@ import type { HeldPort } from '#engine/network/ports/port-allocator.js'
 import type { SwarmPlace } from './agent-side.js'
 import { endStandIn, startStandIn } from './probe-stand-in.js'
 
-export interface DataPathWatchGiven {
+export interface DataPathWatchDeps {
   controller: NetworkController
   tables: ClusterTables
   /** The folder that only this daemon uses. */
@@ -36,7 +36,7 @@ export class DataPathWatch {
   private retry: Timer | undefined
   private stopped = new AbortController()
 
-  constructor(private readonly given: DataPathWatchGiven) {}
+  constructor(private readonly deps: DataPathWatchDeps) {}
 
   /** Where this node answers health checks. Undefined while it cannot. */
   get port(): number | undefined {
@@ -49,8 +49,8 @@ export class DataPathWatch {
     this.place = place
     this.stopped = new AbortController()
     // The next probe does not know the last one's results.
-    if (this.given.tables.lost.size > 0) this.given.onLost(new Set())
-    await endStandIn(this.given.execRoot, this.given.clock)
+    if (this.deps.tables.lost.size > 0) this.deps.onLost(new Set())
+    await endStandIn(this.deps.execRoot, this.deps.clock)
     await this.open()
   }
 
@@ -58,7 +58,7 @@ export class DataPathWatch {
   async handOver(processes: ProcessIdentity[]): Promise<void> {
     const { probe, place, nodeId } = this
     if (!probe || !place || processes.length === 0) return
-    const { execRoot, clock } = this.given
+    const { execRoot, clock } = this.deps
     await startStandIn(execRoot, probe.descriptor, { nodeId, address: place.dataPathAddress, processes }, clock)
     // The port on the host stays open for it.
     this.exposed = undefined
@@ -82,7 +82,7 @@ export class DataPathWatch {
 
   private async open(): Promise<void> {
     const { place, nodeId } = this
-    const { controller, tables, clock, rng, log } = this.given
+    const { controller, tables, clock, rng, log } = this.deps
     if (!place) return
     try {
       const probe = await DataPathProbe.open({
@@ -93,7 +93,7 @@ export class DataPathWatch {
         nodeCount: () => tables.nodeCount,
         isBusy: () => tables.hasServices,
         onResult: (result) => this.report(result),
-        onLost: (nodeIds) => this.given.onLost(nodeIds),
+        onLost: (nodeIds) => this.deps.onLost(nodeIds),
         onManagerCall: (host, port) => place.suggestManager(host, port),
         clock,
         rng,
@@ -112,17 +112,17 @@ export class DataPathWatch {
     const { place } = this
     if (!place) return
     const report = { problem: this.problem(place.dataPathAddress), silent, answering }
-    this.given.log.debug('data path reachability changed', report)
+    this.deps.log.debug('data path reachability changed', report)
     this.retry?.cancel()
     place.reportDataPath(report, this.stopped.signal).catch((thrown: unknown) => {
-      this.given.log.debug('cannot report the state of the data path', { err: thrown })
+      this.deps.log.debug('cannot report the state of the data path', { err: thrown })
       if (this.place === place)
-        this.retry = this.given.clock.setTimer(retryMs, () => this.report(this.probe?.result ?? nothing))
+        this.retry = this.deps.clock.setTimer(retryMs, () => this.report(this.probe?.result ?? nothing))
     })
   }
 
   private problem(address: string): string {
-    const { kernel } = this.given.controller
+    const { kernel } = this.deps.controller
     if (hasAddress(kernel.links, kernel.localAddress(address))) return ''
     return `its data path address ${address} is none of its own: networks of the swarm cannot be used on it; run "swarm join" there again, without a token and with --advertise-addr or --data-path-addr`
   }

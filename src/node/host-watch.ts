@@ -10,7 +10,7 @@ import type { HostOffers } from './host-offers.js'
 /** The changeable properties of a host that decide which tasks and networks of the swarm it can have. */
 export type HostFacts = Pick<NodeDescription, 'hostNetworks' | 'encryptionProblem'> & HostOffers
 
-export interface HostWatchGiven {
+export interface HostWatchDeps {
   /** The subnets of the host's own interfaces, up to a limit. */
   subnets: (max: number) => string[]
   /** Why the host cannot join encrypted networks. Undefined if it can. */
@@ -38,7 +38,7 @@ export class HostWatch {
   private events: Subscription<EventMessage> | undefined
   private place: Pick<SwarmPlace, 'describeAgain'> | undefined
 
-  constructor(private readonly given: HostWatchGiven) {}
+  constructor(private readonly deps: HostWatchDeps) {}
 
   /** Reports changes to the managers from now on. */
   begin(place: Pick<SwarmPlace, 'describeAgain'>, events: Events): void {
@@ -64,7 +64,7 @@ export class HostWatch {
   }
 
   private look(): void {
-    this.timer = this.given.clock.setTimer(lookPeriodMs, () => {
+    this.timer = this.deps.clock.setTimer(lookPeriodMs, () => {
       const { timer } = this
       void this.check().then(() => this.timer === timer && this.look())
     })
@@ -81,7 +81,7 @@ export class HostWatch {
       for await (const _ of events) await this.check()
     } catch (err) {
       // The regular checks go on.
-      this.given.log.warn('cannot follow the events of plugins', { err })
+      this.deps.log.warn('cannot follow the events of plugins', { err })
     }
   }
 
@@ -90,7 +90,7 @@ export class HostWatch {
    * would show a failure.
    */
   private async facts(known: HostFacts | undefined): Promise<HostFacts> {
-    const { encryptionProblem, subnets, offers, log } = this.given
+    const { encryptionProblem, subnets, offers, log } = this.deps
     const offered = await offers()
     try {
       const could = known?.hostNetworks !== undefined && known.encryptionProblem === undefined

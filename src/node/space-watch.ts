@@ -22,7 +22,7 @@ export function shortageOf(path: string, stats: StatsFs, factor = 1): string | u
   return undefined
 }
 
-interface SpaceWatchGiven {
+interface SpaceWatchDeps {
   /** The folders in which tasks need space. */
   paths: readonly string[]
   statfs: (path: string) => Promise<StatsFs>
@@ -37,7 +37,7 @@ export class SpaceWatch {
   private timer: Timer | undefined
   private onChange: (() => void) | undefined
 
-  constructor(private readonly given: SpaceWatchGiven) {}
+  constructor(private readonly deps: SpaceWatchDeps) {}
 
   /** The result of the last check. It never waits for a disk. */
   get problem(): string | undefined {
@@ -64,14 +64,14 @@ export class SpaceWatch {
   }
 
   private checkIn(delayMs: number): void {
-    const timer = this.given.clock.setTimer(delayMs, () => {
+    const timer = this.deps.clock.setTimer(delayMs, () => {
       void this.check().then(() => this.timer === timer && this.checkIn(checkPeriodMs))
     })
     this.timer = timer
   }
 
   private async measure(): Promise<string | undefined> {
-    const { paths, statfs, log } = this.given
+    const { paths, statfs, log } = this.deps
     let shortage: string | undefined
     for (const path of paths) {
       try {

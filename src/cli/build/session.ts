@@ -26,7 +26,7 @@ const messageBytesMax = 4 * 1024 * 1024
 const Status = { ok: '0', unknown: '2', invalid: '3', notFound: '5', unimplemented: '12', unavailable: '14' } as const
 
 /** The client's side of a build. */
-export interface SessionParts {
+export interface SessionDeps {
   secrets: ReadonlyMap<string, SecretSource>
   agents: ReadonlyMap<string, SshSource>
   /** Receivers of the archives of built files, in the order of the build's outputs. */
@@ -47,7 +47,7 @@ export class BuildSession implements Disposable {
     private readonly close: () => void,
   ) {}
 
-  static async open(client: BuildClient, { secrets, agents, receivers, folders }: SessionParts): Promise<BuildSession> {
+  static async open(client: BuildClient, { secrets, agents, receivers, folders }: SessionDeps): Promise<BuildSession> {
     const id = randomBytes(12).toString('hex')
     const { socket, head } = await client.session(id, [
       getSecret,
@@ -185,7 +185,7 @@ function send(stream: ServerHttp2Stream, folder: CacheFolder | undefined): void 
 const contentData = 6
 
 /** Receives an archive or blob from the daemon at the pace at which it is written. */
-function receive(stream: ServerHttp2Stream, receiver: SessionParts['receivers'][number] | undefined, field = 1): void {
+function receive(stream: ServerHttp2Stream, receiver: SessionDeps['receivers'][number] | undefined, field = 1): void {
   if (!receiver) return end(stream, Status.notFound, 'there is no such output')
   const frames = new GrpcFrameReader(messageBytesMax)
   const pieces = async function* (): AsyncGenerator<Buffer, void, undefined> {

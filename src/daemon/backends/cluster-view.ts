@@ -13,7 +13,7 @@ import { traceService } from '#agent/network/trace/trace.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { endpointsOf, peerOf, servicesOf } from '#manager/dispatcher/network-tables.js'
 
-export interface ClusterViewGiven {
+export interface ClusterViewDeps {
   controller: NetworkController
   tables: ClusterTables
   engine: Engine
@@ -29,14 +29,14 @@ export interface ClusterViewGiven {
  * The members of cluster networks. This node knows those of its own networks, and a manager can be asked about others.
  */
 export class ClusterView {
-  constructor(private readonly given: ClusterViewGiven) {}
+  constructor(private readonly deps: ClusterViewDeps) {}
 
   /** Undefined if neither this node nor, if asked, a manager knows. */
   async rows(networkId: string, ask: boolean): Promise<NetworkRows | undefined> {
-    const { networks, peers } = this.given.tables
+    const { networks, peers } = this.deps.tables
     const table = networks.get(networkId)
     if (table) return rowsOf(table, peers)
-    const control = ask ? this.given.control() : undefined
+    const control = ask ? this.deps.control() : undefined
     if (!control) return undefined
     const fetched = await fetchTables(control, [networkId])
     return rowsOf(must(fetched.networks.get(networkId), 'a network that was fetched has a table'), fetched.peers)
@@ -44,12 +44,12 @@ export class ClusterView {
 
   /** The problems of a network on this node, in sentences. */
   troublesOf(networkId: string): string[] {
-    return this.given.tables.troublesOf(networkId)
+    return this.deps.tables.troublesOf(networkId)
   }
 
   /** Throws like `traceService`, and `notFound` for an unknown container. */
   async trace(request: TraceRequest): Promise<ServiceTrace> {
-    const { controller, tables, engine, clock, rng } = this.given
+    const { controller, tables, engine, clock, rng } = this.deps
     const container = request.container === undefined ? undefined : engine.find(request.container)
     const networks = new Map<string, ClusterNetwork>(tables.networks)
     const peers = new Map<string, NetworkPeer>(tables.peers)
@@ -63,7 +63,7 @@ export class ClusterView {
 
   /** Traces from another node, which needs a manager. Throws `unavailable` if that node is not connected. */
   async traceFrom(node: string, request: TraceRequest): Promise<ServiceTrace> {
-    const control = this.given.needControl()
+    const control = this.deps.needControl()
     const answer = await control.askNode(node, 'trace', Buffer.from(JSON.stringify(request)))
     return JSON.parse(Buffer.from(answer).toString()) as ServiceTrace
   }
@@ -85,7 +85,7 @@ export class ClusterView {
     networks: Map<string, ClusterNetwork>,
     peers: Map<string, NetworkPeer>,
   ): Promise<Service | undefined> {
-    const control = this.given.control()
+    const control = this.deps.control()
     if (!control) return undefined
     try {
       const service = await control.getService(ref)
@@ -113,7 +113,7 @@ export class ClusterView {
 
   /** A service whose tasks only use the networks of their hosts, which the swarm does not manage. */
   private offNetworks({ id, spec }: Service, from: { id: string; name: string } | undefined): ServiceTrace {
-    const { dataPath } = this.given.controller
+    const { dataPath } = this.deps.controller
     return {
       Service: { ID: id, Name: spec.name, EndpointMode: spec.endpoint?.mode ?? 'vip' },
       From: {

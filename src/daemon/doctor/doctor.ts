@@ -15,7 +15,7 @@ import { certificateFinding, firewallFindings, startFindings } from './host-find
 import { hostReport } from './host-report.js'
 import { serviceFindings } from './service-findings.js'
 
-interface DoctorGiven {
+interface DoctorDeps {
   config: DaemonConfig
   parts: Pick<HostParts, 'networks' | 'engine' | 'managedPlugins'>
   tools: HostTools
@@ -29,11 +29,11 @@ const answerBytesMax = 256 * 1024
 
 /** Looks for faults of this host, between the hosts of the swarm, and of its services. */
 export class Doctor {
-  constructor(private readonly given: DoctorGiven) {}
+  constructor(private readonly deps: DoctorDeps) {}
 
   /** Asks every other node and looks at the services too, if this one is a manager. */
   async examineAll(signal: AbortSignal): Promise<DoctorReport> {
-    const { swarm } = this.given
+    const { swarm } = this.deps
     const own = await this.examine()
     if (!swarm.membership?.manager) return { Hosts: [own], Between: [] }
     let nodes: Node[]
@@ -63,7 +63,7 @@ export class Doctor {
 
   /** Takes a few services at a time, because all tasks of a large swarm would need much memory. */
   private async examineServices(list: readonly Node[], signal: AbortSignal): Promise<Finding[]> {
-    const { swarm, clock } = this.given
+    const { swarm, clock } = this.deps
     const nodes = new Map(list.map((node) => [node.id as string, node]))
     const services = [...(await swarm.control().listServices())].sort((a, b) => (a.spec.name < b.spec.name ? -1 : 1))
     const turns = new Semaphore(askedAtOnce)
@@ -79,11 +79,11 @@ export class Doctor {
   /** Answers for questions of other nodes, by their kind. */
   readonly answers: Readonly<Record<string, () => Promise<Uint8Array>>> = {
     doctor: async () => Buffer.from(JSON.stringify(await this.examine())),
-    clock: () => Promise.resolve(Buffer.from(String(this.given.clock.nowMs()))),
+    clock: () => Promise.resolve(Buffer.from(String(this.deps.clock.nowMs()))),
   }
 
   private async ask(nodeId: string, signal: AbortSignal): Promise<NodeAnswer> {
-    const { swarm, clock } = this.given
+    const { swarm, clock } = this.deps
     const ask = (kind: string) => swarm.control().askNode(nodeId, kind, new Uint8Array(), signal)
     const report = readReport(await ask('doctor'))
     // A question of its own, because the time that its answer takes is the error.
@@ -95,7 +95,7 @@ export class Doctor {
   }
 
   private async examine(): Promise<HostReport> {
-    const { config, parts, tools, swarm, clock } = this.given
+    const { config, parts, tools, swarm, clock } = this.deps
     const report = await hostReport(config, clock, tools)
     const { firewall, kernel } = parts.networks
     const { names, droppingChains } = firewall.others
@@ -157,6 +157,6 @@ const reportShape = shape<HostReport>({
 function readReport(body: Uint8Array): HostReport {
   if (body.length > answerBytesMax) throw invalid('its answer is too long')
   const value = JSON.parse(Buffer.from(body).toString()) as unknown
-  const given: Partial<HostReport> = reportShape(value, 'the report')
-  return { Hostname: '', NodeID: '', DataPathMtu: 0, Findings: [], ...given }
+  const report: Partial<HostReport> = reportShape(value, 'the report')
+  return { Hostname: '', NodeID: '', DataPathMtu: 0, Findings: [], ...report }
 }

@@ -23,17 +23,17 @@ const kinds = ['ended', 'crashing', 'waiting', 'starting'] as const
 /** The tasks of a slot, or of a node for a global service, the newest first. */
 type Slot = [Task, ...Task[]]
 
-interface Given {
+interface FindingDeps {
   service: Service
   nodes: ReadonlyMap<string, Node>
   nowMs: number
 }
 
 /** What is wrong with a service, whose tasks are given with their history. Empty if it runs as it should. */
-export function serviceFindings(given: Given, tasks: readonly Task[]): Finding[] {
-  const { service } = given
+export function serviceFindings(deps: FindingDeps, tasks: readonly Task[]): Finding[] {
+  const { service } = deps
   if (service.pendingDelete) return []
-  return [...updateFindings(service), ...taskFindings(given, slotsOf(given, tasks))]
+  return [...updateFindings(service), ...taskFindings(deps, slotsOf(deps, tasks))]
 }
 
 function updateFindings({ spec: { name }, updateStatus: status }: Service): Finding[] {
@@ -45,15 +45,15 @@ function updateFindings({ spec: { name }, updateStatus: status }: Service): Find
 }
 
 /** One finding for all slots, with the trouble that tells the most. */
-function taskFindings(given: Given, slots: readonly Slot[]): Finding[] {
-  const { name, mode } = given.service.spec
+function taskFindings(deps: FindingDeps, slots: readonly Slot[]): Finding[] {
+  const { name, mode } = deps.service.spec
   const [trouble] = slots
-    .flatMap((slot) => troubleOf(given, slot) ?? [])
+    .flatMap((slot) => troubleOf(deps, slot) ?? [])
     .sort((a, b) => Number(a.isPassing) - Number(b.isPassing) || kinds.indexOf(a.kind) - kinds.indexOf(b.kind))
   const finding = (check: string, state: string, { reason, remedy, isPassing }: Trouble): Finding[] => [
     { Check: check, Level: isPassing ? 'warning' : 'problem', Message: `${name} ${state}: ${reason}`, Remedy: remedy },
   ]
-  if (isJob(given.service)) {
+  if (isJob(deps.service)) {
     if (!trouble || trouble.kind === 'starting') return []
     return finding('job', trouble.kind === 'ended' ? 'has failed' : 'has not completed', trouble)
   }
@@ -64,18 +64,18 @@ function taskFindings(given: Given, slots: readonly Slot[]): Finding[] {
   }
   if (!trouble) return []
   const wanted = mode.kind === 'replicated' ? mode.replicas : slots.length
-  const running = slots.filter((slot) => slot.some((task) => runs(given, task))).length
+  const running = slots.filter((slot) => slot.some((task) => runs(deps, task))).length
   return finding('tasks', running === 0 ? 'is down' : `runs ${running} of ${wanted} tasks`, trouble)
 }
 
-function troubleOf(given: Given, slot: Slot): Trouble | undefined {
-  const { service, nowMs } = given
+function troubleOf(deps: FindingDeps, slot: Slot): Trouble | undefined {
+  const { service, nowMs } = deps
   const { name } = service.spec
   const logs = `"skep service logs ${name}" and "skep service ps --no-trunc ${name}" show more`
   const current = slot.find(isWanted)
   if (isDone(service, current ?? slot[0])) return undefined
   if (!current) {
-    const reason = `${describe(given, slot[0])} ended and is not restarted: ${endOf(slot[0])}`
+    const reason = `${describe(deps, slot[0])} ended and is not restarted: ${endOf(slot[0])}`
     const remedy = `${logs}; "skep service update --force ${name}" starts it again`
     return { kind: 'ended', reason, remedy, isPassing: false }
   }
@@ -87,27 +87,27 @@ function troubleOf(given: Given, slot: Slot): Trouble | undefined {
       ? 'mend what it waits for: it then starts by itself'
       : `it starts by itself once that has changed: see "skep node ls" and "skep service inspect --pretty ${name}"`
     // The task that it is to replace may still serve.
-    const isPassing = isNew && (forTurn || slot.some((task) => runs(given, task)))
-    const reason = `${describe(given, current)} ${err.startsWith('waits ') ? '' : 'waits: '}${err}`
+    const isPassing = isNew && (forTurn || slot.some((task) => runs(deps, task)))
+    const reason = `${describe(deps, current)} ${err.startsWith('waits ') ? '' : 'waits: '}${err}`
     return { kind: 'waiting', reason, remedy, isPassing }
   }
-  const isRunning = runs(given, current)
+  const isRunning = runs(deps, current)
   const failures = slot.filter((task) => hasFailed(task) && task.specVersion === current.specVersion)
   const recent = failures.filter(({ status }) => nowMs - status.timestampMs < recentMs)
   const [last] = failures
   const isLoop = recent.length > 1 && !(isRunning && nowMs - timestampMs >= settleMs)
   if (last && (isLoop || (!isRunning && slot.indexOf(last) <= slot.indexOf(current) + 1))) {
-    const reason = `${describe(given, last)} ${isLoop ? 'keeps failing' : 'failed'}: ${endOf(last)}`
+    const reason = `${describe(deps, last)} ${isLoop ? 'keeps failing' : 'failed'}: ${endOf(last)}`
     return { kind: 'crashing', reason, remedy: logs, isPassing: !isLoop && isNew }
   }
-  if (slot.some((task) => runs(given, task))) return undefined
-  const activity = isDown(given, current.nodeId) ? 'on a node that is down' : `still ${taskStateName(state)}`
+  if (slot.some((task) => runs(deps, task))) return undefined
+  const activity = isDown(deps, current.nodeId) ? 'on a node that is down' : `still ${taskStateName(state)}`
   const remedy = `"skep service ps --no-trunc ${name}" shows how far it is`
-  return { kind: 'starting', reason: `${describe(given, current)} is ${activity}`, remedy, isPassing: isNew }
+  return { kind: 'starting', reason: `${describe(deps, current)} is ${activity}`, remedy, isPassing: isNew }
 }
 
-function slotsOf(given: Given, tasks: readonly Task[]): Slot[] {
-  const { spec, jobStatus } = given.service
+function slotsOf(deps: FindingDeps, tasks: readonly Task[]): Slot[] {
+  const { spec, jobStatus } = deps.service
   const isGlobal = spec.mode.kind === 'global' || spec.mode.kind === 'globalJob'
   const slots = new Map<string | number, Slot>()
   for (const task of [...tasks].sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)) {
@@ -119,17 +119,17 @@ function slotsOf(given: Given, tasks: readonly Task[]): Slot[] {
   }
   // A node that is down, drained or no longer meets the constraints has no part in a global service.
   const takesPart = (slot: Slot): boolean =>
-    !isDown(given, slot[0].nodeId) && (slot.some(isWanted) || hasFailed(slot[0]))
+    !isDown(deps, slot[0].nodeId) && (slot.some(isWanted) || hasFailed(slot[0]))
   return [...slots.values()].filter((slot) => !isGlobal || takesPart(slot))
 }
 
 const isJob = ({ spec: { mode } }: Service): boolean => mode.kind === 'replicatedJob' || mode.kind === 'globalJob'
 const isWanted = (task: Task): boolean => task.desiredState <= TaskState.complete
-const isDown = ({ nodes }: Given, nodeId: string): boolean =>
+const isDown = ({ nodes }: FindingDeps, nodeId: string): boolean =>
   nodeId !== '' && (nodes.get(nodeId)?.status.state ?? 'down') === 'down'
 
-function runs(given: Given, task: Task): boolean {
-  return isWanted(task) && task.status.state === TaskState.running && !isDown(given, task.nodeId)
+function runs(deps: FindingDeps, task: Task): boolean {
+  return isWanted(task) && task.status.state === TaskState.running && !isDown(deps, task.nodeId)
 }
 
 /** Whether the task ended by itself. */
@@ -144,7 +144,7 @@ function isDone(service: Service, task: Task): boolean {
 }
 
 /** `a task on h2`. */
-function describe({ nodes }: Given, { nodeId }: Task): string {
+function describe({ nodes }: FindingDeps, { nodeId }: Task): string {
   return nodeId === '' ? 'a task' : `a task on ${nodes.get(nodeId)?.description?.hostname ?? nodeId}`
 }
 

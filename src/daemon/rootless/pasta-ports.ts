@@ -6,7 +6,7 @@ import { PortSocket } from '#engine/kernel/socket.js'
 import type { HeldPort, HoldPort } from '#engine/network/ports/port-allocator.js'
 import { checkPort } from './published-ports.js'
 
-export interface PastaPortsGiven {
+export interface PastaPortsDeps {
   /** The folder in /proc with the sockets of the host's network. */
   hostSockets: string
   /** Older releases look for new ports of TCP only. */
@@ -31,12 +31,12 @@ export class PastaPorts {
   /** Until the running containers have their ports, pasta may still have those of the last daemon. */
   private isRestoring = true
 
-  constructor(private readonly given: PastaPortsGiven) {}
+  constructor(private readonly deps: PastaPortsDeps) {}
 
   /** Throws errors with the codes of bind(2), or `internal`. */
   readonly hold: HoldPort = (protocol, hostIp, port) => {
     if (hostIp === '::') return { close: () => undefined }
-    checkPort('pasta', protocol, hostIp, port, this.given.firstPort)
+    checkPort('pasta', protocol, hostIp, port, this.deps.firstPort)
     const forwarded = this.forward(protocol, hostIp, port)
     try {
       const socket = PortSocket.hold(protocol, hostIp, port)
@@ -58,7 +58,7 @@ export class PastaPorts {
 
   /** Throws if pasta will not pass the port on. */
   forward(protocol: 'tcp' | 'udp', hostIp: string, port: number): HeldPort {
-    const { findsUdp, clock } = this.given
+    const { findsUdp, clock } = this.deps
     if (protocol === 'udp' && !findsUdp)
       throw internal(
         `UDP port ${port} cannot be opened: this pasta is too old; install one of 2024 or later, or slirp4netns`,
@@ -81,7 +81,7 @@ export class PastaPorts {
 
   /** Call it when the running containers have their ports. */
   restored(): void {
-    this.given.clock.setTimer(lingerMs, () => (this.isRestoring = false))
+    this.deps.clock.setTimer(lingerMs, () => (this.isRestoring = false))
   }
 
   private isTaken(protocol: 'tcp' | 'udp', port: number): boolean {
@@ -89,7 +89,7 @@ export class PastaPorts {
     const line = new RegExp(`^ *\\d+: [0-9A-F]+:${hex} \\S+ ${waiting[protocol]} `, 'm')
     return [protocol, `${protocol}6`].some((name) => {
       try {
-        return line.test(readFileSync(`${this.given.hostSockets}/${name}`, 'latin1'))
+        return line.test(readFileSync(`${this.deps.hostSockets}/${name}`, 'latin1'))
       } catch {
         // The host has no IPv6.
         return false

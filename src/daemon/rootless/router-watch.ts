@@ -9,7 +9,7 @@ import { PublishedPorts } from './published-ports.js'
 const answerMs = 1_000
 const retryMs = 1_000
 
-interface RouterWatchGiven {
+interface RouterWatchDeps {
   /** Where slirp4netns listens for commands. */
   socket: string
   /** Lower ports of the host belong to root. */
@@ -24,8 +24,8 @@ export class RouterWatch implements Disposable {
   private readonly watcher: FSWatcher
   private retry: Timer | undefined
 
-  constructor(private readonly given: RouterWatchGiven) {
-    const { socket, firstPort } = given
+  constructor(private readonly deps: RouterWatchDeps) {
+    const { socket, firstPort } = deps
     this.ports = new PublishedPorts((command) => requestAtOnce(socket, command, answerMs), firstPort)
     this.watcher = watch(dirname(socket), { persistent: false }, (event, name) => {
       if (event === 'rename' && name === basename(socket)) this.restore()
@@ -39,7 +39,7 @@ export class RouterWatch implements Disposable {
   }
 
   private restore(): void {
-    const { clock, log } = this.given
+    const { clock, log } = this.deps
     this.retry?.cancel()
     try {
       const ports = this.ports.restore()
