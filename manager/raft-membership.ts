@@ -9,7 +9,7 @@ import type { RaftMember, RaftMembership } from './role-manager.js'
 import type { Proposer } from './store/memory-store.js'
 
 /** Reachability follows from messages, without an event of its own, so it is checked this often. */
-const lookPeriodMs = 500
+const reachabilityCheckPeriodMs = 500
 /** How long messages of other members wait for this one to open its log, before they are refused. */
 const startWaitMs = 5_000
 
@@ -28,8 +28,8 @@ export function reachabilityOf({ learner, reachable }: Pick<MemberStatus, 'learn
  */
 export class RaftGroup implements Proposer, RaftMembership, Membership {
   private ownNode: RaftNode | undefined
-  private tellJoined = (): void => undefined
-  private readonly whenJoined = new Promise<void>((resolve) => (this.tellJoined = resolve))
+  private resolveJoined = (): void => undefined
+  private readonly whenJoined = new Promise<void>((resolve) => (this.resolveJoined = resolve))
 
   constructor(private readonly clock: Clock) {}
 
@@ -39,7 +39,7 @@ export class RaftGroup implements Proposer, RaftMembership, Membership {
   }
   set node(node: RaftNode) {
     this.ownNode = node
-    this.tellJoined()
+    this.resolveJoined()
   }
 
   /** Resolves when this manager has joined the group, or after `startWaitMs`. */
@@ -92,18 +92,18 @@ export class RaftGroup implements Proposer, RaftMembership, Membership {
   subscribe(listener: () => void): () => void {
     let last = ''
     let timer: Timer | undefined
-    const look = (): void => {
+    const checkMembers = (): void => {
       timer?.cancel()
       const now = JSON.stringify(this.members())
       if (now !== last) {
         last = now
         listener()
       }
-      timer = this.clock.setTimer(lookPeriodMs, look)
+      timer = this.clock.setTimer(reachabilityCheckPeriodMs, checkMembers)
     }
-    look()
+    checkMembers()
     // A promoted node counts for the quorum as soon as it has its vote, so that is reported at once.
-    const stop = this.joined.onMembers(look)
+    const stop = this.joined.onMembers(checkMembers)
     return () => {
       stop()
       timer?.cancel()

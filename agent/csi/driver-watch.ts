@@ -3,13 +3,13 @@ import { deepEqual } from '#model/equality.js'
 import type { CsiDriver } from '#model/csi.js'
 
 /** How often the drivers are asked whether they are there. */
-const lookPeriodMs = 5_000
+const probePeriodMs = 5_000
 /** A driver that does not answer for a moment is still reported. */
-const silentLooksMax = 3
+const missedProbesMax = 3
 
 export interface DriverWatchDeps {
   /** Describes the drivers that answer, and names all that are registered. */
-  look: () => Promise<{ answering: CsiDriver[]; registered: readonly string[] }>
+  probeDrivers: () => Promise<{ answering: CsiDriver[]; registered: readonly string[] }>
   clock: Clock
 }
 
@@ -24,9 +24,9 @@ export class DriverWatch {
   begin(changed: () => void): void {
     this.end()
     const next = (): void => {
-      const timer = this.deps.clock.setTimer(lookPeriodMs, () => {
+      const timer = this.deps.clock.setTimer(probePeriodMs, () => {
         const before = this.drivers
-        void this.look().then(() => {
+        void this.probeDrivers().then(() => {
           if (this.timer !== timer) return
           next()
           if (!deepEqual(before, this.drivers)) changed()
@@ -44,7 +44,7 @@ export class DriverWatch {
 
   /** The drivers as they are now. */
   async describe(): Promise<CsiDriver[]> {
-    await this.look()
+    await this.probeDrivers()
     return this.drivers
   }
 
@@ -52,11 +52,11 @@ export class DriverWatch {
     return [...this.known.values()].map(({ driver }) => driver).sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  private async look(): Promise<void> {
-    const { answering, registered } = await this.deps.look()
+  private async probeDrivers(): Promise<void> {
+    const { answering, registered } = await this.deps.probeDrivers()
     const next: typeof this.known = new Map(answering.map((driver) => [driver.name, { driver, silentLooks: 0 }]))
     for (const [name, { driver, silentLooks }] of this.known) {
-      if (next.has(name) || !registered.includes(name) || silentLooks + 1 >= silentLooksMax) continue
+      if (next.has(name) || !registered.includes(name) || silentLooks + 1 >= missedProbesMax) continue
       next.set(name, { driver, silentLooks: silentLooks + 1 })
     }
     this.known = next

@@ -75,7 +75,7 @@ export class CsiDrivers {
   }
 
   /** Describes the drivers that answer, and names all that are registered. Never rejects. */
-  async look(): Promise<{ answering: CsiDriver[]; registered: string[] }> {
+  async probeDrivers(): Promise<{ answering: CsiDriver[]; registered: string[] }> {
     const all = await this.all()
     const answering = await Promise.all(all.map((driver) => this.describeOne(driver)))
     return { answering: answering.flatMap((one) => one ?? []), registered: all.map(({ name }) => name) }

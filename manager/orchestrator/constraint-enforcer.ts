@@ -13,7 +13,7 @@ import { fitsSameTasks, matchesPlacement } from './placement.js'
 import { byCreation } from './slots.js'
 
 /** The most nodes and tasks to look at without a pause. A new leader may have to look at all of them. */
-const lookedAtMax = 1_000
+const checksPerPassMax = 1_000
 
 /**
  * The tasks that their node may no longer run, because its labels, role or platform break a constraint, or its
@@ -125,15 +125,15 @@ class ConstraintEnforcer implements LoopHandler {
   private async checkSome(): Promise<void> {
     const view = this.deps.store.view()
     const rejected: Task[] = []
-    let lookedAt = 0
+    let checkedCount = 0
     for (const id of this.nodes) {
-      if (lookedAt++ >= lookedAtMax) break
+      if (checkedCount++ >= checksPerPassMax) break
       this.nodes.delete(id)
       const node = view.get('node', id)
       // The resources of a node are unknown until it has described itself.
       if (!node?.description) continue
       const tasks = view.tasksByNode(id)
-      lookedAt += tasks.length
+      checkedCount += tasks.length
       rejected.push(...misfits(node, tasks, (serviceId) => view.get('service', serviceId)))
     }
     const timestampMs = this.deps.clock.nowMs()

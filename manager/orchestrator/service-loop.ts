@@ -51,7 +51,7 @@ interface Filling {
 const stepsMax = 200
 
 /** The most tasks to look at in one transaction. A new leader has to look at all of them. */
-const lookedAtMax = 2_000
+const checksPerPassMax = 2_000
 
 /**
  * The orchestrator of one kind of service. It records which services and tasks changed. Then, in transactions against
@@ -198,22 +198,22 @@ export class ServiceLoop implements LoopHandler {
   private round(tx: WriteTx): void {
     const cluster = tx.list('cluster')[0]
     let left = this.budget
-    let lookedAt = 0
+    let checkedCount = 0
     const { started, ended } = this.restarts.startDue(tx, left)
     left -= started
     for (const taskId of ended) this.changedTasks.add(taskId)
     for (const nodeId of this.changedNodes) {
-      if (this.changedTasks.size >= lookedAtMax) break
+      if (this.changedTasks.size >= checksPerPassMax) break
       this.changedNodes.delete(nodeId)
       for (const task of tx.tasksByNode(nodeId)) if (isWanted(task)) this.changedTasks.add(task.id)
     }
     for (const taskId of this.changedTasks) {
-      if (left <= 0 || lookedAt++ >= lookedAtMax) return
+      if (left <= 0 || checkedCount++ >= checksPerPassMax) return
       this.changedTasks.delete(taskId)
       left -= this.checkTask(tx, taskId)
     }
     for (const serviceId of this.servicesInTurn()) {
-      if (left <= 0 || lookedAt >= lookedAtMax) return
+      if (left <= 0 || checkedCount >= checksPerPassMax) return
       this.dirty.delete(serviceId)
       this.unchecked.delete(serviceId)
       const service = tx.get('service', serviceId)
@@ -226,7 +226,7 @@ export class ServiceLoop implements LoopHandler {
         continue
       }
       const view = this.viewOf(tx, service)
-      lookedAt += view.tasks.length
+      checkedCount += view.tasks.length
       const plan = this.kind.reconcile(view)
       for (const step of plan.steps.slice(0, left)) this.act(tx, step, context)
       if (plan.steps.length > left) {

@@ -11,13 +11,13 @@ const stepMsMin = 1_000
 export function watchWallClock(clock: Clock, onSet: (byMs: number) => void): Disposable {
   const aheadMs = (): number => clock.nowMs() - clock.monotonicMs()
   let lastMs = aheadMs()
-  const look = (): void => {
+  const checkClock = (): void => {
     const nowMs = aheadMs()
     const byMs = nowMs - lastMs
     lastMs = nowMs
-    timer = clock.setTimer(periodMs, look)
+    timer = clock.setTimer(periodMs, checkClock)
     if (Math.abs(byMs) >= stepMsMin) onSet(byMs)
   }
-  let timer = clock.setTimer(periodMs, look)
+  let timer = clock.setTimer(periodMs, checkClock)
   return { [Symbol.dispose]: () => timer.cancel() }
 }

@@ -24,7 +24,7 @@ export interface HostWatchDeps {
  * Changes of interfaces, devices and plugins that this daemon does not run cause no event, so they are checked this
  * often.
  */
-const lookPeriodMs = 30_000
+const hostCheckPeriodMs = 30_000
 
 /** The engine's events. Those of plugins are reported at once. */
 interface Events {
@@ -44,7 +44,7 @@ export class HostWatch {
   begin(place: Pick<SwarmPlace, 'describeAgain'>, events: Events): void {
     this.end()
     this.place = place
-    this.look()
+    this.scheduleCheck()
     this.events = events.subscribe(({ Type }) => Type === 'plugin')
     void this.followPlugins(this.events)
   }
@@ -63,10 +63,10 @@ export class HostWatch {
     return this.described
   }
 
-  private look(): void {
-    this.timer = this.deps.clock.setTimer(lookPeriodMs, () => {
+  private scheduleCheck(): void {
+    this.timer = this.deps.clock.setTimer(hostCheckPeriodMs, () => {
       const { timer } = this
-      void this.check().then(() => this.timer === timer && this.look())
+      void this.check().then(() => this.timer === timer && this.scheduleCheck())
     })
   }
 

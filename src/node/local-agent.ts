@@ -107,7 +107,7 @@ export class LocalAgent implements AgentSide {
     })
     const paths = [deps.config['data-root'], deps.config['exec-root']]
     this.space = new SpaceWatch({ paths, statfs, clock: deps.clock, log: deps.log })
-    this.storage = new DriverWatch({ look: () => deps.parts.csiDrivers.look(), clock: deps.clock })
+    this.storage = new DriverWatch({ probeDrivers: () => deps.parts.csiDrivers.probeDrivers(), clock: deps.clock })
     this.questions.set(csiQuestion, (body) => this.answerStorage(body))
     this.networks = {
       // Keep the order also across sessions.

@@ -102,7 +102,7 @@ describe('a storage driver (CSI)', () => {
     volumes.apply({ kind: 'complete', volumes: given, removedVolumes: [] })
 
   it('is described to the managers with its place', async () => {
-    assert.deepEqual(await drivers.look(), {
+    assert.deepEqual(await drivers.probeDrivers(), {
       answering: [{ name: 'disks', controller: true, nodeId: 'here', volumesMax: 0, segments: { rack: '1' } }],
       registered: ['disks'],
     })

@@ -164,13 +164,13 @@ export class UpdateSupervisor {
     tx: WriteTx,
     cluster: Cluster | undefined,
     service: Service,
-    lookedAt: (count: number) => void,
+    countChecked: (count: number) => void,
   ): RolloutView {
     const global = isGlobal(service)
     let withoutNode: number | undefined
     const countWithoutNode = (): number => {
       const tasks = tx.tasksByService(service.id)
-      lookedAt(tasks.length)
+      countChecked(tasks.length)
       return [...groupBySlot(service, tasks.filter(isWanted)).values()].filter((slot) => slot.every(isUnplaced)).length
     }
     return {
@@ -179,7 +179,7 @@ export class UpdateSupervisor {
           ? tx.tasksByNode(key).filter((task) => task.serviceId === service.id)
           : tx.tasksBySlot(service.id, Number(key)),
       task: (id) => {
-        lookedAt(1)
+        countChecked(1)
         return tx.get('task', id)
       },
       isDirty: (task) => this.isDirty(tx, service, task),
