@@ -31,7 +31,7 @@ export class ManagerContact {
   }
 
   /** A manager has answered the heartbeat that was sent at `sentMs`. The next answer is due within `nextWithinMs`. */
-  heard(sentMs: number, nextWithinMs: number): void {
+  recordHeartbeat(sentMs: number, nextWithinMs: number): void {
     this.confirmedMs = sentMs
     this.overdueAtMs = sentMs + nextWithinMs
     if (this.keepers > 0) this.record()

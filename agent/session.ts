@@ -158,7 +158,7 @@ export class Session {
    * Tells the managers that the daemon stops and its tasks keep running. Rejects if none has recorded it in time. End
    * the session next, because a new one takes the goodbye back.
    */
-  async sayGoodbye(): Promise<void> {
+  async announceShutdown(): Promise<void> {
     const { clock } = this.deps
     using limit = new TimeLimit(clock, goodbyeTimeoutMs, () => new StatusError('deadline', 'no manager answered'))
     const { signal } = limit
@@ -341,7 +341,7 @@ export class Session {
       this.deps.reporter.holdBack(answer.reportDelayMs, clock)
       // Slightly early, because the transfer takes time too.
       const waitMs = answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1))
-      contact?.heard(sentMs, waitMs + timeoutMs())
+      contact?.recordHeartbeat(sentMs, waitMs + timeoutMs())
       await (contact?.pause(waitMs, signal) ?? delay(clock, waitMs, signal))
     }
   }

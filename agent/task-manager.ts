@@ -63,11 +63,11 @@ export class TaskManager {
     if (desiredState >= TaskState.shutdown && this.current && this.current.action !== 'shutdown') {
       this.current.interrupt.abort(new Error('the task is to be shut down'))
     }
-    this.nudge()
+    this.retryNow()
   }
 
   /** Something that a step may be waiting for has arrived, so it is retried at once. */
-  nudge(): void {
+  retryNow(): void {
     this.changed = true
     this.backoff.reset()
     this.wake?.()
@@ -135,13 +135,13 @@ export class TaskManager {
     } catch (thrown) {
       this.current = undefined
       // Interrupted: the new request determines the next step.
-      if (!interrupt.signal.aborted) await this.failed(step, thrown)
+      if (!interrupt.signal.aborted) await this.handleFailure(step, thrown)
     } finally {
       this.current = undefined
     }
   }
 
-  private async failed(step: Step & { kind: 'act' }, thrown: unknown): Promise<void> {
+  private async handleFailure(step: Step & { kind: 'act' }, thrown: unknown): Promise<void> {
     const nowMs = this.deps.clock.nowMs()
     // If a container cannot be stopped, it may still run, so the task has not ended.
     if (thrown instanceof TemporaryError || step.action === 'shutdown') {

@@ -95,7 +95,7 @@ export class Worker implements AssignmentConsumer {
     if (this.closing.signal.aborted) return
     for (const task of recorded) this.assign(task)
     // A task may be waiting for secrets, configs or volumes.
-    for (const manager of this.managers.values()) manager.nudge()
+    for (const manager of this.managers.values()) manager.retryNow()
     if (assignments.kind === 'complete') {
       this.deps.executor
         .removeStrays((id) => this.managers.has(id) || this.removals.has(id))
@@ -194,7 +194,7 @@ export class Worker implements AssignmentConsumer {
 
   private noteStopped(taskId: string): void {
     this.gate.forget(taskId)
-    for (const id of this.held) this.managers.get(id)?.nudge()
+    for (const id of this.held) this.managers.get(id)?.retryNow()
     this.held.clear()
   }
 

@@ -18,7 +18,7 @@ import { confirm, place } from './scheduler/place.js'
 import { specDifferences } from './spec-differences.js'
 import type { ReadTx } from './store/store.js'
 import { VolumeHomes } from './store/volume-homes.js'
-import { foretellTasks, isLive, type TaskChanges } from './task-forecast.js'
+import { forecastTasks, isLive, type TaskChanges } from './task-forecast.js'
 
 /** Tasks that are placed before others get their turn. */
 const placedMax = 50
@@ -52,7 +52,7 @@ export class Forecast {
       this.addresses.removeService(service)
       changes.push(this.change(service, 'remove', { stopped: groupBySlot(service, stopped).size }))
     }
-    const foretold = [...foretellTasks(this.before, this.after, this.deps).values()]
+    const foretold = [...forecastTasks(this.before, this.after, this.deps).values()]
     for (const tasks of foretold.sort((a, b) => byName(a.service, b.service))) {
       const old = this.before.get('service', tasks.service.id)
       const { service, started, stopped, replaced } = tasks

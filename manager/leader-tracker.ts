@@ -15,13 +15,13 @@ export class LeaderTracker implements Leadership {
     this.node = node
     return node.onLeadership(({ isLeader }) => {
       if (!isLeader) this.ready = false
-      this.tell()
+      this.notifyListeners()
     })
   }
 
   setReady(): void {
     this.ready = true
-    this.tell()
+    this.notifyListeners()
   }
 
   current(): Leader | undefined {
@@ -37,7 +37,7 @@ export class LeaderTracker implements Leadership {
     return () => void this.listeners.delete(listener)
   }
 
-  private tell(): void {
+  private notifyListeners(): void {
     for (const listener of this.listeners) listener()
   }
 }

@@ -34,7 +34,7 @@ const reconcilers = {
  * Asks the orchestrator's own functions what they would do about each service that was written between two views of the
  * store, and about those that restart after them. Returns the answers by the names of the services.
  */
-export function foretellTasks(
+export function forecastTasks(
   before: ReadTx,
   after: ReadTx,
   deps: { ids: IdSource; clock: Clock },

@@ -142,7 +142,7 @@ export class NodeIdentity implements IdentitySource {
     for (const root of roots) parseCertificate(root)
     await this.deps.files.saveRoots(trusted)
     this.held = { ...this.held, rootsPem: trusted }
-    this.tell()
+    this.notifyListeners()
   }
 
   /** Requests a certificate for a new key now. `ca` chooses a manager for each request. */
@@ -154,7 +154,7 @@ export class NodeIdentity implements IdentitySource {
     } finally {
       this.underWay--
     }
-    this.tell()
+    this.notifyListeners()
     if (this.role !== before) for (const listener of this.roleListeners) listener(this.role)
   }
 
@@ -222,7 +222,7 @@ export class NodeIdentity implements IdentitySource {
     this.wake = undefined
   }
 
-  private tell(): void {
+  private notifyListeners(): void {
     for (const listener of this.listeners) listener()
   }
 }

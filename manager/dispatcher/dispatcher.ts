@@ -241,22 +241,22 @@ export class Dispatcher {
   /** The fields that have changed, with their current values. */
   private sessionMessage(session: Session, news: News): SessionMessage | undefined {
     const view = this.deps.store.view()
-    const { node: tellNode, managers: tellManagers, root: tellRoot } = news
-    if (!tellNode && !tellManagers && !tellRoot && !this.questions.hasUnsent(session.nodeId)) return undefined
+    const { node: sendsNode, managers: sendsManagers, root: sendsRoot } = news
+    if (!sendsNode && !sendsManagers && !sendsRoot && !this.questions.hasUnsent(session.nodeId)) return undefined
     Object.assign(news, { node: false, managers: false, root: false })
     const node = view.get('node', session.nodeId)
     return {
       sessionId: session.id,
-      ...(tellNode && node && { node }),
-      managers: tellManagers ? managersOf(view) : [],
-      ...(tellRoot && { rootCaPem: rootCaOf(view) }),
+      ...(sendsNode && node && { node }),
+      managers: sendsManagers ? managersOf(view) : [],
+      ...(sendsRoot && { rootCaPem: rootCaOf(view) }),
       questions: this.questions.take(session.nodeId),
     }
   }
 
   private async heartbeat({ sessionId, goodbye }: HeartbeatRequest, call: CallContext): Promise<HeartbeatResponse> {
     const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
-    this.networkTables.heard(nodeId)
+    this.networkTables.recordContact(nodeId)
     const view = this.deps.store.view()
     const { periodMs, waitMs } = this.heartbeats.beat(nodeId)
     if (goodbye) await this.beginGrace(nodeId)
@@ -324,7 +324,7 @@ export class Dispatcher {
 
   private async awaitDrain({ sessionId, taskId }: AwaitDrainRequest, call: CallContext): Promise<Empty> {
     const { nodeId } = this.sessions.get(this.callerOf(call), sessionId)
-    await this.networkTables.drained(taskId, nodeId, call.signal)
+    await this.networkTables.drainTask(taskId, nodeId, call.signal)
     return {}
   }
 
@@ -428,7 +428,7 @@ export class Dispatcher {
     this.periodMs = heartbeatPeriodMsOf(view) ?? this.periodMs
     finishSteps(this.networkTables.read(view))
     for (const nodeId of this.sessions.nodeIds()) {
-      this.tell(nodeId, { node: true, managers: true, root: true })
+      this.queueNews(nodeId, { node: true, managers: true, root: true })
       const stream = this.assignmentStreams.get(nodeId)
       if (!stream) continue
       stream.set.reset(view)
@@ -470,7 +470,7 @@ export class Dispatcher {
           break
         case 'cluster':
           this.periodMs = heartbeatPeriodMsOf(view) ?? this.periodMs
-          for (const nodeId of this.sessions.nodeIds()) this.tell(nodeId, { root: true })
+          for (const nodeId of this.sessions.nodeIds()) this.queueNews(nodeId, { root: true })
           break
         case 'volume':
           for (const [nodeId, { set }] of this.assignmentStreams) {
@@ -508,14 +508,14 @@ export class Dispatcher {
       this.sessions.end(object.id, new StatusError('forbidden', `node ${object.id} was removed from the swarm`))
       this.news.delete(object.id)
     } else if (action === 'create') this.awaitFirstSession(object.id)
-    else this.tell(object.id, { node: true })
+    else this.queueNews(object.id, { node: true })
     const before = (action === 'remove' ? object : old)?.managerStatus
     const after = action === 'remove' ? undefined : object.managerStatus
     if (before?.address === after?.address && before?.reachability === after?.reachability) return
-    for (const nodeId of this.sessions.nodeIds()) this.tell(nodeId, { managers: true })
+    for (const nodeId of this.sessions.nodeIds()) this.queueNews(nodeId, { managers: true })
   }
 
-  private tell(nodeId: string, what: Partial<News>): void {
+  private queueNews(nodeId: string, what: Partial<News>): void {
     const news = this.news.get(nodeId)
     if (!news) return
     Object.assign(news, what)

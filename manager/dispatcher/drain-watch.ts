@@ -21,15 +21,15 @@ const drainMaxMs = 15_000
  * old tables, so it counts like any other while it shows signs of life.
  */
 export class DrainWatch {
-  private readonly heardMs = new Map<string, number>()
+  private readonly lastContactMs = new Map<string, number>()
   private readonly waiting = new Set<() => void>()
   private stopped = new AbortController()
 
   constructor(private readonly deps: DrainWatchDeps) {}
 
   /** The node showed a sign of life. */
-  heard(nodeId: string): void {
-    this.heardMs.set(nodeId, this.deps.clock.monotonicMs())
+  recordContact(nodeId: string): void {
+    this.lastContactMs.set(nodeId, this.deps.clock.monotonicMs())
   }
 
   /** A stream began or ended, or a node joined or left. */
@@ -39,13 +39,13 @@ export class DrainWatch {
 
   /** The node is no longer part of the swarm. */
   forget(nodeId: string): void {
-    this.heardMs.delete(nodeId)
+    this.lastContactMs.delete(nodeId)
     this.changed()
   }
 
   /** Ends all waits: the callers have to ask the next leader. */
   clear(): void {
-    this.heardMs.clear()
+    this.lastContactMs.clear()
     this.stopped.abort(unavailable('this manager is no longer the leader'))
     this.stopped = new AbortController()
   }
@@ -74,7 +74,7 @@ export class DrainWatch {
     const over = new AbortController()
     const ended = AbortSignal.any([outer, over.signal])
     try {
-      await Promise.race([this.silent(nodeId, ended), this.caughtUp(nodeId, ended)])
+      await Promise.race([this.waitForSilence(nodeId, ended), this.caughtUp(nodeId, ended)])
     } finally {
       over.abort(new Error('the node is done'))
     }
@@ -88,11 +88,11 @@ export class DrainWatch {
   }
 
   /** Resolves when the node has been silent for too long, counted from now at the earliest. */
-  private async silent(nodeId: string, ended: AbortSignal): Promise<void> {
+  private async waitForSilence(nodeId: string, ended: AbortSignal): Promise<void> {
     const { clock } = this.deps
     const fromMs = clock.monotonicMs()
     while (!ended.aborted) {
-      const leftMs = Math.max(fromMs, this.heardMs.get(nodeId) ?? 0) + silentMaxMs - clock.monotonicMs()
+      const leftMs = Math.max(fromMs, this.lastContactMs.get(nodeId) ?? 0) + silentMaxMs - clock.monotonicMs()
       if (leftMs <= 0) return
       await delay(clock, leftMs, ended).catch(() => undefined)
     }

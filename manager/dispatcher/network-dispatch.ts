@@ -55,7 +55,7 @@ export class NetworkDispatch {
 
   observe(tx: ReadTx, batch: readonly StoreEvent[]): void {
     for (const event of batch) {
-      this.tell(this.tables.observe(tx, event))
+      this.publishChanges(this.tables.observe(tx, event))
       if (event.table === 'node') {
         if (event.action === 'remove') this.drains.forget(event.object.id)
         else this.drains.changed()
@@ -84,8 +84,8 @@ export class NetworkDispatch {
   }
 
   /** The node showed a sign of life. */
-  heard(nodeId: string): void {
-    this.drains.heard(nodeId)
+  recordContact(nodeId: string): void {
+    this.drains.recordContact(nodeId)
   }
 
   /** The stream of one node's network tables. */
@@ -98,7 +98,7 @@ export class NetworkDispatch {
     const feed = new NetworkFeed(session.nodeId, this.tables, this.followers, ++this.streams, neededPeersOnly)
     this.feeds.get(session.nodeId)?.close()
     this.feeds.set(session.nodeId, feed)
-    this.heard(session.nodeId)
+    this.recordContact(session.nodeId)
     try {
       feed.reset(this.deps.store.view())
       this.drains.changed()
@@ -116,7 +116,7 @@ export class NetworkDispatch {
   }
 
   acknowledge(session: Session, sequence: string): void {
-    this.heard(session.nodeId)
+    this.recordContact(session.nodeId)
     this.feeds.get(session.nodeId)?.acknowledge(sequence)
   }
 
@@ -124,7 +124,7 @@ export class NetworkDispatch {
    * Takes a task out of load balancing that its node is about to stop. Resolves when no node sends it new connections:
    * all nodes on its networks have acknowledged, except those that are down, silent or too slow.
    */
-  async drained(taskId: string, nodeId: string, signal: AbortSignal): Promise<void> {
+  async drainTask(taskId: string, nodeId: string, signal: AbortSignal): Promise<void> {
     this.leave(taskId, nodeId)
     await this.drains.done(async (ended) => {
       // The agent may hear of the task's end before the tables do: both follow from the same change.
@@ -142,7 +142,7 @@ export class NetworkDispatch {
     const view = store.view()
     const changes = this.tables.leave(view, taskId, nodeId)
     if (changes.length === 0) return
-    this.tell(changes)
+    this.publishChanges(changes)
     this.notify()
     const graceMs = (view.get('task', taskId)?.spec.container?.stopGracePeriodNs ?? defaults.stopGracePeriodNs) / 1e6
     this.leaving.get(taskId)?.cancel()
@@ -150,13 +150,13 @@ export class NetworkDispatch {
       taskId,
       clock.setTimer(graceMs + staysAfterMs, () => {
         this.leaving.delete(taskId)
-        this.tell(this.tables.stay(store.view(), taskId))
+        this.publishChanges(this.tables.stay(store.view(), taskId))
         this.notify()
       }),
     )
   }
 
-  private tell(changes: readonly TableChange[]): void {
+  private publishChanges(changes: readonly TableChange[]): void {
     for (const change of changes) {
       const { networkId } = change
       const { network, peer, action } = change.change

@@ -49,16 +49,16 @@ export class LeadershipWatch {
         term: raft.term,
         leader: leader?.nodeId,
       })
-    this.tell({ isLeader, term: raft.term, leader })
+    this.notifyListeners({ isLeader, term: raft.term, leader })
   }
 
   /** This member has stopped. */
   end(): void {
     if (this.announced.isLeader || this.announced.leader)
-      this.tell({ isLeader: false, term: this.raft.term, leader: undefined })
+      this.notifyListeners({ isLeader: false, term: this.raft.term, leader: undefined })
   }
 
-  private tell(leadership: Leadership): void {
+  private notifyListeners(leadership: Leadership): void {
     this.announced = leadership
     for (const listener of this.listeners) listener(leadership)
   }

@@ -136,7 +136,7 @@ export class MemberChanges {
   }
 
   /** A member reported its address. */
-  seen(member: Member): void {
+  recordAddress(member: Member): void {
     const known = this.group.membership.get(member.raftId)
     if (known && known.nodeId === member.nodeId && known.address !== member.address)
       this.moved.set(member.raftId, member.address)

@@ -53,7 +53,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private refusing = false
   private ending: Stopped | undefined
   private readonly running: Promise<void>
-  private tellStopped: (stopped: Stopped) => void = () => undefined
+  private resolveStopped: (stopped: Stopped) => void = () => undefined
   /** Resolves when the node has stopped, was removed from the group, or its disk failed. */
   readonly stopped: Promise<Stopped>
 
@@ -73,7 +73,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     this.membership = membership
     this.settings = settings
     this.reads = new Reads(rng.below(2 ** 32) * 2 ** 16, (context) => raft.readIndex(context))
-    this.lateAppends = new LateAppends(raft, clock, (index) => this.guarded(() => raft.sendHeldBack(index)))
+    this.lateAppends = new LateAppends(raft, clock, (index) => this.callCore(() => raft.sendHeldBack(index)))
     this.transport = new Transport({
       self: loaded.raftId,
       dialer: options.dialer(self),
@@ -82,8 +82,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
       log,
       openSnapshot: (meta) => this.snapshotter.openForSending(meta),
       events: {
-        unreachable: (id) => this.guarded(() => this.raft.reportUnreachable(id)),
-        snapshotDone: (id, delivered) => this.guarded(() => this.raft.reportSnapshot(id, delivered)),
+        unreachable: (id) => this.callCore(() => this.raft.reportUnreachable(id)),
+        snapshotDone: (id, delivered) => this.callCore(() => this.raft.reportSnapshot(id, delivered)),
         removed: () => this.end({ reason: 'removed' }),
       },
     })
@@ -129,7 +129,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
       options,
     )
     this.transport.update(membership.list())
-    this.stopped = new Promise((resolve) => (this.tellStopped = resolve))
+    this.stopped = new Promise((resolve) => (this.resolveStopped = resolve))
     this.running = this.run()
     this.scheduleTick()
   }
@@ -230,7 +230,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     if (!result.ok) {
       this.refusing = true
       setImmediate(() => (this.refusing = false))
-      return Promise.reject(this.refused(result.refusal, data.length))
+      return Promise.reject(this.toRefusalError(result.refusal, data.length))
     }
     this.turns.wake()
     return abortable(this.proposals.wait(result.index, result.term), signal)
@@ -248,7 +248,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
         this.turns.wake()
         return this.proposals.wait(result.index, result.term)
       }
-      if (result.refusal !== 'confChangePending') throw this.refused(result.refusal, 0)
+      if (result.refusal !== 'confChangePending') throw this.toRefusalError(result.refusal, 0)
       await this.turns.next()
     }
   }
@@ -260,7 +260,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   async readIndex(signal?: AbortSignal): Promise<number> {
     if (this.ending) throw this.endedError()
     const read = this.reads.wait(this.ticks)
-    this.guarded(() => undefined)
+    this.callCore(() => undefined)
     return abortable(read, signal)
   }
 
@@ -307,12 +307,12 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   receive(messages: readonly Message[], sender: Member | undefined): boolean {
     if (this.ending) throw this.endedError()
     if (sender && this.membership.isRemoved(sender.raftId)) return false
-    if (sender) this.meet(sender)
-    this.guarded(() => {
+    if (sender) this.recordPeerAddress(sender)
+    this.callCore(() => {
       for (const message of messages) {
         // Peers may still send messages to an address that belonged to another member.
         if (message.to !== this.raft.id || this.membership.isRemoved(message.from)) continue
-        this.reachability.heard(message.from)
+        this.reachability.recordContact(message.from)
         this.raft.step(message)
       }
       this.changes.promoteLearner()
@@ -326,13 +326,13 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
    */
   locate(nodeId: string, address: string): void {
     const member = this.membership.byNode(nodeId)
-    if (member && this.raft.leader === noPeer) this.transport.learn({ ...member, address })
+    if (member && this.raft.leader === noPeer) this.transport.updatePeerAddress({ ...member, address })
   }
 
   /** A peer reported its address: it may be new, or have moved. */
-  private meet(sender: Member): void {
-    this.transport.learn(sender)
-    this.changes.seen(sender)
+  private recordPeerAddress(sender: Member): void {
+    this.transport.updatePeerAddress(sender)
+    this.changes.recordAddress(sender)
   }
 
   /** Receives a snapshot from the leader: first to disk, then into the core. */
@@ -345,7 +345,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     if (this.ending) throw this.endedError()
     if (message.to !== this.raft.id)
       throw new StatusError('notFound', `this is not the manager with Raft id ${message.to}`)
-    if (sender) this.meet(sender)
+    if (sender) this.recordPeerAddress(sender)
     await this.incoming.receive(message.snapshot, { raftId: this.raft.id, ...roster }, chunks, () => {
       this.receive([message], sender)
       return this.raft.pendingSnapshot?.index === message.snapshot.index
@@ -357,7 +357,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
       if (this.ending) return
       this.scheduleTick()
       this.ticks++
-      this.guarded(() => {
+      this.callCore(() => {
         const settings = this.settings()
         this.raft.setTicks(settings)
         this.raft.tick()
@@ -372,11 +372,11 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   /** A voter that missed its removal learns of it when it campaigns. A learner never does, and would wait for ever. */
   private askIfRemoved(): void {
     const { raft } = this
-    if (raft.leader === noPeer && !raft.conf.voters.includes(raft.id)) this.transport.greet()
+    if (raft.leader === noPeer && !raft.conf.voters.includes(raft.id)) this.transport.pingPeers()
   }
 
   /** Calls the core and wakes the loop. A bug there stops this node, not the process. */
-  private guarded(action: () => void): void {
+  private callCore(action: () => void): void {
     if (this.ending) return
     try {
       action()
@@ -399,7 +399,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private async run(): Promise<void> {
     try {
       while (!this.ending) {
-        if (this.raft.hasReady) await this.turn(this.raft.ready())
+        if (this.raft.hasReady) await this.processReady(this.raft.ready())
         else {
           this.snapshotter.maybeStart(this.options.stateMachine)
           await this.turns.sleep()
@@ -410,7 +410,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     }
   }
 
-  private async turn(ready: Ready): Promise<void> {
+  private async processReady(ready: Ready): Promise<void> {
     this.transport.send(ready.messages)
     this.lateAppends.check()
     const { hardState, entries, snapshot } = ready
@@ -441,10 +441,10 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private membersChanged(change: ConfChange | undefined): void {
     // A new member needs a channel for the messages that the change caused. A removed one still has its own for them.
     const added = change && this.membership.get(change.peer)
-    if (added) this.transport.learn(added)
+    if (added) this.transport.updatePeerAddress(added)
     this.transport.send(this.raft.takeMessages())
     this.transport.update(this.membership.list())
-    if (change) this.reachability.heard(change.peer)
+    if (change) this.reachability.recordContact(change.peer)
     for (const listener of this.memberListeners) listener()
     if (change?.kind === ConfChangeKind.remove && change.peer === this.raft.id) this.end({ reason: 'removed' })
   }
@@ -453,12 +453,12 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
   private campaignWhenApplied(): void {
     const attempt = async (): Promise<void> => {
       while (!this.ending && this.raft.applied < this.raft.committed) await this.turns.next()
-      this.guarded(() => this.raft.campaign())
+      this.callCore(() => this.raft.campaign())
     }
     void attempt()
   }
 
-  private refused(refusal: Refusal, bytes: number, leader = this.leader()): StatusError {
+  private toRefusalError(refusal: Refusal, bytes: number, leader = this.leader()): StatusError {
     return refusalError(refusal, bytes, leader?.raftId === this.raft.id ? undefined : leader)
   }
 
@@ -500,7 +500,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     await this.storage
       .close()
       .catch((thrown: unknown) => this.options.log.warn('could not close the Raft log', { err: thrown }))
-    this.tellStopped(stopped)
+    this.resolveStopped(stopped)
   }
 
   /** Stops taking part. Acknowledged entries are on disk. Leadership is not transferred: see `transferLeadership`. */

@@ -67,9 +67,9 @@ export class Reads {
   }
 
   /** Repeats barriers without an answer for `patienceTicks`: the message or the leader may be gone. */
-  tick(nowTick: number, patienceTicks: number): void {
+  tick(nowTick: number, timeoutTicks: number): void {
     const { current } = this
-    if (!current || nowTick - current.askedAtTick < patienceTicks) return
+    if (!current || nowTick - current.askedAtTick < timeoutTicks) return
     this.current = undefined
     this.next = [...current.readers, ...this.next]
     this.start(nowTick)

@@ -4,7 +4,7 @@ import { Role } from './core/ready.js'
 
 /** Which members were heard from recently. Only a leader hears from all members. Others judge by their connections. */
 export class Reachability {
-  private readonly heardAtTick = new Map<PeerId, number>()
+  private readonly lastContactTick = new Map<PeerId, number>()
 
   /**
    * A member that is silent for more than `patienceTicks` is unreachable. `channelBroken` tells whether a connection
@@ -13,12 +13,12 @@ export class Reachability {
   constructor(
     private readonly raft: Raft,
     private readonly nowTick: () => number,
-    private readonly patienceTicks: () => number,
+    private readonly timeoutTicks: () => number,
     private readonly channelBroken: (id: PeerId) => boolean,
   ) {}
 
-  heard(id: PeerId): void {
-    this.heardAtTick.set(id, this.nowTick())
+  recordContact(id: PeerId): void {
+    this.lastContactTick.set(id, this.nowTick())
   }
 
   /** As far as this member can tell. */
@@ -26,7 +26,7 @@ export class Reachability {
     const { raft } = this
     if (id === raft.id) return true
     if (raft.role !== Role.leader && id !== raft.leader) return !this.channelBroken(id)
-    const heard = this.heardAtTick.get(id)
-    return heard !== undefined && this.nowTick() - heard <= this.patienceTicks()
+    const lastContact = this.lastContactTick.get(id)
+    return lastContact !== undefined && this.nowTick() - lastContact <= this.timeoutTicks()
   }
 }

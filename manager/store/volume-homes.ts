@@ -128,8 +128,8 @@ export class VolumeHomes {
     const { view } = this
     const mayHaveData = (one: Task): boolean => {
       const node = view.get('node', one.nodeId)
-      const wasNeverTold = one.status.state === TaskState.assigned && node?.status.state === NodeState.down
-      return node !== undefined && (hasStarted(one) || (isPlaced(one) && !wasNeverTold))
+      const wasNeverDelivered = one.status.state === TaskState.assigned && node?.status.state === NodeState.down
+      return node !== undefined && (hasStarted(one) || (isPlaced(one) && !wasNeverDelivered))
     }
     const staysWithVolume = (one: Task): boolean => {
       const service = this.serviceOf(one)

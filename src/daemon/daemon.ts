@@ -138,7 +138,7 @@ export async function startDaemon(
     scope.defer(() => (withHost ? parts.engine.stopWithHost() : undefined))
     scope.use(swarm)
     await swarm.start()
-    scope.defer(() => (withHost ? undefined : sayGoodbye(swarm, agent, log)))
+    scope.defer(() => (withHost ? undefined : announceShutdown(swarm, agent, log)))
 
     const metrics = new DaemonMetrics({ parts, swarm, engineId: id, dataRoot })
     opened.metrics = metrics
@@ -233,13 +233,13 @@ export async function startDaemon(
 }
 
 /** Asks the managers to leave this node's tasks alone while the daemon is away. */
-async function sayGoodbye({ membership }: SwarmNode, agent: LocalAgent, log: AdjustableLogger): Promise<void> {
+async function announceShutdown({ membership }: SwarmNode, agent: LocalAgent, log: AdjustableLogger): Promise<void> {
   if (!membership) return
   const warn = (what: string) => (err: unknown) =>
     log.warn(`${what}: the managers may replace the tasks of this node unless it is back soon`, { err })
   // A stand-in that is only slow to start still needs the goodbye.
   await agent.leaveStandIn().catch(warn('nothing answers for the tasks yet'))
-  await membership.session.sayGoodbye().catch(warn('cannot say goodbye'))
+  await membership.session.announceShutdown().catch(warn('cannot say goodbye'))
 }
 
 /** Moves processes out of the daemon's systemd unit: now those of an earlier daemon, and at the end its own. */

@@ -30,20 +30,20 @@ export class ServiceManager implements Disposable {
 
   /** The API answers. */
   async ready(): Promise<void> {
-    await this.tell('READY=1')
+    await this.notifySystemd('READY=1')
     if (this.watchdogMs > 0 && !this.watchdog) this.showLife()
   }
 
   /** Applies a changed configuration, between the reports of its start and its end. */
   async reloading(work: () => Promise<unknown>): Promise<void> {
-    await this.tell(`RELOADING=1\nMONOTONIC_USEC=${process.hrtime.bigint() / 1000n}`)
+    await this.notifySystemd(`RELOADING=1\nMONOTONIC_USEC=${process.hrtime.bigint() / 1000n}`)
     await work()
-    await this.tell('READY=1')
+    await this.notifySystemd('READY=1')
   }
 
   /** The daemon is stopping, and needs up to this time. */
   async stopping(needsMs: number): Promise<void> {
-    await this.tell(`STOPPING=1\nEXTEND_TIMEOUT_USEC=${Math.ceil(needsMs * 1000)}`)
+    await this.notifySystemd(`STOPPING=1\nEXTEND_TIMEOUT_USEC=${Math.ceil(needsMs * 1000)}`)
   }
 
   /** Whether the daemon stops because the whole host does. */
@@ -65,13 +65,13 @@ export class ServiceManager implements Disposable {
   private showLife(): void {
     // Twice as often as needed, as sd_watchdog_enabled(3) advises.
     this.watchdog = this.clock.setTimer(this.watchdogMs / 2, () => {
-      void this.tell('WATCHDOG=1')
+      void this.notifySystemd('WATCHDOG=1')
       this.showLife()
     })
   }
 
   /** A failure is only logged, because it does not change the daemon's state. */
-  private async tell(state: string): Promise<void> {
+  private async notifySystemd(state: string): Promise<void> {
     if (!this.socketPath) return
     const datagrams = new UnixDatagrams()
     try {

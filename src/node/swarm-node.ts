@@ -90,7 +90,7 @@ export class SwarmNode implements AsyncDisposable {
       interfaces: () => ({ ...networkInterfaces(), ...deps.outside?.interfaces }),
       engineId: deps.engineId,
       member: () => this.current,
-      onChange: () => this.work.run(() => this.takePartAgain()),
+      onChange: () => this.work.run(() => this.restartMembership()),
       clock: deps.clock,
       log: deps.log,
     })
@@ -192,10 +192,10 @@ export class SwarmNode implements AsyncDisposable {
         await this.disk.lock.begin(unlockKey, 0)
         const identity = await NodeIdentity.adopt(this.identityDeps(), founded.identity)
         state.managers = [{ nodeId: identity.nodeId, address: state.advertiseAddress, weight: 1 }]
-        await this.takePart(state, identity, { kind: 'found', founded })
+        await this.startMembership(state, identity, { kind: 'found', founded })
       }, state)
       // The next command may list the nodes, so this one has to be ready.
-      await this.connected()
+      await this.waitUntilConnected()
       return founded.node.id
     })
   }
@@ -207,12 +207,13 @@ export class SwarmNode implements AsyncDisposable {
   join(options: SwarmJoinOptions): Promise<void> {
     return this.work.run(async () => {
       const chooseAgain = (advertiseAddr: string) => this.hostAddresses({ ...options, advertiseAddr }, '')
-      const told = this.current && (await stateAfterJoiningAgain(this.current, options, chooseAgain, this.deps.clock))
-      if (told) {
-        await this.takePartAgain(told)
+      const rejoined =
+        this.current && (await stateAfterJoiningAgain(this.current, options, chooseAgain, this.deps.clock))
+      if (rejoined) {
+        await this.restartMembership(rejoined)
         if (this.failure !== '') throw unavailable(`This node cannot take part in its swarm: ${this.failure}`)
         this.current?.locateManagers()
-        return await this.connected()
+        return await this.waitUntilConnected()
       }
       this.assertInNone()
       if (options.joinToken === '')
@@ -236,9 +237,9 @@ export class SwarmNode implements AsyncDisposable {
       await this.begin(async () => {
         const identity = await NodeIdentity.adopt(this.identityDeps(managers), issued)
         state.managers = managers.map((address) => ({ nodeId: '', address, weight: 1 }))
-        await this.takePart(state, identity, { kind: 'join', managers })
+        await this.startMembership(state, identity, { kind: 'join', managers })
       }, state)
-      await this.connected()
+      await this.waitUntilConnected()
     })
   }
 
@@ -346,7 +347,7 @@ export class SwarmNode implements AsyncDisposable {
       // With a full disk, the next start finds the same addresses again.
       if (present !== state)
         await this.files.save(present).catch((err: unknown) => this.deps.log.warn('cannot save addresses', { err }))
-      await this.takePart(present, identity, 'again')
+      await this.startMembership(present, identity, 'again')
     } catch (thrown) {
       if (thrown instanceof CopyOfManagerError) return await this.refuse(thrown.message)
       await this.stopParts()
@@ -379,7 +380,7 @@ export class SwarmNode implements AsyncDisposable {
   }
 
   /** Ends all connections and begins anew, at the host's present addresses. Containers keep running. */
-  private async takePartAgain(changed?: SwarmState): Promise<void> {
+  private async restartMembership(changed?: SwarmState): Promise<void> {
     if (!this.current) return
     const { state } = this.current
     await this.stopParts()
@@ -411,7 +412,7 @@ export class SwarmNode implements AsyncDisposable {
     return this.addresses.follow(state)
   }
 
-  private async takePart(
+  private async startMembership(
     state: SwarmState,
     identity: NodeIdentity,
     start: ManagerStart | 'again' | undefined,
@@ -494,7 +495,7 @@ export class SwarmNode implements AsyncDisposable {
       await alone[Symbol.asyncDispose]()
       await this.files.save(state)
       await this.files.forgetRefusal()
-      await this.takePart(state, identity, undefined)
+      await this.startMembership(state, identity, undefined)
       this.failure = ''
     } catch (thrown) {
       await this.stopParts()
@@ -505,7 +506,7 @@ export class SwarmNode implements AsyncDisposable {
     return identity.nodeId
   }
 
-  private async connected(): Promise<void> {
+  private async waitUntilConnected(): Promise<void> {
     if (await this.waitForSession(this.deps.clock.monotonicMs() + joinWaitMs)) return
     throw new StatusError(
       ErrorKind.deadline,

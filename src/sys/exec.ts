@@ -90,7 +90,7 @@ export async function* filtered(
   source: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Buffer, void, undefined> {
   const { child, ended } = await startFilter(filter).catch((thrown: unknown) => {
-    letGoOf(source)
+    closeSource(source)
     throw startFailure(filter.program, thrown)
   })
   let said = ''
@@ -184,7 +184,7 @@ function startFailure(program: string, cause: unknown): Error {
 }
 
 /** Closes a source of which nothing was read, because nothing else would. */
-function letGoOf(source: AsyncIterable<Uint8Array>): void {
+function closeSource(source: AsyncIterable<Uint8Array>): void {
   const iterator = source[Symbol.asyncIterator]()
   const closed = iterator.next().then(() => iterator.return?.())
   closed.catch(() => undefined)

@@ -77,12 +77,12 @@ export function handleTimeoutNow(r: RaftState, _m: TimeoutNow): void {
 
 /** A leader steps down if it has not heard from a majority for an election timeout. Returns true if it did. */
 export function checkQuorum(r: RaftState): boolean {
-  const heard = new Map<PeerId, boolean>()
+  const active = new Map<PeerId, boolean>()
   for (const [id, progress] of r.progress) {
-    heard.set(id, id === r.id || progress.recentActive)
+    active.set(id, id === r.id || progress.recentActive)
     progress.recentActive = id === r.id
   }
-  if (voteResult(r.voters, heard) === 'won') return false
+  if (voteResult(r.voters, active) === 'won') return false
   r.becomeFollower(r.term, noPeer)
   return true
 }

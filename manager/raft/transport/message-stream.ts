@@ -53,7 +53,7 @@ export class MessageStream {
   }
 
   /** Sends a batch, even if there is no message for it. */
-  greet(): void {
+  ping(): void {
     this.wantsBatch = true
     this.wakeUp()
   }

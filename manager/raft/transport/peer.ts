@@ -91,8 +91,8 @@ export class Peer {
   }
 
   /** Sends a batch even if no message waits, so that the peer answers if this member was removed. */
-  greet(): void {
-    this.others.greet()
+  ping(): void {
+    this.others.ping()
   }
 
   private lostConnection(thrown: unknown): void {

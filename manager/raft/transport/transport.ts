@@ -43,8 +43,8 @@ export class Transport {
   }
 
   /** Contacts every peer without a Raft message. A peer that knows of this member's removal reports it. */
-  greet(): void {
-    for (const peer of this.peers.values()) peer.greet()
+  pingPeers(): void {
+    for (const peer of this.peers.values()) peer.ping()
   }
 
   /** The roster changed. Opens channels to members that are new or moved, and closes those to removed ones. */
@@ -57,13 +57,14 @@ export class Transport {
     }
     for (const member of members) {
       // A member reports its move before the roster contains it. Only a change of the roster overrides the report.
-      if (this.addresses.get(member.raftId) !== member.address || !this.peers.has(member.raftId)) this.learn(member)
+      if (this.addresses.get(member.raftId) !== member.address || !this.peers.has(member.raftId))
+        this.updatePeerAddress(member)
     }
     this.addresses = new Map(members.map((member) => [member.raftId, member.address]))
   }
 
   /** Opens a channel to a member that reported its address, or that is known to have moved. */
-  learn(member: Member): void {
+  updatePeerAddress(member: Member): void {
     const { self, dialer, clock, rng, events, log } = this.options
     if (this.closed || member.raftId === self) return
     const known = this.peers.get(member.raftId)

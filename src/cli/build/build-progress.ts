@@ -55,7 +55,7 @@ export class BuildProgress implements Disposable {
       startedMs: this.clock.nowMs(),
       error: '',
     }
-    const tell = (state: 'started' | 'running' | 'completed'): void => {
+    const reportTransfer = (state: 'started' | 'running' | 'completed'): void => {
       const completed = state === 'completed'
       const timeMs = this.clock.nowMs()
       const times = { startedMs: vertex.startedMs ?? timeMs, ...(completed && { completedMs: timeMs }) }
@@ -63,10 +63,10 @@ export class BuildProgress implements Disposable {
       const statuses = state === 'started' ? [] : [{ ...sent, ...times }]
       this.display.update({ vertexes: [{ ...vertex, ...times }], statuses, logs: [], warnings: [] })
     }
-    tell('started')
-    this.whileSending = () => tell('running')
+    reportTransfer('started')
+    this.whileSending = () => reportTransfer('running')
     return () => {
-      if (this.whileSending && !this.ended) tell('completed')
+      if (this.whileSending && !this.ended) reportTransfer('completed')
       this.whileSending = undefined
     }
   }

@@ -163,7 +163,9 @@ async function pushTags(
   out: OutputStream | undefined,
 ): Promise<string | undefined> {
   let digest: string | undefined
-  const heard = async function* (lines: AsyncIterable<ImageProgress>): AsyncGenerator<ImageProgress, void, undefined> {
+  const forwardProgress = async function* (
+    lines: AsyncIterable<ImageProgress>,
+  ): AsyncGenerator<ImageProgress, void, undefined> {
     for await (const line of lines) {
       const { aux } = line
       if (typeof aux === 'object' && aux !== null && 'Digest' in aux && typeof aux.Digest === 'string')
@@ -175,7 +177,9 @@ async function pushTags(
     const { name, tag } = namedReference(reference)
     const auth = await registryAuthOf(context, name)
     await showProgress(
-      heard(await context.api.images.push(name, { tag: tag || 'latest', ...(auth !== undefined && { auth }) })),
+      forwardProgress(
+        await context.api.images.push(name, { tag: tag || 'latest', ...(auth !== undefined && { auth }) }),
+      ),
       out,
     )
   }

@@ -97,7 +97,7 @@ export function terminalSize({ stdout }: Context): TerminalSize | undefined {
 
 /** Keeps the other terminal as large as ours until disposed. */
 export function followSize(context: Context, resize: (size: TerminalSize) => Promise<void>): Disposable {
-  const tell = (): void => {
+  const sendSize = (): void => {
     const size = terminalSize(context)
     // The container may have ended. Its output continues either way.
     if (size)
@@ -105,9 +105,9 @@ export function followSize(context: Context, resize: (size: TerminalSize) => Pro
         (thrown: unknown) => context.globals.debug && context.stderr.write(`resize: ${messageOf(thrown)}\n`),
       )
   }
-  context.stdout.on('resize', tell)
-  tell()
-  return { [Symbol.dispose]: () => void context.stdout.off('resize', tell) }
+  context.stdout.on('resize', sendSize)
+  sendSize()
+  return { [Symbol.dispose]: () => void context.stdout.off('resize', sendSize) }
 }
 
 /** Forwards our signals to the container until disposed. */

@@ -20,7 +20,7 @@ export class NotAManagerError extends StatusError {
   }
 
   /** The error as another manager reports it. */
-  static said(message: string): NotAManagerError {
+  static fromMessage(message: string): NotAManagerError {
     return Object.assign(new NotAManagerError('', '', ''), { message })
   }
 }
@@ -68,7 +68,7 @@ export function fromStatus(thrown: unknown, address: string): StatusError {
   const said = thrown.metadata?.get(kindKey)[0]
   if (typeof said === 'string' && said in grpcStatusCodes) {
     if (thrown.metadata.get(notDoneKey).length > 0) return new NotAppliedError(details)
-    if (thrown.metadata.get(notAManagerKey).length > 0) return NotAManagerError.said(details)
+    if (thrown.metadata.get(notAManagerKey).length > 0) return NotAManagerError.fromMessage(details)
     return new StatusError(said as ErrorKind, details)
   }
   // It does not come from a handler, but from the connection or the library.

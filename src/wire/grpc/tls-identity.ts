@@ -36,15 +36,15 @@ export class ServerCertificates implements CertificateProvider {
 
   constructor(private readonly source: IdentitySource) {
     this.stop = source.onChange(() => {
-      for (const listener of this.ca) this.tellCa(listener)
-      for (const listener of this.identity) this.tellIdentity(listener)
+      for (const listener of this.ca) this.notifyCaListener(listener)
+      for (const listener of this.identity) this.notifyIdentityListener(listener)
     })
   }
 
   addCaCertificateListener(listener: CaListener): void {
     this.ca.add(listener)
     // Later, because the library records a first value only after this call has returned.
-    queueMicrotask(() => this.tellCa(listener))
+    queueMicrotask(() => this.notifyCaListener(listener))
   }
 
   removeCaCertificateListener(listener: CaListener): void {
@@ -53,7 +53,7 @@ export class ServerCertificates implements CertificateProvider {
 
   addIdentityCertificateListener(listener: IdentityListener): void {
     this.identity.add(listener)
-    queueMicrotask(() => this.tellIdentity(listener))
+    queueMicrotask(() => this.notifyIdentityListener(listener))
   }
 
   removeIdentityCertificateListener(listener: IdentityListener): void {
@@ -64,11 +64,11 @@ export class ServerCertificates implements CertificateProvider {
     this.stop()
   }
 
-  private tellCa(listener: CaListener): void {
+  private notifyCaListener(listener: CaListener): void {
     listener({ caCertificate: Buffer.from(this.source.current().rootsPem) })
   }
 
-  private tellIdentity(listener: IdentityListener): void {
+  private notifyIdentityListener(listener: IdentityListener): void {
     const { certPem, keyPem } = this.source.current()
     listener({ certificate: Buffer.from(certPem), privateKey: Buffer.from(keyPem) })
   }

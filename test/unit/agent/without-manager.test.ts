@@ -63,7 +63,7 @@ describe('a worker without a manager', () => {
     }
   }
   const hear = async (): Promise<void> => {
-    contact.heard(clock.monotonicMs(), overdueMs)
+    contact.recordHeartbeat(clock.monotonicMs(), overdueMs)
     await pass(0)
   }
   const assign = async (task: Task): Promise<void> => {

@@ -50,7 +50,7 @@ export const deploy = verb({
       )
     checkStackName(stack)
     context.stderr.write(ignoredOptions(project, impliedNames(project.services)))
-    tellOfAddresses(context, project)
+    warnOfIgnoredAddresses(context, project)
     const options = { prune: flags.prune, resolveImage, withRegistryAuth: flags['with-registry-auth'] }
     const review = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
     const names = await deployStack(context, stack, project, options, (changes) =>
@@ -72,7 +72,7 @@ export const config = verb({
     const interpolate = !flags['skip-interpolation']
     const project = await load(context, flags['compose-file'], interpolate)
     const text = await configText(project, interpolate)
-    if (interpolate) tellOfAddresses(context, project)
+    if (interpolate) warnOfIgnoredAddresses(context, project)
     context.stdout.write(text)
   },
 })
@@ -102,6 +102,6 @@ async function load(
   return file
 }
 
-function tellOfAddresses({ stderr }: Context, file: StackFile): void {
+function warnOfIgnoredAddresses({ stderr }: Context, file: StackFile): void {
   for (const sentence of ignoredAddresses(file)) stderr.write(`${sentence}\n`)
 }

@@ -124,7 +124,7 @@ describe('a real agent session with the dispatcher', () => {
 
     // The goodbye waits for an election.
     await next.stop()
-    const goodbye = session.sayGoodbye()
+    const goodbye = session.announceShutdown()
     await pass(200)
     await next.start()
     for (let i = 0; i < 25; i++) await pass(100)
