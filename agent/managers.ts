@@ -74,13 +74,13 @@ export class ManagerList {
     return undefined
   }
 
-  failed(address: string): void {
+  recordFailure(address: string): void {
     if (address !== this.own?.address && !this.peers.some((peer) => peer.address === address)) return
     this.failures.set(address, (this.failures.get(address) ?? 0) + 1)
     if (this.lastAnswered === address) this.lastAnswered = undefined
   }
 
-  answered(address: string): void {
+  recordSuccess(address: string): void {
     this.failures.delete(address)
     this.lastAnswered = address
   }

@@ -199,7 +199,7 @@ export class Session {
           const hadBegun = this.current.connected
           // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
           if (hadBegun && this.pace.spreadMs > 0 && kindOf(thrown) !== 'deadline') again = address
-          else if (address !== undefined) managers.failed(address)
+          else if (address !== undefined) managers.recordFailure(address)
           if (address !== undefined) this.deps.connections.stopConnecting?.(address)
           if (address !== undefined && kindOf(thrown) === 'deadline') this.deps.connections.check?.(address)
           this.current = { connected: false, error: messageOf(thrown) }
@@ -227,7 +227,7 @@ export class Session {
     try {
       const stream = await this.begin(dispatcher, signal)
       begun()
-      this.deps.managers.answered(address)
+      this.deps.managers.recordSuccess(address)
       this.current = { connected: true, manager: address }
       if (this.last?.address !== address) {
         this.last?.left.abort(new StatusError('cancelled', 'this node has changed its manager'))

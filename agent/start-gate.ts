@@ -19,7 +19,7 @@ export class StartGate {
   private readonly byClaim = new Map<string, Set<Holder>>()
 
   /** Records the task's desired state and its state on this node. */
-  note(task: Task): void {
+  recordTask(task: Task): void {
     const known = this.holders.get(task.id)
     if (isTerminal(task.status.state)) this.forget(task.id)
     else if (known) known.task = task

@@ -35,7 +35,7 @@ export async function drainTask(deps: DrainDeps, taskId: string, signal: AbortSi
   const { clock, log } = deps
   using limit = new TimeLimit(clock, drainTimeoutMs, () => unavailable('no manager answered in time'), signal)
   try {
-    while (!(await asked(deps, taskId, limit.signal))) await delay(clock, retryMs, limit.signal)
+    while (!(await requestDrain(deps, taskId, limit.signal))) await delay(clock, retryMs, limit.signal)
   } catch (thrown) {
     signal.throwIfAborted()
     log.info(`task ${taskId} ends without waiting for the other nodes`, { err: thrown })
@@ -47,7 +47,7 @@ export async function drainTask(deps: DrainDeps, taskId: string, signal: AbortSi
 }
 
 /** False if the managers have to be asked again. */
-async function asked({ managers, clock }: DrainDeps, taskId: string, signal: AbortSignal): Promise<boolean> {
+async function requestDrain({ managers, clock }: DrainDeps, taskId: string, signal: AbortSignal): Promise<boolean> {
   using connecting = new TimeLimit(clock, connectTimeoutMs, () => unavailable('no manager can be reached'), signal)
   await managers.connected(connecting.signal)
   try {

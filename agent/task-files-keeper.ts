@@ -18,7 +18,7 @@ export class TmpfsFileKeeper implements FileKeeper {
   constructor(private readonly root: string) {}
 
   async write(taskId: string, files: readonly TaskFile[]): Promise<string[]> {
-    await this.mounted()
+    await this.ensureMounted()
     const folder = join(this.root, taskId)
     await mkdir(folder, { recursive: true, mode: 0o700 })
     const paths: string[] = []
@@ -36,7 +36,7 @@ export class TmpfsFileKeeper implements FileKeeper {
   }
 
   async keepOnly(isKnown: (taskId: string) => boolean): Promise<void> {
-    await this.mounted()
+    await this.ensureMounted()
     for (const name of await readdir(this.root)) if (!isKnown(name)) await this.remove(name)
   }
 
@@ -47,7 +47,7 @@ export class TmpfsFileKeeper implements FileKeeper {
     await rm(this.root, { recursive: true, force: true })
   }
 
-  private mounted(): Promise<void> {
+  private ensureMounted(): Promise<void> {
     this.ready ??= this.mountOnce().catch((thrown: unknown) => {
       this.ready = undefined
       throw thrown

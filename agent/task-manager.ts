@@ -5,7 +5,14 @@ import type { Rng } from '#base/rng.js'
 import { deepEqual } from '#model/equality.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
-import { ended, moved, nextStep, waiting, type Action, type Step } from './executor/advance.js'
+import {
+  statusAfterFailure,
+  statusAfterStep,
+  nextStep,
+  statusWhileRetrying,
+  type Action,
+  type Step,
+} from './executor/advance.js'
 import { type Controller, type Observed, TemporaryError } from './executor/controller.js'
 
 export interface TaskManagerDeps {
@@ -113,13 +120,13 @@ export class TaskManager {
     const nowMs = this.deps.clock.nowMs()
     const obstacle = to === TaskState.starting ? this.deps.obstacle(this.id) : undefined
     if (obstacle !== undefined) {
-      this.set(waiting(this.status, obstacle, nowMs))
+      this.set(statusWhileRetrying(this.status, obstacle, nowMs))
       return false
     }
     // As in Docker, a task that starts names its container. Clients take the id as soon as they see this state.
     const containerId = to === TaskState.starting ? this.controller.containerId : undefined
     const observed = containerId === undefined ? {} : { container: { containerId, pid: 0, exitCode: 0 } }
-    this.set(moved(this.status, to, message, nowMs, observed))
+    this.set(statusAfterStep(this.status, to, message, nowMs, observed))
     return true
   }
 
@@ -131,7 +138,9 @@ export class TaskManager {
       this.backoff.reset()
       const observed = await this.observe()
       if (!this.closing.signal.aborted)
-        this.set(moved(this.withoutUnstartedContainer(), step.to, step.message, this.deps.clock.nowMs(), observed))
+        this.set(
+          statusAfterStep(this.withoutUnstartedContainer(), step.to, step.message, this.deps.clock.nowMs(), observed),
+        )
     } catch (thrown) {
       this.current = undefined
       // Interrupted: the new request determines the next step.
@@ -145,7 +154,7 @@ export class TaskManager {
     const nowMs = this.deps.clock.nowMs()
     // If a container cannot be stopped, it may still run, so the task has not ended.
     if (thrown instanceof TemporaryError || step.action === 'shutdown') {
-      this.set(waiting(this.status, thrown, nowMs))
+      this.set(statusWhileRetrying(this.status, thrown, nowMs))
       if (step.action === 'shutdown')
         this.deps.log.warn(`task ${this.id} cannot be shut down, retrying`, { err: thrown })
       await this.retryLater()
@@ -153,7 +162,7 @@ export class TaskManager {
     }
     const observed = await this.observe()
     if (this.closing.signal.aborted) return
-    this.set(ended(this.withoutUnstartedContainer(), thrown, nowMs, observed))
+    this.set(statusAfterFailure(this.withoutUnstartedContainer(), thrown, nowMs, observed))
   }
 
   /**

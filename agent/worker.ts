@@ -8,7 +8,7 @@ import { isTerminal, TaskState } from '#model/task-state.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { AssignmentConsumer, Assignments } from './assignments.js'
 import type { Dependencies } from './dependencies.js'
-import { ended } from './executor/advance.js'
+import { statusAfterFailure } from './executor/advance.js'
 import type { Controller, Executor } from './executor/controller.js'
 import { DisconnectStop } from './disconnect-stop.js'
 import { LocalRestarts } from './local-restarts.js'
@@ -55,7 +55,7 @@ export class Worker implements AssignmentConsumer {
   start(): void {
     const tasks = this.deps.db.list()
     // The gate has to know all tasks before the first one asks it.
-    for (const task of tasks) this.gate.note(task)
+    for (const task of tasks) this.gate.recordTask(task)
     for (const task of tasks) {
       this.deps.reporter.report(task.id, task.status)
       this.manage(task)
@@ -132,7 +132,7 @@ export class Worker implements AssignmentConsumer {
     } catch (err) {
       log.warn('cannot record a task', { task: task.id, err })
       if (this.has(task.id) || task.status.state > TaskState.assigned || this.closing.signal.aborted) return task
-      const status = ended(task.status, err, clock.nowMs())
+      const status = statusAfterFailure(task.status, err, clock.nowMs())
       this.report(task.id, status)
       return { ...task, status }
     }
@@ -142,7 +142,7 @@ export class Worker implements AssignmentConsumer {
     const present = this.managers.get(task.id)
     if (present) {
       present.update(task)
-      this.gate.note(present.snapshot)
+      this.gate.recordTask(present.snapshot)
       return
     }
     const known = this.deps.db.status(task.id)
@@ -153,7 +153,7 @@ export class Worker implements AssignmentConsumer {
 
   private manage(task: Task): void {
     const { clock, rng, log } = this.deps
-    this.gate.note(task)
+    this.gate.recordTask(task)
     const manager = new TaskManager(task, this.controllerOf(task), {
       clock,
       rng,
@@ -182,7 +182,7 @@ export class Worker implements AssignmentConsumer {
     )
     reporter.report(taskId, stamped)
     const task = this.task(taskId)
-    if (task) this.gate.note(task)
+    if (task) this.gate.recordTask(task)
     if (isTerminal(status.state)) this.noteStopped(taskId)
   }
 
@@ -210,7 +210,7 @@ export class Worker implements AssignmentConsumer {
   private async removeTask(id: string, manager: TaskManager): Promise<void> {
     const { clock, rng, log, db, reporter } = this.deps
     const leaving = { ...manager.snapshot, desiredState: TaskState.remove }
-    this.gate.note(leaving)
+    this.gate.recordTask(leaving)
     // A restarted daemon goes on stopping the task, also before it reaches a manager.
     db.putTask(leaving).catch((err: unknown) =>
       log.warn('cannot record that a task is being removed', { task: id, err }),

@@ -106,13 +106,13 @@ function changeOf(
 function withReferences(tx: ReadTx, spec: ServiceSpec, old: ServiceSpec | undefined): ServiceSpec {
   const { container } = spec.task
   if (!container) return spec
-  const resolved = (table: 'secret' | 'config') =>
+  const resolveReferences = (table: 'secret' | 'config') =>
     container[`${table}s`].map((reference) => {
       const found = tx.get(table, reference.id) ?? tx.byName(table, reference.name)
       return found ? { ...reference, id: found.id } : reference
     })
   const registryAuth = container.registryAuth ?? old?.task.container?.registryAuth
-  const next = { ...container, secrets: resolved('secret'), configs: resolved('config') }
+  const next = { ...container, secrets: resolveReferences('secret'), configs: resolveReferences('config') }
   return {
     ...spec,
     task: { ...spec.task, container: { ...next, ...(registryAuth !== undefined && { registryAuth }) } },

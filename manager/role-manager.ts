@@ -134,17 +134,17 @@ class RoleManager implements LoopHandler {
         case 'removeMember':
           await this.raft.removeMember(step.raftId)
           // The certificate follows.
-          return this.again(id)
+          return this.requeue(id)
         case 'transferLeadership':
           this.deps.log.info('this manager is being demoted: transferring leadership', { cause: step.cause })
           return await this.raft.transferLeadership()
         case 'wait':
           this.deps.log.info(`node ${id} remains a manager for now: ${step.cause}`)
-          return this.later(id)
+          return this.requeueLater(id)
       }
     } catch (thrown) {
       this.deps.log.warn(`cannot change the role of node ${id} yet`, { err: thrown, step: step.kind })
-      this.later(id)
+      this.requeueLater(id)
     }
   }
 
@@ -176,12 +176,12 @@ class RoleManager implements LoopHandler {
     })
   }
 
-  private again(id: string): void {
+  private requeue(id: string): void {
     this.nodes.add(id)
     this.wake()
   }
 
-  private later(id: string): void {
+  private requeueLater(id: string): void {
     this.nodes.add(id)
     this.timer ??= this.deps.clock.setTimer(retryPeriodMs, () => {
       this.timer = undefined

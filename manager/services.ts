@@ -113,12 +113,12 @@ export function createServices(deps: ServiceDeps): ManagerServices {
       ...managersOnly([
         // Raft's own messages are for this member. The leader decides who joins and leaves.
         ...servedMethods(raftService, raftCalls).filter((served) => !changesMembers(served)),
-        ...leader.served(raftService, raftCalls).filter(changesMembers),
-        ...leader.served(controlService, controlCalls),
-        ...leader.served(caService, caCalls),
-        ...leader.served(dispatcherService, dispatcher.handlers),
-        ...leader.served(logBrokerService, logBroker.agentHandlers),
-        ...leader.served(logsService, logBroker.logsHandlers),
+        ...leader.serveOrForward(raftService, raftCalls).filter(changesMembers),
+        ...leader.serveOrForward(controlService, controlCalls),
+        ...leader.serveOrForward(caService, caCalls),
+        ...leader.serveOrForward(dispatcherService, dispatcher.handlers),
+        ...leader.serveOrForward(logBrokerService, logBroker.agentHandlers),
+        ...leader.serveOrForward(logsService, logBroker.logsHandlers),
       ]),
       ...servedMethods(healthService, health.handlers),
     ],

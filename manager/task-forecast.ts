@@ -85,7 +85,7 @@ function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource
   })
   const isDirty = (task: Task): boolean => isTaskDirty(service, task, tx.get('node', task.nodeId))
   // In a slot with two tasks, the first one is what the slot has now, and the second one is on its way.
-  const serving = (slot: Slot): Slot => {
+  const servingTasks = (slot: Slot): Slot => {
     const first = slot.reduce((found, task) => Math.max(found, task.desiredState), 0)
     return slot.filter(({ desiredState }) => desiredState === first)
   }
@@ -93,7 +93,7 @@ function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource
     service,
     started: steps.flatMap((step) => (step.kind === 'create' ? step.place : [])),
     stopped: steps.flatMap((step) => (step.kind !== 'create' && isLive(step.task) ? step.task : [])),
-    replaced: update.flatMap(({ tasks: slot }) => (serving(slot).every(isDirty) ? [slot] : [])),
+    replaced: update.flatMap(({ tasks: slot }) => (servingTasks(slot).every(isDirty) ? [slot] : [])),
   }
 }
 

@@ -40,7 +40,7 @@ export async function callController(drivers: CsiDrivers, request: ControllerReq
       const hasPlaces = request.requisite.length + request.preferred.length > 0
       if (hasPlaces && !plugin.has(PluginCapability.accessibilityConstraints))
         throw invalid(`driver ${request.driver} knows no topologies: leave out --topology-required and -preferred`)
-      if (!can.has(ControllerCapability.createDeleteVolume)) return { info: existing(request.name) }
+      if (!can.has(ControllerCapability.createDeleteVolume)) return { info: describeExistingVolume(request.name) }
       const { volume } = await connection.call(
         csiMethods.createVolume,
         {
@@ -57,7 +57,7 @@ export async function callController(drivers: CsiDrivers, request: ControllerReq
         },
         longCallMs,
       )
-      return { info: checked(request.driver, volume) }
+      return { info: toVolumeInfo(request.driver, volume) }
     }
     case 'delete':
       if (can.has(ControllerCapability.createDeleteVolume))
@@ -93,12 +93,12 @@ export async function callController(drivers: CsiDrivers, request: ControllerReq
 }
 
 /** A volume that the storage system has already. */
-function existing(name: string): VolumeInfo {
+function describeExistingVolume(name: string): VolumeInfo {
   return { capacityBytes: 0, volumeContext: {}, volumeId: name, accessibleTopology: [] }
 }
 
 /** Throws `internal` for an answer that cannot be right, or is too large to keep. */
-function checked(driver: string, volume: CsiVolume | undefined): VolumeInfo {
+function toVolumeInfo(driver: string, volume: CsiVolume | undefined): VolumeInfo {
   if (!volume || volume.volumeId === '') throw internal(`driver ${driver} created a volume without an id`)
   const { capacityBytes, volumeContext, volumeId, accessibleTopology } = volume
   if (volumeId.length > volumeIdLengthMax || capacityBytes < 0)

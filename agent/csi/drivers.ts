@@ -24,8 +24,11 @@ export const shortCallMs = 5_000
 
 /** Drivers without a plugin register in the folder `csi` of the folders for plugins, and in that of `execRoot`. */
 export function csiFolders(execRoot: string): PluginFolders {
-  const below = (folders: readonly string[]): string[] => folders.map((folder) => join(folder, 'csi'))
-  return { sockets: [join(execRoot, 'csi'), ...below(pluginFolders.sockets)], specs: below(pluginFolders.specs) }
+  const csiFoldersIn = (folders: readonly string[]): string[] => folders.map((folder) => join(folder, 'csi'))
+  return {
+    sockets: [join(execRoot, 'csi'), ...csiFoldersIn(pluginFolders.sockets)],
+    specs: csiFoldersIn(pluginFolders.specs),
+  }
 }
 
 export interface CsiDriversDeps {

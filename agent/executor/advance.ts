@@ -49,7 +49,7 @@ export function nextStep(desired: TaskState, state: TaskState): Step {
 }
 
 /** The status after a step. A task never goes back. */
-export function moved(
+export function statusAfterStep(
   status: TaskStatus,
   to: TaskState,
   message: string,
@@ -61,7 +61,12 @@ export function moved(
 }
 
 /** The status after a permanent failure: rejected before the container started, otherwise failed. */
-export function ended(status: TaskStatus, thrown: unknown, atMs: number, observed: Partial<Observed> = {}): TaskStatus {
+export function statusAfterFailure(
+  status: TaskStatus,
+  thrown: unknown,
+  atMs: number,
+  observed: Partial<Observed> = {},
+): TaskStatus {
   assert(!isTerminal(status.state), 'a task that ended cannot fail')
   const started = status.state >= TaskState.starting
   const after: TaskStatus = {
@@ -78,7 +83,7 @@ export function ended(status: TaskStatus, thrown: unknown, atMs: number, observe
 }
 
 /** The status while a step waits for a retry, with the reason. */
-export function waiting(status: TaskStatus, thrown: unknown, atMs: number): TaskStatus {
+export function statusWhileRetrying(status: TaskStatus, thrown: unknown, atMs: number): TaskStatus {
   const err = messageOf(thrown)
   return status.err === err ? status : { ...status, err, timestampMs: atMs }
 }

@@ -116,7 +116,7 @@ export class AttachedNetworks implements NetworkProvider {
   async nameOf(ref: string): Promise<string> {
     const local = await this.meantLocally(ref)
     if (local) return local.name
-    const network = await this.ask(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
+    const network = await this.callManagers(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
     return network?.spec.name ?? this.deps.controller.find(ref).name
   }
 
@@ -129,7 +129,7 @@ export class AttachedNetworks implements NetworkProvider {
     const addresses = [ipv4Address, ipv6Address].flatMap((one) => (one ? [one] : []))
     const request = { network: ref, containerId, containerName, aliases, addresses }
     try {
-      const attached = await this.ask(
+      const attached = await this.callManagers(
         ref,
         (managers, signal) => this.attach(managers, request, settings, signal),
         attachTimeoutMs,
@@ -208,7 +208,7 @@ export class AttachedNetworks implements NetworkProvider {
   }
 
   /** Resolves when the attachment's container is disconnected from the network. */
-  async left(task: Task, signal: AbortSignal): Promise<void> {
+  async waitForDisconnect(task: Task, signal: AbortSignal): Promise<void> {
     if (!this.isHeld(task)) return
     const held = this.held.get(placeOf(task))
     if (held) await unlessAborted(held.left, signal)
@@ -237,8 +237,9 @@ export class AttachedNetworks implements NetworkProvider {
     const { controller } = this.deps
     const { attachmentId, networkId } = await managers.attach(request, signal)
     try {
-      const offer = await this.offered(attachmentId, signal)
-      const addresses = offer.task.networks.find(({ network }) => network.id === networkId)?.addresses.map(plain) ?? []
+      const offer = await this.waitForOffer(attachmentId, signal)
+      const addresses =
+        offer.task.networks.find(({ network }) => network.id === networkId)?.addresses.map(stripPrefixLength) ?? []
       const ipv4Address = addresses.find((one) => !one.includes(':'))
       const ipv6Address = addresses.find((one) => one.includes(':'))
       // Every node calculates the MAC address from the IP address, so it cannot be another one.
@@ -263,7 +264,7 @@ export class AttachedNetworks implements NetworkProvider {
   }
 
   /** The attachment, after the managers have assigned it to this node. */
-  private offered(attachmentId: string, signal: AbortSignal): Promise<Offer> {
+  private waitForOffer(attachmentId: string, signal: AbortSignal): Promise<Offer> {
     const present = this.offers.get(attachmentId)
     if (present) return Promise.resolve(present)
     const offer = new Promise<Offer>((resolve) => this.waiters.set(attachmentId, resolve))
@@ -274,7 +275,7 @@ export class AttachedNetworks implements NetworkProvider {
    * Sends a request to the managers with a time limit. Undefined if this host is in no swarm. Refusals get Docker's
    * text.
    */
-  private async ask<T>(
+  private async callManagers<T>(
     ref: string,
     question: (managers: AttachmentManagers, signal: AbortSignal) => Promise<T>,
     timeoutMs: number,
@@ -283,7 +284,7 @@ export class AttachedNetworks implements NetworkProvider {
       'attaching to network failed, make sure your network options are correct and check manager logs: context deadline exceeded'
     using limit = new TimeLimit(this.deps.clock, timeoutMs, () => unavailable(why))
     try {
-      const managers = await this.known(limit.signal)
+      const managers = await this.waitForManagers(limit.signal)
       if (managers === 'none') return undefined
       await managers.connected(limit.signal)
       return await question(managers, limit.signal)
@@ -308,7 +309,7 @@ export class AttachedNetworks implements NetworkProvider {
     }
   }
 
-  private async known(signal: AbortSignal): Promise<AttachmentManagers | 'none'> {
+  private async waitForManagers(signal: AbortSignal): Promise<AttachmentManagers | 'none'> {
     while (this.managers === undefined) {
       let wake = (): void => undefined
       const decision = new Promise<void>((resolve) => (wake = resolve))
@@ -322,7 +323,7 @@ export class AttachedNetworks implements NetworkProvider {
   private async meantLocally(ref: string): Promise<ReturnType<NetworkController['find']> | undefined> {
     const local = this.local(ref)
     if (!local || local.name === ref || ref.length >= shortIdLength) return local
-    const asked = this.ask(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
+    const asked = this.callManagers(ref, (managers, signal) => managers.find(ref, signal), findTimeoutMs)
     return (await asked.catch(() => undefined))?.spec.name === ref ? undefined : local
   }
 
@@ -347,7 +348,9 @@ export class AttachedNetworks implements NetworkProvider {
       .find(({ networkId }) => networkId === attachment.network.id)
     const own =
       endpoint &&
-      attachment.addresses.map(plain).some((one) => one === endpoint.ipv4Address || one === endpoint.ipv6Address)
+      attachment.addresses
+        .map(stripPrefixLength)
+        .some((one) => one === endpoint.ipv4Address || one === endpoint.ipv6Address)
     if (!own) return false
     this.hold(task.id, containerId, attachment.network.id)
     // It may have been renamed while no daemon could send the name.
@@ -436,6 +439,6 @@ function placeOf(task: Task): string {
   return keyOf(task.spec.attachment?.containerId ?? '', task.networks[0]?.network.id ?? '')
 }
 
-function plain(cidr: string): string {
+function stripPrefixLength(cidr: string): string {
   return cidr.split('/', 1)[0] as string
 }

@@ -28,7 +28,7 @@ export class AttachmentController implements Controller {
   }
 
   async wait(signal: AbortSignal): Promise<void> {
-    await this.deps.attached.left(this.task, signal)
+    await this.deps.attached.waitForDisconnect(this.task, signal)
   }
 
   /** The container has a restart policy of its own. */

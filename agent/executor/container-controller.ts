@@ -95,7 +95,7 @@ export class ContainerController implements Controller {
     const files = await this.writeFiles()
     // The container of an earlier attempt needs them as well.
     const volumes = await mountVolumes(this.task, this.deps.volumes, signal)
-    if (await this.adopted()) return
+    if (await this.adoptContainer()) return
     // The managers may have chosen this node before they heard of it.
     const shortage = await this.deps.spaceProblem?.()
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
@@ -109,7 +109,7 @@ export class ContainerController implements Controller {
       this.id = id
     } catch (thrown) {
       // Created by an interrupted attempt.
-      if (kindOf(thrown) === 'conflict' && (await this.adopted())) return
+      if (kindOf(thrown) === 'conflict' && (await this.adoptContainer())) return
       throw thrown
     }
   }
@@ -197,7 +197,7 @@ export class ContainerController implements Controller {
   }
 
   async remove(): Promise<void> {
-    await ignoring(
+    await ignoreErrors(
       ['notFound'],
       this.deps.engine.remove(this.id ?? this.name, { force: true, volumes: true, link: false }),
     )
@@ -279,7 +279,7 @@ export class ContainerController implements Controller {
   }
 
   /** Whether the task's container exists. Throws `TaskError` if its name belongs to another one. */
-  private async adopted(): Promise<boolean> {
+  private async adoptContainer(): Promise<boolean> {
     const present = await this.find()
     if (!present) return false
     if (present.Config?.Labels?.[TaskLabel.taskId] !== this.task.id) {
@@ -319,7 +319,7 @@ export class ContainerController implements Controller {
   }
 
   private async startOnce(id: string): Promise<void> {
-    await ignoring(['notModified'], this.deps.engine.start(id))
+    await ignoreErrors(['notModified'], this.deps.engine.start(id))
     this.wasUp = true
   }
 
@@ -362,7 +362,7 @@ export class ContainerController implements Controller {
 
   /** Stops the container for good, so that nobody starts it beside the task's replacement. */
   private async stop(ref: string): Promise<void> {
-    await ignoring(
+    await ignoreErrors(
       ['notFound'],
       this.deps.engine.retire(ref, retiredReason, { timeoutSeconds: Math.ceil(this.graceMs / 1e3) }),
     )
@@ -411,7 +411,7 @@ function hasHealthCheck(container: ContainerInspectResponse): boolean {
   return test.length > 0 && test[0] !== 'NONE'
 }
 
-async function ignoring(kinds: readonly string[], work: Promise<void>): Promise<void> {
+async function ignoreErrors(kinds: readonly string[], work: Promise<void>): Promise<void> {
   try {
     await work
   } catch (thrown) {

@@ -43,12 +43,14 @@ export function taskFiles(
   source: FileSource,
   values: TaskTemplateValues,
 ): TaskFile[] {
-  const secretOf = (reference: FileReference): Secret => arrived('secret', reference, source.secret(reference.id))
-  const configOf = (reference: FileReference): Config => arrived('config', reference, source.config(reference.id))
+  const secretOf = (reference: FileReference): Secret =>
+    requireArrived('secret', reference, source.secret(reference.id))
+  const configOf = (reference: FileReference): Config =>
+    requireArrived('config', reference, source.config(reference.id))
   const functions: Record<(typeof fileTemplateFunctions)[number], TemplateFunction> = {
     env: (name) => valueOf(container.env, String(name), values),
-    secret: (name) => text(secretOf(named('secret', container.secrets, String(name))).spec.data),
-    config: (name) => text(configOf(named('config', container.configs, String(name))).spec.data),
+    secret: (name) => text(secretOf(findReference('secret', container.secrets, String(name))).spec.data),
+    config: (name) => text(configOf(findReference('config', container.configs, String(name))).spec.data),
   }
   const dataOf = ({ data, templating }: Secret['spec'] | Config['spec']): Uint8Array =>
     templating ? Buffer.from(fillIn(text(data), values, functions)) : data
@@ -70,13 +72,13 @@ function valueOf(env: readonly string[], name: string, values: TaskTemplateValue
   return line === undefined ? '' : fillIn(line.slice(name.length + 1), values)
 }
 
-function named(kind: string, references: readonly FileReference[], name: string): FileReference {
+function findReference(kind: string, references: readonly FileReference[], name: string): FileReference {
   const found = references.find((one) => one.name === name || one.file?.name === name)
   if (!found) throw invalid(`a template names ${kind} ${JSON.stringify(name)}, which the service does not use`)
   return found
 }
 
-function arrived<T>(kind: string, reference: FileReference, found: T | undefined): T {
+function requireArrived<T>(kind: string, reference: FileReference, found: T | undefined): T {
   if (found === undefined) throw new TemporaryError(`waiting for ${kind} ${reference.name} from the manager`)
   return found
 }

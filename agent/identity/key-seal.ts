@@ -24,11 +24,11 @@ export function keySeal(dataKeys: readonly [NamedKey, ...NamedKey[]]): KeySeal {
   const [key, ...older] = dataKeys.map(
     (one) => new Uint8Array(hkdfSync('sha256', one.key, new Uint8Array(), context, aesKeyBytes)),
   ) as [Uint8Array, ...Uint8Array[]]
-  const opened = (by: Uint8Array, sealed: string): string =>
+  const decryptKey = (by: Uint8Array, sealed: string): string =>
     aesOpen(by, Buffer.from(sealed.replace(/-----.*-----/g, ''), 'base64'), context).toString()
   const opens = (by: Uint8Array, sealed: string): boolean => {
     try {
-      opened(by, sealed)
+      decryptKey(by, sealed)
       return true
     } catch {
       return false
@@ -39,7 +39,7 @@ export function keySeal(dataKeys: readonly [NamedKey, ...NamedKey[]]): KeySeal {
       const base64 = aesSeal(key, Buffer.from(keyPem), context).toString('base64')
       return `-----BEGIN ${label}-----\n${(base64.match(/.{1,64}/g) ?? []).join('\n')}\n-----END ${label}-----\n`
     },
-    open: (sealed) => opened(older.find((one) => opens(one, sealed)) ?? key, sealed),
+    open: (sealed) => decryptKey(older.find((one) => opens(one, sealed)) ?? key, sealed),
     isCurrent: (sealed) => opens(key, sealed),
   }
 }

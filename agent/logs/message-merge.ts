@@ -3,7 +3,7 @@
  * down instead of filling memory.
  */
 export class MessageMerge<T> implements Disposable {
-  private readonly ready: { message: T; taken: () => void }[] = []
+  private readonly ready: { message: T; onTaken: () => void }[] = []
   private open = 0
   private closed = false
   private wake: () => void = () => undefined
@@ -30,7 +30,7 @@ export class MessageMerge<T> implements Disposable {
     while (!this.closed) {
       const taken = this.ready.splice(0, this.batchMax)
       if (taken.length > 0) {
-        for (const one of taken) one.taken()
+        for (const one of taken) one.onTaken()
         yield taken.map(({ message }) => message)
         // Wait one turn of the event loop, so that streams can fill the next batch.
         await new Promise<void>((resolve) => setImmediate(resolve))
@@ -45,21 +45,21 @@ export class MessageMerge<T> implements Disposable {
   /** Ends the merge, and closes the streams. */
   [Symbol.dispose](): void {
     this.closed = true
-    for (const one of this.ready.splice(0)) one.taken()
+    for (const one of this.ready.splice(0)) one.onTaken()
     this.wake()
   }
 
   private async pump(source: AsyncIterable<T>): Promise<void> {
     let ahead = 0
     let resume: () => void = () => undefined
-    const taken = (): void => {
+    const onTaken = (): void => {
       ahead--
       resume()
     }
     for await (const message of source) {
       if (this.closed) return
       ahead++
-      this.ready.push({ message, taken })
+      this.ready.push({ message, onTaken })
       this.wake()
       while (ahead >= this.batchMax && !this.closed) await new Promise<void>((resolve) => (resume = resolve))
     }

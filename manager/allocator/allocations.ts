@@ -238,7 +238,7 @@ export class Allocations {
   }
 
   private settle(networkId: string): void {
-    if (!this.lingering.has(networkId) || this.ipam.subnets(networkId).some((subnet) => subnet.owned().length > 0))
+    if (!this.lingering.has(networkId) || this.ipam.subnets(networkId).some((subnet) => subnet.listOwners().length > 0))
       return
     this.lingering.delete(networkId)
     this.ipam.removeNetwork(networkId)

@@ -124,8 +124,8 @@ class Allocator implements LoopHandler {
       // Each address from a plugin changes the network's leases, which concerns nobody who waits.
       if (change.old?.leases && isReady(change.old) && change.old.pendingDelete === change.object.pendingDelete) return
       if (change.action === 'remove') {
-        this.leases.removed(change.object.id)
-        this.plugins.removed(change.object)
+        this.leases.onNetworkRemoved(change.object.id)
+        this.plugins.onNetworkRemoved(change.object)
         this.state.removeNetwork(change.object.id)
         this.problems.delete(change.object.id)
       } else this.networks.add(change.object.id)
@@ -187,7 +187,7 @@ class Allocator implements LoopHandler {
     const { id } = network
     try {
       // A network that has pools of a plugin is removed when these are back.
-      const hasPools = this.leases.tend(network)
+      const hasPools = this.leases.reconcileNetwork(network)
       if (network.pendingDelete) removeWithdrawnTasks(tx, id)
       if (network.pendingDelete && isUnused(tx, id)) return hasPools ? undefined : tx.remove('network', id)
       if (isReady(network)) return void this.problems.delete(id)
@@ -201,7 +201,7 @@ class Allocator implements LoopHandler {
           })
         : state.allocateNetwork(this.leases.withSubnets(network), nodes)
       tx.update('network', allocated)
-      this.solved(id)
+      this.clearProblem(id)
     } catch (thrown) {
       this.problem(id, `network ${network.spec.name}: ${messageOf(thrown)}`)
     }
@@ -232,7 +232,7 @@ class Allocator implements LoopHandler {
       }
       const networks = virtualIpNetworks(service, (target) => findNetwork(tx, target), ingress)
       for (const network of networks) if (!isReady(network)) throw new Error(this.waitingFor(network))
-      if (this.isCurrent(service, networks)) return this.problems.has(id) ? this.solved(id) : undefined
+      if (this.isCurrent(service, networks)) return this.problems.has(id) ? this.clearProblem(id) : undefined
       const endpoint = this.state.allocateEndpoint(
         service,
         spec,
@@ -241,7 +241,7 @@ class Allocator implements LoopHandler {
         (network, family) => this.leases.virtualIp(network, id, family),
       )
       tx.update('service', { ...service, endpoint })
-      this.solved(id)
+      this.clearProblem(id)
     } catch (thrown) {
       this.problem(id, messageOf(thrown))
     }
@@ -377,7 +377,7 @@ class Allocator implements LoopHandler {
     if (isNew) this.retryTasks()
   }
 
-  private solved(id: string): void {
+  private clearProblem(id: string): void {
     if (this.problems.delete(id)) this.retry()
     else this.retryTasks()
   }

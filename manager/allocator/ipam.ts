@@ -48,10 +48,10 @@ export class Subnet {
     const last = lastAddress(range)
     const hasBroadcast = this.block.family === 4 && last === lastAddress(this.block)
     this.addresses = new AddressRange(first, hasBroadcast ? last - 1n : last, 'next')
-    this.gateway = this.within(config.gateway, 'gateway')
+    this.gateway = this.parseAddressInSubnet(config.gateway, 'gateway')
     this.addresses.claim(this.gateway, 'gateway')
     for (const [name, text] of Object.entries(config.auxAddresses))
-      this.auxiliary.set(this.within(text, `auxiliary address ${name}`), `auxiliary ${name}`)
+      this.auxiliary.set(this.parseAddressInSubnet(text, `auxiliary address ${name}`), `auxiliary ${name}`)
     for (const [value, owner] of this.auxiliary) this.addresses.claim(value, owner)
   }
 
@@ -60,7 +60,7 @@ export class Subnet {
   }
 
   /** The owners of addresses, without the gateway and reserved addresses. */
-  owned(): [bigint, string][] {
+  listOwners(): [bigint, string][] {
     return [...this.addresses.entries()].filter(([, owner]) => owner.includes(':'))
   }
 
@@ -111,7 +111,7 @@ export class Subnet {
     return `${addressText(this.block.family, value)}/${this.block.length}`
   }
 
-  private within(text: string, what: string): bigint {
+  private parseAddressInSubnet(text: string, what: string): bigint {
     const { family, value } = readAddress(text)
     if (!this.holds(family, value)) throw invalid(`the ${what} ${text} is not within the subnet ${this.config.subnet}`)
     return value
@@ -182,7 +182,7 @@ export class Ipam {
       const block = parseSubnet(config.subnet)
       const isChosen = !wanted.includes(config)
       const clash =
-        (isChosen ? undefined : this.overlapping(block)) ??
+        (isChosen ? undefined : this.findOverlap(block)) ??
         subnets.find((subnet) => overlaps(subnet.block, block))?.block
       if (clash)
         throw conflict(
@@ -205,7 +205,7 @@ export class Ipam {
    * have room only for one of the usual size.
    */
   private freeIngressSubnet(hosts: readonly HostSubnet[]): Prefix | undefined {
-    const taken = this.taken(hosts)
+    const taken = this.takenPrefixes(hosts)
     const pools = this.pools.map(parseSubnet).filter(({ family }) => family === 4)
     for (let length = ingressPrefixLength; length < this.subnetSize; length++) {
       const size = 1n << BigInt(32 - length)
@@ -278,7 +278,7 @@ export class Ipam {
     if (subnet) then(subnet, value)
   }
 
-  private overlapping(block: Prefix): Prefix | undefined {
+  private findOverlap(block: Prefix): Prefix | undefined {
     for (const subnets of this.networks.values()) {
       const clash = subnets.find((subnet) => overlaps(subnet.block, block))
       if (clash) return clash.block
@@ -323,10 +323,10 @@ export class Ipam {
     hosts: readonly HostSubnet[],
     own: readonly Prefix[],
   ): Prefix | undefined {
-    return firstFree([{ base: pool, length }], [...this.taken(hosts), ...own])
+    return firstFree([{ base: pool, length }], [...this.takenPrefixes(hosts), ...own])
   }
 
-  private taken(hosts: readonly HostSubnet[]): Prefix[] {
+  private takenPrefixes(hosts: readonly HostSubnet[]): Prefix[] {
     return [...hosts, ...[...this.networks.values()].flat()].map(({ block }) => block)
   }
 }

@@ -58,7 +58,7 @@ export class PluginAddresses {
   }
 
   /** Looks after a network that has or had something from a plugin. True if it has to give it back before it goes. */
-  tend(network: Network): boolean {
+  reconcileNetwork(network: Network): boolean {
     const hasPools = (network.leases?.pools.length ?? 0) > 0
     if (hasPools || (hasLeasedAddresses(network) && network.ipam && !network.pendingDelete))
       this.keeperOf(network).wake()
@@ -71,14 +71,14 @@ export class PluginAddresses {
     else for (const keeper of this.keepers.values()) keeper.sweepSoon()
   }
 
-  removed(networkId: string): void {
+  onNetworkRemoved(networkId: string): void {
     this.keepers.get(networkId)?.[Symbol.dispose]()
     this.keepers.delete(networkId)
   }
 
   /** Ends the work for networks that are gone, or for all. */
   keepOnly(exists: (networkId: string) => boolean): void {
-    for (const id of this.keepers.keys()) if (!exists(id)) this.removed(id)
+    for (const id of this.keepers.keys()) if (!exists(id)) this.onNetworkRemoved(id)
   }
 
   private address(network: Network, holder: Holder, family: 4 | 6, wanted: string): string {

@@ -53,12 +53,12 @@ export class PluginNetworks {
       const { driverState, ipam } = answer.network
       return { ...network, ...(driverState && { driverState }), ...(ipam && { ipam }) }
     }
-    if (!answer && !this.asked.has(id)) void this.ask(network, subnets)
+    if (!answer && !this.asked.has(id)) void this.allocateInPlugin(network, subnets)
     throw new Error(this.problems.get(id) ?? `waiting for plugin ${spec.driver.name} to allocate the network`)
   }
 
   /** Forgets an answer, or tells the plugin that its network was removed. */
-  removed(network: Network): void {
+  onNetworkRemoved(network: Network): void {
     this.asked.delete(network.id)
     this.answers.delete(network.id)
     this.problems.delete(network.id)
@@ -66,13 +66,13 @@ export class PluginNetworks {
       void this.calls?.free(network)
   }
 
-  private async ask(network: Network, subnets: Subnets): Promise<void> {
+  private async allocateInPlugin(network: Network, subnets: Subnets): Promise<void> {
     const { id } = network
     this.asked.add(id)
     const answer = await this.allocate(network, subnets).catch((thrown: unknown) => ({ problem: messageOf(thrown) }))
     // The network was removed meanwhile.
     if (!this.asked.delete(id)) {
-      if ('network' in answer) this.removed(answer.network)
+      if ('network' in answer) this.onNetworkRemoved(answer.network)
       return
     }
     if ('problem' in answer) this.problems.set(id, answer.problem)

@@ -142,7 +142,7 @@ export class Authority {
       throw new StatusError('exhausted', 'too many nodes wait for their certificates: try again later')
     this.waiting++
     try {
-      const node = await this.settled(nodeId, call.signal)
+      const node = await this.waitForAnswer(nodeId, call.signal)
       const { state, message, role, certificatePem } = node.certificate
       return {
         state: state === CertificateState.failed ? 'failed' : 'issued',
@@ -157,7 +157,7 @@ export class Authority {
   }
 
   /** Waits until the node's request is answered. */
-  private async settled(nodeId: string, signal: AbortSignal): Promise<Node> {
+  private async waitForAnswer(nodeId: string, signal: AbortSignal): Promise<Node> {
     const { tx, events } = this.deps.store.viewAndWatch((event) => event.table === 'node' && event.object.id === nodeId)
     const ended = new AbortController()
     const timeout = delay(this.deps.clock, statusWaitMs, AbortSignal.any([signal, ended.signal])).then(

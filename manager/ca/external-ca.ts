@@ -67,7 +67,7 @@ async function signByOne(
   const failures: string[] = []
   for (const { url } of authorities) {
     try {
-      const certificatePem = await ask(url, bodyFor(cluster, asked), trustedRoots(cluster.rootCa), means)
+      const certificatePem = await postRequest(url, bodyFor(cluster, asked), trustedRoots(cluster.rootCa), means)
       await check(certificatePem, cluster, asked)
       return certificatePem
     } catch (thrown) {
@@ -86,7 +86,12 @@ function bodyFor(cluster: Cluster, { csrPem, nodeId, role }: ExternalRequest): s
   })
 }
 
-async function ask(url: string, body: string, rootsPem: string, { identity, clock, signal }: Means): Promise<string> {
+async function postRequest(
+  url: string,
+  body: string,
+  rootsPem: string,
+  { identity, clock, signal }: Means,
+): Promise<string> {
   const late = new AbortController()
   const options: RequestOptions = {
     method: 'POST',

@@ -31,11 +31,11 @@ class Signing implements LoopHandler {
 
   reset(tx: ReadTx): void {
     this.pending.clear()
-    for (const node of tx.list('node')) this.note(node)
+    for (const node of tx.list('node')) this.trackRequest(node)
   }
 
   observe(change: StoreChange): void {
-    if (change.table === 'node' && change.action !== 'remove') this.note(change.object)
+    if (change.table === 'node' && change.action !== 'remove') this.trackRequest(change.object)
   }
 
   /** Continues until no request is left, including those that arrive while it runs. */
@@ -54,7 +54,7 @@ class Signing implements LoopHandler {
       if (this.underWay.size >= atOnce) return
       if (this.underWay.has(id)) continue
       this.pending.delete(id)
-      const ended = (): void => {
+      const onEnded = (): void => {
         this.underWay.delete(id)
         this.wakeUp()
       }
@@ -62,12 +62,12 @@ class Signing implements LoopHandler {
         id,
         this.sign(id)
           .catch((thrown: unknown) => void failures.push(thrown))
-          .then(ended),
+          .then(onEnded),
       )
     }
   }
 
-  private note({ id, certificate }: Node): void {
+  private trackRequest({ id, certificate }: Node): void {
     if (certificate.state !== CertificateState.pending || certificate.csrPem === undefined) return
     this.pending.add(id)
     this.wakeUp()

@@ -41,7 +41,7 @@ function validateMounts(mounts: readonly MountSpec[]): void {
     if (!mountTypes.includes(mount.type))
       throw invalid(`mount type unknown: "${mount.type}": use ${mountTypes.join(', ')}`)
     if (mount.target === '') throw refuse('field Target must not be empty')
-    const target = normalized(mount.target)
+    const target = normalizePath(mount.target)
     if (!mount.target.startsWith('/') && !mount.target.startsWith('{{')) {
       throw refuse(`invalid mount path: '${mount.target}' mount path must be absolute`)
     }
@@ -63,7 +63,7 @@ function validateMounts(mounts: readonly MountSpec[]): void {
   }
 }
 
-function normalized(path: string): string {
+function normalizePath(path: string): string {
   return `/${path
     .split('/')
     .filter((part) => part !== '' && part !== '.')

@@ -38,9 +38,9 @@ export function changeVersion<K extends FileTable>(tx: WriteTx, change: VersionC
     throw invalid(`${table} ${current.id} is an earlier version: update ${currentNameOf(name)} instead`)
   if (spec.name !== name) throw invalid(`a ${table} cannot be renamed: create ${spec.name}, then remove ${name}`)
   const known = versionsOf(tx, table, name)
-  renamed(tx, table, madeFrom(current, version), { ...current.spec, name: earlierVersionName(name, current.id) })
+  renameFile(tx, table, madeFrom(current, version), { ...current.spec, name: earlierVersionName(name, current.id) })
   const same = known.find((one) => isSameFile(one.spec, spec))
-  if (same) renamed(tx, table, same, { ...same.spec, name, labels: spec.labels })
+  if (same) renameFile(tx, table, same, { ...same.spec, name, labels: spec.labels })
   else tx.create(table, { id: change.newId, spec, ...(table === 'secret' && { internal: false }) } as never)
   const next = must(tx.get(table, same?.id ?? change.newId), 'the new version is there')
   const replaced = new Set([current.id, ...known.map(({ id }) => id)].filter((id) => id !== next.id))
@@ -73,7 +73,7 @@ export function usersOf(tx: ReadTx, table: FileTable, ids: Iterable<string>): Se
   return [...new Map(users.map((service) => [service.id, service])).values()]
 }
 
-function renamed<K extends FileTable>(tx: WriteTx, table: K, object: Tables[K], spec: FileSpec): void {
+function renameFile<K extends FileTable>(tx: WriteTx, table: K, object: Tables[K], spec: FileSpec): void {
   tx.update(table, { ...object, spec })
 }
 
@@ -81,16 +81,16 @@ function renamed<K extends FileTable>(tx: WriteTx, table: K, object: Tables[K], 
 function withFile(task: TaskSpec, table: FileTable, replaced: ReadonlySet<string>, id: string): TaskSpec {
   const { container } = task
   if (!container) return task
-  const moved = <T extends { id: string }>(references: readonly T[]): T[] =>
+  const repointReferences = <T extends { id: string }>(references: readonly T[]): T[] =>
     references.map((reference) => (replaced.has(reference.id) ? { ...reference, id } : reference))
-  if (table === 'secret') return { ...task, container: { ...container, secrets: moved(container.secrets) } }
+  if (table === 'secret') return { ...task, container: { ...container, secrets: repointReferences(container.secrets) } }
   const { privileges } = container
   const credentials = privileges?.credentialSpec
   return {
     ...task,
     container: {
       ...container,
-      configs: moved(container.configs),
+      configs: repointReferences(container.configs),
       ...(credentials &&
         replaced.has(credentials.config) && {
           privileges: { ...privileges, credentialSpec: { ...credentials, config: id } },

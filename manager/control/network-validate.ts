@@ -170,7 +170,7 @@ export function checkNodeAddresses(spec: NetworkSpec, nodes: readonly Node[]): v
     for (const address of [node.status.address, node.description?.dataPathAddress ?? '']) {
       if (!isAddress(address)) continue
       const clash = subnets.find(({ block }) => containsAddress(block, address))?.text
-      if (clash) throw overlapping(`${clash} has the address ${address} of node ${nodeName(node)}`)
+      if (clash) throw overlapError(`${clash} has the address ${address} of node ${nodeName(node)}`)
     }
   }
 }
@@ -188,13 +188,13 @@ export function checkHostNetworks(spec: NetworkSpec, nodes: readonly Node[]): vo
       if (checked.has(own)) continue
       checked.add(own)
       const clash = subnetsOf(spec).find((subnet) => overlap(subnet, own))
-      if (clash) throw overlapping(`${clash} overlaps with ${own}, which the host of node ${nodeName(node)} is on`)
+      if (clash) throw overlapError(`${clash} overlaps with ${own}, which the host of node ${nodeName(node)} is on`)
     }
   }
 }
 
 /** The text of Docker's address manager, followed by the reason. */
-function overlapping(why: string): StatusError {
+function overlapError(why: string): StatusError {
   return new StatusError(
     'forbidden',
     `invalid pool request: Pool overlaps with other one on this address space: ${why}; choose another subnet`,

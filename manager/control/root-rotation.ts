@@ -37,7 +37,7 @@ async function changedRoot(
   ca: ClusterSpec['ca'],
   nowMs: number,
 ): Promise<RootCa> {
-  const given = givenCa(before, ca)
+  const given = requestedCa(before, ca)
   const forced = ca.forceRotate !== rootCa.lastForcedRotation
   const counted: RootCa = { ...rootCa, lastForcedRotation: ca.forceRotate }
   if (!given) return forced ? rotateTo(counted, await createRootCa(nowMs), nowMs) : rootCa
@@ -61,7 +61,7 @@ export function withoutSigningKey(spec: ClusterSpec, { certPem, rotation }: Root
 }
 
 /** Clients send back the certificate that they received, without its key. That does not request a change. */
-function givenCa(before: ClusterSpec, ca: ClusterSpec['ca']): SigningCa | undefined {
+function requestedCa(before: ClusterSpec, ca: ClusterSpec['ca']): SigningCa | undefined {
   if (ca.signingCaKeyPem !== '' && ca.signingCaCertPem !== '')
     return { certPem: ca.signingCaCertPem, keyPem: ca.signingCaKeyPem }
   if (ca.signingCaKeyPem !== '') throw invalid('the key of the signing CA is given without its certificate')

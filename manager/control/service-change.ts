@@ -34,8 +34,8 @@ function nextSpecVersion(tx: ReadTx, { meta, specVersion, previousSpecVersion = 
  */
 function keepsPrevious(tx: ReadTx, service: Service, next: ServiceSpec): boolean {
   if (!service.previousSpec) return false
-  const compared = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: withoutCredentials(spec.task) })
-  return deepEqual(compared(service.spec), compared(next)) || !hasWorked(tx, service)
+  const toComparable = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: withoutCredentials(spec.task) })
+  return deepEqual(toComparable(service.spec), toComparable(next)) || !hasWorked(tx, service)
 }
 
 /** Whether the current spec was rolled out, or runs somewhere at least. An update that is paused has failed. */

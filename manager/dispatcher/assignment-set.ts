@@ -50,7 +50,7 @@ export class AssignmentSet {
   taskRemoved(task: Task, index: number): void {
     if (index <= this.index || !this.tasks.delete(task.id)) return
     this.release(task)
-    this.pending.set(task.id, { action: 'remove', assignment: { task: bare(task) } })
+    this.pending.set(task.id, { action: 'remove', assignment: { task: stripTask(task) } })
   }
 
   /** A secret or config that the node may have was changed. */
@@ -170,6 +170,6 @@ function emptyFile(table: FileTable, id: string): Assignment {
     : { config: { id: id as Config['id'], meta, spec } }
 }
 
-function bare(task: Task): Task {
+function stripTask(task: Task): Task {
   return { ...task, spec: { networks: [], forceUpdate: 0, runtime: '' }, networks: [] }
 }

@@ -64,7 +64,7 @@ export class Attachments {
       return network.id
     })
     try {
-      await this.placed(id, request.addresses.length > 0, signal)
+      await this.waitForAssignment(id, request.addresses.length > 0, signal)
     } catch (thrown) {
       await this.detach(nodeId, id).catch(() => undefined)
       throw thrown
@@ -103,7 +103,7 @@ export class Attachments {
   }
 
   /** Resolves when the node knows of the task. Rejects with the reason if the task cannot have what it asks for. */
-  private async placed(id: string, asksForAddresses: boolean, signal: AbortSignal): Promise<void> {
+  private async waitForAssignment(id: string, asksForAddresses: boolean, signal: AbortSignal): Promise<void> {
     const { store, clock } = this.deps
     const { tx, events } = store.viewAndWatch(
       (event: StoreEvent) => event.table === 'restore' || (event.table === 'task' && event.object.id === id),

@@ -45,7 +45,7 @@ export class CopyCheck {
   }
 
   /** Call it for each session that is opened or continued. */
-  opened(session: Session, lastId: string): void {
+  onSessionOpened(session: Session, lastId: string): void {
     if (lastId === '') this.newcomers.set(session, this.deps.clock.monotonicMs())
   }
 

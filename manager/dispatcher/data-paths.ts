@@ -27,7 +27,7 @@ export class DataPaths {
   /** Returns the ids of the nodes whose messages may have to change. */
   report(nodeId: string, { problem, silent, answering }: DataPathReport): Set<string> {
     const isClean = problem === '' && silent.length === 0
-    const before = this.involved()
+    const before = this.involvedNodeIds()
     // Nearly all reports are like this, and every node sends one when its session begins.
     if (isClean && !before.has(nodeId)) return new Set()
     if (isClean) this.reports.delete(nodeId)
@@ -37,7 +37,7 @@ export class DataPaths {
         silent: silent.slice(0, silentMax),
         answering,
       })
-    return new Set([...before, ...this.involved()])
+    return new Set([...before, ...this.involvedNodeIds()])
   }
 
   /** Returns as `report` does. */
@@ -49,7 +49,7 @@ export class DataPaths {
     this.reports.clear()
   }
 
-  private involved(): Set<string> {
+  private involvedNodeIds(): Set<string> {
     const ids = new Set(this.reports.keys())
     for (const { silent } of this.reports.values()) for (const id of silent) ids.add(id)
     return ids
@@ -80,14 +80,14 @@ export class DataPaths {
       else if (by.length > 0)
         messages.set(
           id,
-          `data path address ${address} is not reachable from ${listed(by.map((one) => nameOf.get(one) ?? one))}: ${remedy}`,
+          `data path address ${address} is not reachable from ${formatNames(by.map((one) => nameOf.get(one) ?? one))}: ${remedy}`,
         )
     }
     return messages
   }
 }
 
-function listed(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   const sorted = [...names].sort()
   const rest = sorted.length - namedMax
   return rest > 0 ? `${sorted.slice(0, namedMax).join(', ')} and ${rest} more` : sorted.join(', ')

@@ -215,13 +215,13 @@ export class Dispatcher {
       this.nodeOf(call)
     }
     const session = this.sessions.open(nodeId, request.sessionId)
-    this.copies.opened(session, request.sessionId)
+    this.copies.onSessionOpened(session, request.sessionId)
     using stream = this.sessions.stream(session, 'session', call.signal)
     const news: News = { node: true, managers: true, root: true }
     this.news.set(nodeId, news)
     // Questions on an earlier stream will not be answered.
     this.questions.forget(nodeId)
-    this.heartbeats.arrived(nodeId)
+    this.heartbeats.onSessionBegun(nodeId)
     this.restarting.forget(nodeId)
     this.downUntil.delete(nodeId)
     this.deps.log.info('node registered', { node: nodeId, session: session.id })
@@ -270,7 +270,7 @@ export class Dispatcher {
     this.deps.log.info('the daemon of a node stops: its tasks stay while they run', { node: nodeId })
     this.restarting.add(peerOf(node))
     this.forgetReports(nodeId)
-    await this.updates.restarting(nodeId)
+    await this.updates.markRestarting(nodeId)
   }
 
   private async *assignments(

@@ -67,7 +67,7 @@ export class Heartbeats {
   }
 
   /** The node began a session, which counts as a heartbeat. */
-  arrived(nodeId: string): void {
+  onSessionBegun(nodeId: string): void {
     this.beat(nodeId)
     const nowMs = this.clock.monotonicMs()
     this.arrivals.delete(nodeId)

@@ -150,7 +150,7 @@ export class NetworkDispatch {
       taskId,
       clock.setTimer(graceMs + staysAfterMs, () => {
         this.leaving.delete(taskId)
-        this.publishChanges(this.tables.stay(store.view(), taskId))
+        this.publishChanges(this.tables.cancelLeaving(store.view(), taskId))
         this.notify()
       }),
     )

@@ -114,7 +114,7 @@ export class NetworkTables {
   }
 
   /** The task was not stopped after all. */
-  stay(tx: ReadTx, taskId: string): TableChange[] {
+  cancelLeaving(tx: ReadTx, taskId: string): TableChange[] {
     return this.leaving.delete(taskId) ? this.setTask(tx, taskId, tx.get('task', taskId)) : []
   }
 
@@ -310,7 +310,7 @@ export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] 
       serviceId: task.serviceId,
       nodeId: task.nodeId as NodeId,
       nodeAddress,
-      addresses: addresses.map(plain),
+      addresses: addresses.map(stripPrefixLength),
       aliases,
       serving,
       ...(macAddress !== undefined && { macAddress }),
@@ -325,7 +325,7 @@ export function servicesOf({ id, spec, endpoint }: Service): NetworkService[] {
   const vips = new Map<string, string>()
   const vips6 = new Map<string, string>()
   for (const { networkId, address } of endpoint?.virtualIps ?? [])
-    (address.includes(':') ? vips6 : vips).set(networkId, plain(address))
+    (address.includes(':') ? vips6 : vips).set(networkId, stripPrefixLength(address))
   const networkIds = new Set([
     ...vips.keys(),
     ...vips6.keys(),
@@ -354,6 +354,6 @@ function proxyPortsOf(labels: Readonly<Record<string, string>>): number[] {
   }
 }
 
-function plain(cidr: string): string {
+function stripPrefixLength(cidr: string): string {
   return cidr.split('/', 1)[0] as string
 }

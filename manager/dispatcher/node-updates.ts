@@ -47,7 +47,7 @@ export class NodeUpdates {
   }
 
   /** The node's daemon has said goodbye. */
-  restarting(nodeId: string): Promise<void> {
+  markRestarting(nodeId: string): Promise<void> {
     const message = `skepd is stopped or restarts: the node keeps its tasks for up to ${restartGraceMs / 60_000} minutes, and gets no new ones`
     return this.writer.add(nodeId, { status: { state: 'disconnected', message } })
   }
@@ -75,7 +75,7 @@ function decide(tx: WriteTx, nodeId: string, { status, description, observedRole
   const changed: Node = {
     ...node,
     status: { ...node.status, ...status },
-    ...(description && { description: withOwnKeys(tx, nodeId, bounded(description)) }),
+    ...(description && { description: withOwnKeys(tx, nodeId, sanitizeDescription(description)) }),
     ...(observedRole && { observedRole }),
   }
   if (!deepEqual(changed, node)) tx.update('node', changed)
@@ -86,7 +86,13 @@ const problemLengthMax = 300
 const subnetLengthMax = 64
 
 /** A node's description of its host, without malformed or oversized parts. */
-function bounded({ hostNetworks, encryptionProblem, spaceProblem, csi, ...rest }: NodeDescription): NodeDescription {
+function sanitizeDescription({
+  hostNetworks,
+  encryptionProblem,
+  spaceProblem,
+  csi,
+  ...rest
+}: NodeDescription): NodeDescription {
   return {
     ...rest,
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),

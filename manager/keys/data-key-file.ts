@@ -72,22 +72,22 @@ export class DataKeyFile {
         `the data keys of this manager in ${this.path} have format ${format}, this program reads up to ${formatVersion}: start the newer skepd that wrote them`,
       )
     }
-    if ((format !== 1 && format !== 2) || typeof version !== 'number') throw this.damaged()
+    if ((format !== 1 && format !== 2) || typeof version !== 'number') throw this.damageError()
     const listed: unknown[] = format === 1 ? [{ id: unnamedId, ...only }] : Array.isArray(keys) ? keys : []
     const found = listed.map((one) => this.readKey(one))
     const clear = found.flatMap(({ id, key }) => (key ? [{ id, key }] : []))
     const sealed = found.flatMap(({ id, sealed }) => (sealed ? [{ id, sealed }] : []))
-    if (found.length === 0 || (clear.length > 0 && sealed.length > 0)) throw this.damaged()
+    if (found.length === 0 || (clear.length > 0 && sealed.length > 0)) throw this.damageError()
     return sealed.length > 0 ? { format, sealed, version } : { dataKeys: asKeys(clear), unlockKey: undefined, version }
   }
 
   private readKey(given: unknown): { id: number; key?: Uint8Array; sealed?: Uint8Array } {
-    if (typeof given !== 'object' || given === null) throw this.damaged()
+    if (typeof given !== 'object' || given === null) throw this.damageError()
     const { id, dataKey, sealedDataKey } = given as Record<string, unknown>
-    if (typeof id !== 'number' || !(id >= 0 && id < 2 ** 32)) throw this.damaged()
+    if (typeof id !== 'number' || !(id >= 0 && id < 2 ** 32)) throw this.damageError()
     if (typeof sealedDataKey === 'string') return { id, sealed: bytesOf(sealedDataKey) }
     const key = typeof dataKey === 'string' ? bytesOf(dataKey) : undefined
-    if (key?.length !== aesKeyBytes) throw this.damaged()
+    if (key?.length !== aesKeyBytes) throw this.damageError()
     return { id, key }
   }
 
@@ -107,11 +107,11 @@ export class DataKeyFile {
     try {
       return JSON.parse(text) as Record<string, unknown>
     } catch (cause) {
-      throw this.damaged(cause)
+      throw this.damageError(cause)
     }
   }
 
-  private damaged(cause?: unknown): Error {
+  private damageError(cause?: unknown): Error {
     return internal(
       `the data key of this manager in ${this.path} is damaged: restore the file, or leave the swarm with --force and join again`,
       cause,

@@ -29,6 +29,6 @@ export function followUnlockKey(
 ): void {
   const renewal = scope.use(new KeyRenewal({ ...deps, reseal, renewed: (keyId) => seal.renewed(keyId) }))
   // Continue a renewal that a crash or stop interrupted.
-  renewal.want(seal.keys)
-  scope.use(unlockFollower(deps, async (key, version) => renewal.want(await seal.follow(key, version)))).start()
+  renewal.setKeys(seal.keys)
+  scope.use(unlockFollower(deps, async (key, version) => renewal.setKeys(await seal.follow(key, version)))).start()
 }

@@ -27,13 +27,13 @@ export class KeyRenewal implements AsyncDisposable {
   constructor(private readonly deps: KeyRenewalDeps) {}
 
   /** Sets the current keys. If there are several, all but the first are to be replaced. */
-  want(keys: DataKeys): void {
+  setKeys(keys: DataKeys): void {
     if (keys.length === 1 || this.aborter.signal.aborted) return
     this.wanted = keys
-    this.working ??= this.work()
+    this.working ??= this.renewKeys()
   }
 
-  private async work(): Promise<void> {
+  private async renewKeys(): Promise<void> {
     const { reseal, renewed, clock, rng, log } = this.deps
     const { signal } = this.aborter
     const backoff = new Backoff(rng, retryFirstMs, retryMaxMs)

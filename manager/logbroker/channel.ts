@@ -45,14 +45,14 @@ export class Channel<T> {
         await new Promise<void>((resolve) => (this.wakeReader = resolve))
         this.wakeReader = undefined
       }
-      const taken = this.items.splice(0, this.fitting())
+      const taken = this.items.splice(0, this.countFittingItems())
       this.releaseWriters()
       yield taken
     }
   }
 
   /** How many of the items fit into a message. At least one. */
-  private fitting(): number {
+  private countFittingItems(): number {
     let bytes = 0
     const beyond = this.items.findIndex(
       (item, at) => at >= batchMax || ((bytes += this.bytesOf(item)) > batchBytesMax && at > 0),

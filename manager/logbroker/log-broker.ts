@@ -114,7 +114,7 @@ export class LogBroker {
     this.subscriptions.set(subscription.id, subscription)
     using _aborted = onAbort(signal, () => subscription.messages.close())
     try {
-      for (const nodeId of subscription.collect(store.view())) this.ask(subscription, nodeId)
+      for (const nodeId of subscription.collect(store.view())) this.sendSubscription(subscription, nodeId)
       this.settle(subscription)
       // Tells a follower that its request was accepted.
       if (options.follow) yield []
@@ -164,13 +164,13 @@ export class LogBroker {
           subscription = this.subscriptions.get(subscriptionId)
           connection = subscription?.connectionOf(nodeId) ?? 0
         }
-        const gone = () => notFound(`subscription ${subscriptionId} not found: nobody reads it any more`)
-        if (!subscription || subscription.id !== subscriptionId) throw gone()
+        const goneError = () => notFound(`subscription ${subscriptionId} not found: nobody reads it any more`)
+        if (!subscription || subscription.id !== subscriptionId) throw goneError()
         // The agent already sends the rest on a new connection.
-        if (subscription.connectionOf(nodeId) !== connection) throw gone()
+        if (subscription.connectionOf(nodeId) !== connection) throw goneError()
         if (lines.some(({ data }) => data.length > lineBytesMax))
           throw invalid(`a line of a log has more than ${lineBytesMax} bytes: send it in parts`)
-        if (!(await subscription.send(lines.map((line) => ({ ...line, nodeId }))))) throw gone()
+        if (!(await subscription.send(lines.map((line) => ({ ...line, nodeId }))))) throw goneError()
         if (close) {
           complete = true
           break
@@ -186,7 +186,7 @@ export class LogBroker {
     return {}
   }
 
-  private ask(subscription: LogSubscription, nodeId: string): void {
+  private sendSubscription(subscription: LogSubscription, nodeId: string): void {
     const view = this.deps.store.view()
     const listener = this.listeners.get(nodeId)
     if (listener) {
@@ -247,18 +247,19 @@ export class LogBroker {
 
   private collectAll(): void {
     const view = this.deps.store.view()
-    for (const subscription of this.following()) {
-      for (const nodeId of subscription.collect(view)) this.ask(subscription, nodeId)
+    for (const subscription of this.followingSubscriptions()) {
+      for (const nodeId of subscription.collect(view)) this.sendSubscription(subscription, nodeId)
     }
   }
 
   private observe(event: StoreEvent): void {
     if (event.table === 'task') {
-      for (const subscription of this.following()) {
+      for (const subscription of this.followingSubscriptions()) {
         if (!subscription.matches(event.object)) continue
         const fresh =
           event.action !== 'remove' && event.object.nodeId !== '' && event.old?.nodeId !== event.object.nodeId
-        if (fresh) for (const nodeId of subscription.include(event.object, true)) this.ask(subscription, nodeId)
+        if (fresh)
+          for (const nodeId of subscription.include(event.object, true)) this.sendSubscription(subscription, nodeId)
         this.settle(subscription)
       }
     } else if (event.table === 'node' && (event.action === 'remove' || event.object.status.state === 'down')) {
@@ -269,7 +270,7 @@ export class LogBroker {
     }
   }
 
-  private following(): LogSubscription[] {
+  private followingSubscriptions(): LogSubscription[] {
     return [...this.subscriptions.values()].filter(({ options }) => options.follow)
   }
 

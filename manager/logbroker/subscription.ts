@@ -99,7 +99,7 @@ export class LogSubscription {
   /** Passes lines on. Resolves when there was room, with false if the caller has gone. */
   async send(lines: readonly LogMessage[]): Promise<boolean> {
     // Before any await: the node may connect again while the caller is slow.
-    for (const line of lines) this.positions.note(line)
+    for (const line of lines) this.positions.recordLine(line)
     return this.messages.send(lines)
   }
 

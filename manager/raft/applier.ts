@@ -39,8 +39,8 @@ export class Applier {
     for (const entry of entries) {
       if (entry.kind === EntryKind.confChange) this.applyConfChange(decodeConfChange(entry.data))
       else if (entry.data.length > 0) machine.apply(entry.index, entry.term, entry.data)
-      snapshotter.applied(entryBytes(entry))
-      proposals.applied(entry)
+      snapshotter.onApplied(entryBytes(entry))
+      proposals.onApplied(entry)
       if (ended()) return
       if (clock.monotonicMs() - sliceStartMs < applySliceMs) continue
       await new Promise<void>((resolve) => setImmediate(resolve))
@@ -69,7 +69,7 @@ export class Applier {
     }
     membership.restore(snapshot.header.extra as SnapshotExtra)
     onMembers()
-    snapshotter.restored(meta.index)
+    snapshotter.onRestored(meta.index)
     log.info('restored a snapshot from the leader', { index: meta.index })
   }
 }

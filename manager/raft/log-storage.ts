@@ -15,7 +15,7 @@ import type { StoredState } from './core/state.js'
 import { encodeContext, Membership, type Member, type Roster } from './membership.js'
 import type { Disk } from './wal/disk.js'
 import { KeyRing } from './wal/encryption.js'
-import { damaged } from './wal/segment.js'
+import { damageError } from './wal/segment.js'
 import { SnapshotStore, type SnapshotHeader } from './wal/snapshot-file.js'
 import { Wal, type WalContent } from './wal/wal.js'
 
@@ -112,9 +112,9 @@ export class LogStorage {
     const first = all[0]
     const last = all.at(-1)?.index ?? meta.index
     if (first && first.index > meta.index + 1)
-      throw damaged(`the entries ${meta.index + 1} to ${first.index - 1} after the snapshot are missing`)
+      throw damageError(`the entries ${meta.index + 1} to ${first.index - 1} after the snapshot are missing`)
     if (hardState && hardState.commit > Math.max(last, meta.index)) {
-      throw damaged(
+      throw damageError(
         `${this.options.dir}/wal ends at entry ${last}, but entry ${hardState.commit} was committed: it was cut short`,
       )
     }
@@ -154,7 +154,7 @@ export class LogStorage {
       }
     }
     if (failure) throw failure instanceof Error ? failure : new Error(messageOf(failure))
-    throw damaged(`${this.options.dir}/snap holds none of the snapshots that the log needs`)
+    throw damageError(`${this.options.dir}/snap holds none of the snapshots that the log needs`)
   }
 
   /**

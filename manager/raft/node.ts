@@ -365,7 +365,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
         this.changes.tick()
         if (this.ticks % settings.electionTicks === 0) this.askIfRemoved()
       })
-      this.turns.passed()
+      this.turns.onTurnEnded()
     })
   }
 
@@ -392,8 +392,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
 
   /** Reads must not wait for a slow disk, so they are answered during a turn too. */
   private answerReads(): void {
-    for (const read of this.raft.takeReadStates()) this.reads.answered(read, this.ticks)
-    this.reads.applied(this.raft.applied)
+    for (const read of this.raft.takeReadStates()) this.reads.onReadAnswered(read, this.ticks)
+    this.reads.onApplied(this.raft.applied)
   }
 
   private async run(): Promise<void> {
@@ -428,13 +428,13 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     if (snapshot) await this.applier.restore(snapshot)
     await this.applier.apply(ready.committedEntries)
     if (this.ending) return
-    for (const read of ready.readStates) this.reads.answered(read, this.ticks)
+    for (const read of ready.readStates) this.reads.onReadAnswered(read, this.ticks)
     this.raft.advance()
     this.answerReads()
     this.lateAppends.check()
     this.leadership.update()
     this.snapshotter.maybeStart(this.options.stateMachine)
-    this.turns.passed()
+    this.turns.onTurnEnded()
   }
 
   /** The roster has changed, by a membership change or a snapshot. */
@@ -489,7 +489,7 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
     this.snapshotter.endForced(failure)
     this.leadership.end()
     this.turns.wake()
-    this.turns.passed()
+    this.turns.onTurnEnded()
     void this.close(stopped)
   }
 

@@ -21,7 +21,7 @@ export class Proposals {
   }
 
   /** An entry was applied. The proposal at its index succeeded, or another leader's entry replaced it. */
-  applied(entry: Entry): void {
+  onApplied(entry: Entry): void {
     const proposal = this.waiting.get(entry.index)
     if (!proposal) return
     this.waiting.delete(entry.index)
@@ -75,7 +75,7 @@ export class Reads {
     this.start(nowTick)
   }
 
-  answered(read: ReadState, nowTick: number): void {
+  onReadAnswered(read: ReadState, nowTick: number): void {
     if (this.current?.context !== read.context) return
     this.confirmed.push({ index: read.index, readers: this.current.readers })
     this.current = undefined
@@ -83,7 +83,7 @@ export class Reads {
   }
 
   /** Everything up to `index` is applied. */
-  applied(index: number): void {
+  onApplied(index: number): void {
     if (this.confirmed.length === 0) return
     const due = this.confirmed.filter((one) => one.index <= index)
     if (due.length === 0) return

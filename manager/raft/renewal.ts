@@ -45,8 +45,9 @@ export async function renewDataKey(
       continue
     }
     // Entries at the end that were replaced are not needed: the new ones are in the new segment.
-    const covered = (): boolean => raft.applied >= Math.min(storage.wal.otherwiseSealedTo ?? 0, raft.status().lastIndex)
-    const saved = snapshotter.force(covered)
+    const isCovered = (): boolean =>
+      raft.applied >= Math.min(storage.wal.otherwiseSealedTo ?? 0, raft.status().lastIndex)
+    const saved = snapshotter.force(isCovered)
     turns.wake()
     await storage.dropOtherwiseSealed(await abortable(saved, signal))
   }

@@ -41,12 +41,12 @@ export class Snapshotter {
     return this.savedIndex
   }
 
-  applied(bytes: number): void {
+  onApplied(bytes: number): void {
     this.bytesSince += bytes
   }
 
   /** The state machine was restored from a snapshot at `index`. */
-  restored(index: number): void {
+  onRestored(index: number): void {
     this.savedIndex = Math.max(this.savedIndex, index)
     this.bytesSince = 0
   }

@@ -20,7 +20,7 @@ export class Turns {
   }
 
   /** A turn or tick is over: conditions that others wait for may hold now. */
-  passed(): void {
+  onTurnEnded(): void {
     const { waiters } = this
     this.waiters = []
     for (const waiter of waiters) waiter()

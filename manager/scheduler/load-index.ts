@@ -63,7 +63,7 @@ export class LoadIndex {
    * The node with the fewest tasks for which `accepts` is true, one at random if there are several. Undefined if none
    * of the first `triesMax` nodes is accepted.
    */
-  least(accepts: (node: NodeInfo) => boolean, rng: Rng, triesMax: number): NodeInfo | undefined {
+  findLeastLoaded(accepts: (node: NodeInfo) => boolean, rng: Rng, triesMax: number): NodeInfo | undefined {
     let tries = 0
     for (const level of this.levels) {
       const from = level.length > 1 ? rng.below(level.length) : 0

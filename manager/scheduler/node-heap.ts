@@ -25,7 +25,7 @@ export class NodeHeap {
   }
 
   /** The best node for which `accepts` is true. Better ones for which it is false are removed for good. */
-  best(accepts: (node: NodeInfo) => boolean): NodeInfo | undefined {
+  findBest(accepts: (node: NodeInfo) => boolean): NodeInfo | undefined {
     const { entries } = this
     for (let top = entries[0]; top; top = entries[0]) {
       const rank = this.rankOf(top.node)

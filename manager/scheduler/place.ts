@@ -116,31 +116,31 @@ class GroupPlacer {
 
   place(task: Task): Decision {
     // If one task of the group does not fit, neither do the others.
-    const node = this.why === undefined ? (this.unused() ?? this.best()) : undefined
+    const node = this.why === undefined ? (this.findUnusedNode() ?? this.findBestNode()) : undefined
     if (node) return settle(task, node, this.volumes)
     this.why ??= this.pipeline.explain(this.nodes)
     return { task, nodeId: undefined, why: this.why }
   }
 
   /** The node with the fewest tasks, if it is easily found among those without a task of the service. */
-  private unused(): NodeInfo | undefined {
+  private findUnusedNode(): NodeInfo | undefined {
     if (this.tree || this.preferences.length > 0) return undefined
     const { serviceId } = this.like
     const isUnused = (node: NodeInfo): boolean =>
       node.serviceCount(serviceId) === 0 && this.troubles(node) === 0 && this.accepts(node)
-    return this.loads?.least(isUnused, this.rng, triesMax)
+    return this.loads?.findLeastLoaded(isUnused, this.rng, triesMax)
   }
 
-  private best(): NodeInfo | undefined {
+  private findBestNode(): NodeInfo | undefined {
     this.tree ??= this.rankAll()
-    return placeOnTree(this.tree, (nodes) => nodes.best((node) => this.accepts(node)))
+    return placeOnTree(this.tree, (nodes) => nodes.findBest((node) => this.accepts(node)))
   }
 
   private rankAll(): SpreadTree {
     // Ties are broken at random, in an order drawn once for the whole group.
     const drawn = shuffled(seededRng(this.rng.below(2 ** 32)), this.nodes)
-    const ranked = (nodes: readonly NodeInfo[]): NodeHeap => new NodeHeap(nodes, (node) => this.rank(node))
-    return spreadTree(drawn, this.preferences, this.like.serviceId, ranked)
+    const toHeap = (nodes: readonly NodeInfo[]): NodeHeap => new NodeHeap(nodes, (node) => this.rank(node))
+    return spreadTree(drawn, this.preferences, this.like.serviceId, toHeap)
   }
 
   private accepts(node: NodeInfo): boolean {

@@ -40,7 +40,7 @@ export class ReturningNodes {
   }
 
   /** How many of the waiting tasks may be placed now. */
-  allowed(waiting: number): number {
+  countPlaceable(waiting: number): number {
     const all = this.ready.size + this.missing.size
     const leftMs = this.sinceMs + this.waitMs() - this.clock.monotonicMs()
     if (this.missing.size <= missingMax || leftMs <= 0) return waiting

@@ -162,7 +162,7 @@ export class Scheduler implements LoopHandler {
 
   private takeQueued(): Task[] {
     const queued: Task[] = []
-    const countMax = Math.min(roundMax, this.returning.allowed(this.queue.size))
+    const countMax = Math.min(roundMax, this.returning.countPlaceable(this.queue.size))
     for (const task of this.queue.values()) {
       if (queued.length >= countMax) break
       this.queue.delete(task.id)

@@ -102,7 +102,7 @@ export class Succession {
     const placed = node?.tasks.get(old.id)
     if (!node || !placed) return act()
     node.remove(old.id)
-    const result = this.volumes.without(old, act)
+    const result = this.volumes.withoutTask(old, act)
     node.add(placed)
     return result
   }

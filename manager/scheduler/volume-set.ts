@@ -80,7 +80,7 @@ export class VolumeSet {
   }
 
   /** The result of `act` as if the task used nothing. */
-  without<T>(task: Task, act: () => T): T {
+  withoutTask<T>(task: Task, act: () => T): T {
     this.removeTask(task.id)
     const result = act()
     this.setTask(task)

@@ -59,12 +59,13 @@ export async function readSnapshot(
     rest = rest.length === 0 ? Buffer.from(chunk) : Buffer.concat([rest, chunk])
     while (rest.length >= 4) {
       const length = rest.readUInt32BE(0)
-      if (ended || length > recordBytesMax) throw damaged(ended ? 'bytes after its end' : `a record of ${length} bytes`)
+      if (ended || length > recordBytesMax)
+        throw damageError(ended ? 'bytes after its end' : `a record of ${length} bytes`)
       if (rest.length < 4 + length) break
       const data = rest.subarray(4, 4 + length)
       rest = rest.subarray(4 + length)
       if (!started) {
-        if (!data.equals(format)) throw damaged('not of the format "skep store 1"')
+        if (!data.equals(format)) throw damageError('not of the format "skep store 1"')
         started = true
       } else if (length === 0) ended = true
       else {
@@ -74,7 +75,7 @@ export async function readSnapshot(
       }
     }
   }
-  if (!ended || rest.length > 0) throw damaged('it ends too early')
+  if (!ended || rest.length > 0) throw damageError('it ends too early')
   return { state: draft.state, released }
 }
 
@@ -86,7 +87,7 @@ function decode(data: Uint8Array, codec: ChangeCodec): StoreChange {
   try {
     return codec.decode(data)
   } catch (thrown) {
-    throw damaged(messageOf(thrown), thrown)
+    throw damageError(messageOf(thrown), thrown)
   }
 }
 
@@ -97,6 +98,6 @@ function record(data: Uint8Array): [length: Uint8Array, data: Uint8Array] {
   return [length, data]
 }
 
-function damaged(why: string, cause?: unknown): StatusError {
+function damageError(why: string, cause?: unknown): StatusError {
   return new StatusError(ErrorKind.internal, `the snapshot of the store is damaged: ${why}`, { cause })
 }

@@ -34,7 +34,7 @@ export class SortedMap<V> {
 
   set(key: string, value: V, edit: Edit = {}): SortedMap<V> {
     const map = this.ownedBy(edit)
-    const left = owned(map.root, edit)
+    const left = ensureOwned(map.root, edit)
     if (setIn(left, key, headOf(key), value)) map.count++
     map.root = left
     if (left.items.length <= widthMax) return map
@@ -114,7 +114,7 @@ const widthMin = 8
 
 const emptyLeaf = <V>(): Node<V> => new Node<V>(true, [], [], [], undefined)
 
-function owned<V>(node: Node<V>, edit: Edit): Node<V> {
+function ensureOwned<V>(node: Node<V>, edit: Edit): Node<V> {
   return node.edit === edit ? node : new Node(node.isLeaf, node.keys, node.heads, node.items.slice(), edit)
 }
 
@@ -163,7 +163,7 @@ function setIn<V>(node: Node<V>, key: string, head: number, value: V): boolean {
     return isNew
   }
   const at = childFor(node, key, head)
-  const child = (node.items[at] = owned(node.items[at] as Node<V>, node.edit as Edit))
+  const child = (node.items[at] = ensureOwned(node.items[at] as Node<V>, node.edit as Edit))
   const isNew = setIn(child, key, head, value)
   if (child.items.length > widthMax) {
     const right = split(child)
@@ -187,14 +187,14 @@ function deleteIn<V>(from: Node<V>, key: string, head: number, edit: Edit): Node
   if (from.isLeaf) {
     const at = lowerBound(from, key, head)
     if (!has(from, at, key, head)) return undefined
-    const leaf = owned(from, edit)
+    const leaf = ensureOwned(from, edit)
     leaf.remove(at)
     return leaf
   }
   const at = childFor(from, key, head)
   const child = deleteIn(from.items[at] as Node<V>, key, head, edit)
   if (!child) return undefined
-  const node = owned(from, edit)
+  const node = ensureOwned(from, edit)
   node.items[at] = child
   if (child.items.length === 0) node.remove(at)
   else if (child.items.length < widthMin && node.items.length > 1) mergeAt(node, Math.max(0, at - 1))

@@ -127,16 +127,16 @@ export class Draft {
     const declaration: TableDeclaration<Tables[K]> = declarations[name]
     const before = old && declaration.name(old)
     const after = next && declaration.name(next)
-    if (before !== after) table.names = this.moved(table.names, id, nameKeys(before), nameKeys(after))
+    if (before !== after) table.names = this.updateIndex(table.names, id, nameKeys(before), nameKeys(after))
     for (const index in declaration.indexes) {
       const { keysOf, isUnchanged } = declaration.indexes[index] as (typeof declaration.indexes)[string]
       if (old && next && isUnchanged(old, next)) continue
       const present = table.indexes[index] as SortedMap<string>
-      table.indexes[index] = this.moved(present, id, old ? keysOf(old) : [], next ? keysOf(next) : [])
+      table.indexes[index] = this.updateIndex(present, id, old ? keysOf(old) : [], next ? keysOf(next) : [])
     }
   }
 
-  private moved(
+  private updateIndex(
     index: SortedMap<string>,
     id: string,
     before: readonly string[],

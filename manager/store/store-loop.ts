@@ -62,7 +62,7 @@ export class StoreLoop implements AsyncDisposable {
   /** Reads the store and starts. Returns at once. */
   start(): void {
     this.resubscribe()
-    this.ending = Promise.all([this.pump(), this.work()])
+    this.ending = Promise.all([this.pump(), this.runPasses()])
   }
 
   /** Runs the handler soon although nothing changed, because one of its timers fired. */
@@ -147,7 +147,7 @@ export class StoreLoop implements AsyncDisposable {
     if (changed) this.wake()
   }
 
-  private async work(): Promise<void> {
+  private async runPasses(): Promise<void> {
     while (!this.stopped) {
       if (!this.wanted) await new Promise<void>((resolve) => (this.wakeRunner = resolve))
       if (this.stopped) return

@@ -13,16 +13,16 @@ export interface DriverCall {
   /** Throws the reason why it cannot be made now. `attempt` counts from 0. */
   prepare(tx: ReadTx, attempt: number): { nodeId: string; request: CsiRequest }
   /** Records the success, unless the volume has changed in a way that makes it meaningless. */
-  succeeded(tx: WriteTx, answer: CsiAnswer): void
+  recordSuccess(tx: WriteTx, answer: CsiAnswer): void
   /** Records the reason for users. `isFinal`: the driver has certainly not done it. */
-  failed(tx: WriteTx, reason: string, isFinal: boolean): void
+  recordFailure(tx: WriteTx, reason: string, isFinal: boolean): void
 }
 
 /** The calls that a volume needs next, in order. */
 export function callsOf(volume: Volume): DriverCall[] {
   // Also if it is being removed: an interrupted call may have created it, and deleting needs the id in the answer.
   if (!volume.info) return [create(volume)]
-  const calls = volume.published.flatMap((entry) => publishing(volume, entry) ?? [])
+  const calls = volume.published.flatMap((entry) => publishCallFor(volume, entry) ?? [])
   return volume.pendingDelete && volume.published.length === 0 ? [remove(volume)] : calls
 }
 
@@ -46,11 +46,11 @@ function create(volume: Volume): DriverCall {
         preferred: spec.preferred,
       },
     }),
-    succeeded(tx, { info }) {
+    recordSuccess(tx, { info }) {
       const current = tx.get('volume', id)
       if (current && !current.info && info) tx.update('volume', { ...current, info, problem: '' })
     },
-    failed(tx, reason, isFinal) {
+    recordFailure(tx, reason, isFinal) {
       const current = tx.get('volume', id)
       if (current?.pendingDelete && isFinal) tx.remove('volume', id)
       else noteProblem(tx, current, reason)
@@ -72,15 +72,15 @@ function remove(volume: Volume): DriverCall {
         volumeId: info?.volumeId ?? '',
       },
     }),
-    succeeded: (tx) => {
+    recordSuccess: (tx) => {
       if (tx.get('volume', id)) tx.remove('volume', id)
     },
-    failed: (tx, reason) => noteProblem(tx, tx.get('volume', id), reason),
+    recordFailure: (tx, reason) => noteProblem(tx, tx.get('volume', id), reason),
   }
 }
 
 /** The call that brings a volume to a node, or takes it away. Undefined if there is nothing to do. */
-function publishing(volume: Volume, entry: VolumePublish): DriverCall | undefined {
+function publishCallFor(volume: Volume, entry: VolumePublish): DriverCall | undefined {
   const { id, spec, info } = volume
   const { nodeId, csiNodeId, state } = entry
   const { name: driver } = spec.driver
@@ -97,7 +97,7 @@ function publishing(volume: Volume, entry: VolumePublish): DriverCall | undefine
       published: current.published.toSpliced(at, 1, ...(next ? [{ ...old, ...next }] : [])),
     })
   }
-  const failed: DriverCall['failed'] = (tx, message) => change(tx, { message })
+  const recordFailure: DriverCall['recordFailure'] = (tx, message) => change(tx, { message })
   const callId = `${state} ${nodeId}`
   switch (state) {
     case PublishState.pendingPublish:
@@ -113,9 +113,9 @@ function publishing(volume: Volume, entry: VolumePublish): DriverCall | undefine
             ...(entry.readOnly && { readOnly: true }),
           },
         }),
-        succeeded: (tx, { publishContext = {} }) =>
+        recordSuccess: (tx, { publishContext = {} }) =>
           change(tx, { state: PublishState.published, publishContext, message: '' }),
-        failed,
+        recordFailure,
       }
     case PublishState.pendingNodeUnpublish:
       return {
@@ -123,8 +123,8 @@ function publishing(volume: Volume, entry: VolumePublish): DriverCall | undefine
         key: `${id}/${nodeId}`,
         id: callId,
         prepare: () => ({ nodeId, request: { call: 'release', id } }),
-        succeeded: (tx) => change(tx, { state: PublishState.pendingUnpublish, message: '' }),
-        failed,
+        recordSuccess: (tx) => change(tx, { state: PublishState.pendingUnpublish, message: '' }),
+        recordFailure,
       }
     case PublishState.pendingUnpublish:
       return {
@@ -134,8 +134,8 @@ function publishing(volume: Volume, entry: VolumePublish): DriverCall | undefine
           nodeId: controllerOf(tx, driver, attempt),
           request: { call: 'unpublish', driver, secrets: volumeSecrets(tx, volume), volumeId, csiNodeId },
         }),
-        succeeded: (tx) => change(tx, undefined),
-        failed,
+        recordSuccess: (tx) => change(tx, undefined),
+        recordFailure,
       }
     case PublishState.published:
       return undefined

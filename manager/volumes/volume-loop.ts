@@ -103,7 +103,7 @@ class VolumeReconciler implements LoopHandler {
         const { nodeId, request } = call.prepare(store.view(), this.pauses.get(volumeId)?.get(call.id)?.attempts ?? 0)
         return this.deps.askDriver(nodeId, request, signal)
       }, signal)
-      await store.update((tx) => call.succeeded(tx, answer))
+      await store.update((tx) => call.recordSuccess(tx, answer))
       this.pauses.get(volumeId)?.delete(call.id)
     } catch (thrown) {
       if (signal.aborted) return
@@ -115,7 +115,7 @@ class VolumeReconciler implements LoopHandler {
       })
       this.retryLater(volumeId, call.id)
       const isFinal = !uncertain.includes(kindOf(thrown))
-      await store.update((tx) => call.failed(tx, reason, isFinal)).catch(() => undefined)
+      await store.update((tx) => call.recordFailure(tx, reason, isFinal)).catch(() => undefined)
     } finally {
       this.busy.delete(call.key)
       this.due.add(volumeId)

@@ -154,7 +154,7 @@ export class Exchange {
   }
 
   /** Breaks the connection, so that the client notices an incomplete answer. */
-  breakOff(): void {
+  abortResponse(): void {
     if (this.transport.connection) this.transport.connection.socket.destroy()
     else this.response.destroy()
   }

@@ -57,14 +57,14 @@ function activatedSockets(host: string, wanted: string, { pid, env }: SocketActi
 /** Binds the server. Throws `conflict` if the address is in use. */
 export function listenOn(server: Server, address: ServedAddress): Promise<void> {
   return new Promise((resolve, reject) => {
-    const failed = (cause: Error) => {
+    const onError = (cause: Error) => {
       const where = describe(address)
       if (errnoOf(cause) === 'EADDRINUSE') reject(conflict(`cannot listen on ${where}: the address is in use`, cause))
       else reject(internal(`cannot listen on ${where}: ${messageOf(cause)}`, cause))
     }
-    server.once('error', failed)
+    server.once('error', onError)
     server.once('listening', () => {
-      server.off('error', failed)
+      server.off('error', onError)
       resolve()
     })
     if (address.kind === 'tcp') server.listen({ host: address.host, port: address.port })

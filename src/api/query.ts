@@ -34,7 +34,7 @@ export class Query {
   }
 
   /** A whole number. */
-  whole(name: string): number | undefined {
+  wholeNumber(name: string): number | undefined {
     const value = this.text(name)
     if (value === undefined) return undefined
     const number = Number(value)
@@ -46,7 +46,7 @@ export class Query {
 
   /** A required whole number. */
   wholeNeeded(name: string, what: string): number {
-    const value = this.whole(name)
+    const value = this.wholeNumber(name)
     if (value === undefined) throw invalid(`invalid ${what} '': the query parameter ${name} is needed`)
     return value
   }

@@ -36,7 +36,7 @@ export function registryAuth(headers: IncomingHttpHeaders): AuthConfig {
 }
 
 /** The header `X-Registry-Auth` unchanged, after checking it. Undefined if it contains nothing. Throws `invalid`. */
-export function givenAuth(headers: IncomingHttpHeaders): string | undefined {
+export function rawAuthHeader(headers: IncomingHttpHeaders): string | undefined {
   const { serveraddress: _server, email: _email, ...credentials } = registryAuth(headers)
   if (Object.values(credentials).every((value) => !value)) return undefined
   return String(headers['x-registry-auth'])

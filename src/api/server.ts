@@ -236,11 +236,11 @@ export class ApiServer {
     const abort = new AbortController()
     this.aborts.add(abort)
     if (this.closing) abort.abort(this.closing)
-    const gone = () => {
+    const onClose = () => {
       if (!response.writableFinished)
         abort.abort(new StatusError(ErrorKind.cancelled, 'the client closed the connection'))
     }
-    ;(given.connection?.socket ?? response).once('close', gone)
+    ;(given.connection?.socket ?? response).once('close', onClose)
     response.on('error', () => undefined)
 
     const { reviewer } = this.options
@@ -293,7 +293,7 @@ export class ApiServer {
     if (kind === ErrorKind.internal) this.options.logger.error(`${what} failed`, { err: thrown })
     if (response.headersSent || (exchange && !exchange.open)) {
       // It is too late for a status. A broken connection shows the client that the answer is incomplete.
-      if (exchange && kind !== ErrorKind.cancelled) exchange.breakOff()
+      if (exchange && kind !== ErrorKind.cancelled) exchange.abortResponse()
       else response.end()
       return
     }

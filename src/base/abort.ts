@@ -39,7 +39,7 @@ interface DrainingStream {
 }
 
 /** Resolves when the stream accepts more data, or the signal is aborted. */
-export async function drained(stream: DrainingStream, signal: AbortSignal): Promise<void> {
+export async function waitForDrain(stream: DrainingStream, signal: AbortSignal): Promise<void> {
   let done = (): void => undefined
   const ready = new Promise<void>((resolve) => (done = resolve))
   stream.once('drain', done)

@@ -18,12 +18,12 @@ export function flagHelp(flags: FlagTable, width = 79): string {
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, spec]) => {
       const left = `  ${spec.short ? `-${spec.short}, ` : '    '}--${name}${valueWord(spec)}`
-      const standard = shownDefault(spec)
+      const standard = formatDefault(spec)
       return [left, `${spec.help}${standard && ` (default ${standard})`}`] as const
     })
   const indent = Math.max(0, ...rows.map(([left]) => left.length)) + 3
   return rows
-    .map(([left, help]) => `${left.padEnd(indent)}${wrapped(help, width - indent).join(`\n${' '.repeat(indent)}`)}\n`)
+    .map(([left, help]) => `${left.padEnd(indent)}${wrapText(help, width - indent).join(`\n${' '.repeat(indent)}`)}\n`)
     .join('')
 }
 
@@ -31,7 +31,7 @@ export function flagHelp(flags: FlagTable, width = 79): string {
 const slop = 5
 
 /** The lines of a text, broken at spaces. */
-function wrapped(text: string, width: number): string[] {
+function wrapText(text: string, width: number): string[] {
   return text.split('\n').flatMap((paragraph) => {
     const lines: string[] = []
     let rest = paragraph
@@ -52,7 +52,7 @@ export function valueWord({ valueName, kind }: Flag): string {
 }
 
 /** A flag's default as users write it. Empty if there is none to show. */
-export function shownDefault(spec: Flag): string {
+export function formatDefault(spec: Flag): string {
   if (!('default' in spec) || !spec.default) return ''
   if (typeof spec.default === 'string') return `"${spec.default}"`
   return spec.kind === 'duration' ? shortDuration(Number(spec.default)) : String(spec.default)

@@ -196,27 +196,27 @@ function badValue(raw: string, shown: string, why: string): UsageError {
 }
 
 function parseValue(spec: Flag, raw: string, shown: string): unknown {
-  const bad = (why: string): UsageError => badValue(raw, shown, why)
+  const valueError = (why: string): UsageError => badValue(raw, shown, why)
   switch (spec.kind) {
     case 'bool': {
       const value = parseBool(raw)
-      if (value === undefined) throw bad('true or false expected')
+      if (value === undefined) throw valueError('true or false expected')
       return value
     }
     case 'int':
-      if (!/^[-+]?\d{1,15}$/.test(raw)) throw bad('a whole number expected')
+      if (!/^[-+]?\d{1,15}$/.test(raw)) throw valueError('a whole number expected')
       return Number(raw)
     case 'float':
-      if (raw.trim() === '' || !Number.isFinite(Number(raw))) throw bad('a number expected')
+      if (raw.trim() === '' || !Number.isFinite(Number(raw))) throw valueError('a number expected')
       return Number(raw)
     case 'duration': {
       const ns = parseDuration(raw)
-      if (ns === undefined) throw bad('a duration such as 500ms, 10s or 1m30s expected')
+      if (ns === undefined) throw valueError('a duration such as 500ms, 10s or 1m30s expected')
       return ns
     }
     case 'bytes': {
       const bytes = parseBytes(raw)
-      if (bytes === undefined) throw bad('a size such as 512m or 1.5g expected')
+      if (bytes === undefined) throw valueError('a size such as 512m or 1.5g expected')
       return bytes
     }
     case 'string':

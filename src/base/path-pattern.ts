@@ -98,7 +98,7 @@ function stepsOf(text: string, folders: boolean): Step[] {
       i = end
     } else {
       const literal = char === '\\' && (folders || i + 1 < pattern.length) ? pattern[++i] : char
-      if (literal === undefined) throw wrong(pattern)
+      if (literal === undefined) throw syntaxError(pattern)
       steps.push({ takes: (one) => one === literal, again: false, skippable: false, literal })
     }
   }
@@ -114,10 +114,10 @@ function classEnd(pattern: readonly string[], start: number): number {
     if (pattern[at] === ']') return at
     if (pattern[at] === '\\') at++
   }
-  throw wrong(pattern)
+  throw syntaxError(pattern)
 }
 
-function wrong(pattern: readonly string[]): Error {
+function syntaxError(pattern: readonly string[]): Error {
   return invalid(`syntax error in pattern ${JSON.stringify(pattern.join(''))}`)
 }
 
@@ -135,7 +135,7 @@ function classOf(inside: readonly string[], pattern: readonly string[]): (char: 
     const dash = chars[i + 1]
     const to = dash?.char === '-' && dash.plain && i + 2 < chars.length ? codeOf(chars[i + 2]?.char) : undefined
     if (to !== undefined) i += 2
-    if (to !== undefined && to < from) throw wrong(pattern)
+    if (to !== undefined && to < from) throw syntaxError(pattern)
     ranges.push([from, to ?? from])
   }
   return (char) => ranges.some(([from, to]) => from <= codeOf(char) && codeOf(char) <= to) !== negated

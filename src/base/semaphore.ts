@@ -35,14 +35,14 @@ export class Semaphore {
       return Promise.resolve()
     }
     return new Promise((resolve, reject) => {
-      const turn = (): void => {
+      const grant = (): void => {
         aborted[Symbol.dispose]()
         this.running++
         resolve()
       }
-      this.waiting.push(turn)
+      this.waiting.push(grant)
       const aborted = onAbort(signal, () => {
-        this.waiting.splice(this.waiting.indexOf(turn), 1)
+        this.waiting.splice(this.waiting.indexOf(grant), 1)
         reject(signal.reason as Error)
       })
     })

@@ -13,7 +13,7 @@ export class TimeSlices {
   constructor(private readonly clock: Clock) {}
 
   /** Resolves when it is the caller's turn. */
-  turn(): Promise<void> {
+  waitForTurn(): Promise<void> {
     const turn = new Promise<void>((resolve) => this.waiting.push(resolve))
     if (!this.isRunning) void this.run()
     return turn

@@ -25,12 +25,12 @@ export class WakeQueue {
     if (this.left === 0) return void this.waiting.add(wake)
     if (this.left-- === perTurnMax) {
       const startMs = this.clock.monotonicMs()
-      setImmediate(() => this.rest(this.clock.monotonicMs() - startMs))
+      setImmediate(() => this.pauseAfterTurn(this.clock.monotonicMs() - startMs))
     }
     wake()
   }
 
-  private rest(tookMs: number): void {
+  private pauseAfterTurn(tookMs: number): void {
     const restMs = this.left === 0 ? Math.max(this.restMsMin(), Math.min(restMsMax, tookMs * restFactor)) : 0
     if (restMs >= 1) this.clock.setTimer(restMs, () => this.nextTurn())
     else this.nextTurn()

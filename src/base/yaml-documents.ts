@@ -29,23 +29,24 @@ export function parseYamlDocuments(
   if (excess !== undefined) throw invalid(`${file}: ${excess}`)
   const lines = new yaml.LineCounter()
   lines.addNewLine(0)
-  const wrong = (offset: number, message: string): Error => invalid(`${file}:${lines.linePos(offset).line}: ${message}`)
+  const errorAt = (offset: number, message: string): Error =>
+    invalid(`${file}:${lines.linePos(offset).line}: ${message}`)
   const parser = new yaml.Parser(lines.addNewLine)
   function* tokens(): Generator<Yaml.CST.Token, void, undefined> {
     for (const lexeme of new yaml.Lexer().lex(text)) {
       for (const token of parser.next(lexeme)) {
-        if (token.type === 'error') throw wrong(token.offset, `${token.message}: ${JSON.stringify(token.source)}`)
+        if (token.type === 'error') throw errorAt(token.offset, `${token.message}: ${JSON.stringify(token.source)}`)
         yield token
       }
       // The stack also holds the document and the current scalar.
-      if (parser.stack.length > yamlDepthMax + 2) throw wrong(parser.offset, nestedTooDeeply)
+      if (parser.stack.length > yamlDepthMax + 2) throw errorAt(parser.offset, nestedTooDeeply)
     }
     yield* parser.end()
   }
   const documents: Yaml.Document.Parsed[] = []
   for (const document of new yaml.Composer(options).compose(tokens())) {
     const [error] = document.errors
-    if (error) throw wrong(error.pos[0], messageOf(error))
+    if (error) throw errorAt(error.pos[0], messageOf(error))
     documents.push(document)
   }
   return { documents, lines }

@@ -1,4 +1,4 @@
-import { drained, onAbort } from '#base/abort.js'
+import { waitForDrain, onAbort } from '#base/abort.js'
 import { Duplex } from 'node:stream'
 import {
   Metadata,
@@ -97,7 +97,7 @@ export function serverStream<Q, QP>(
       const work = async (): Promise<void> => {
         for await (const data of handle(decodeRequest(request, call.request), context)) {
           context.signal.throwIfAborted()
-          if (!call.write(Buffer.from(data))) await drained(call, context.signal)
+          if (!call.write(Buffer.from(data))) await waitForDrain(call, context.signal)
         }
       }
       work()

@@ -63,7 +63,7 @@ export function printListing<Row>(
     return
   }
   if (format === 'json') {
-    for (const row of rows) context.stdout.write(`${escaped(JSON.stringify(sorted(record(row))))}\n`)
+    for (const row of rows) context.stdout.write(`${escapeHtml(JSON.stringify(sortKeys(record(row))))}\n`)
     return
   }
   const asTable = /^table\s+/.test(format)
@@ -91,12 +91,12 @@ export function printListing<Row>(
 }
 
 /** Go prints the keys of a map in order. */
-function sorted(record: Record<string, string | boolean>): Record<string, string | boolean> {
+function sortKeys(record: Record<string, string | boolean>): Record<string, string | boolean> {
   return Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
 /** Go escapes HTML in the JSON of rows. */
-function escaped(json: string): string {
+function escapeHtml(json: string): string {
   return json.replaceAll('<', '\\u003c').replaceAll('>', '\\u003e').replaceAll('&', '\\u0026')
 }
 

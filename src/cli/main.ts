@@ -62,18 +62,18 @@ const environment: NodeJS.ProcessEnv = Object.assign(Object.create(null) as Node
 function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
   let endpoint: Endpoint | undefined
   let api: EngineApi | undefined
-  const found = (): Endpoint => (endpoint ??= endpointOf(flags, process.env))
+  const getEndpoint = (): Endpoint => (endpoint ??= endpointOf(flags, process.env))
   return {
     // Looked up on first use, because help, completion and contexts need no daemon.
     get api() {
-      const { host, tls } = found()
+      const { host, tls } = getEndpoint()
       const apiVersion = process.env['DOCKER_API_VERSION']
       return (api ??= new EngineApi(
         new Client({ host, dialSsh, ...(tls && { tls }), ...(apiVersion && { apiVersion }) }),
       ))
     },
     get host() {
-      return found().host
+      return getEndpoint().host
     },
     globals: flags,
     // Opened on first use, because most commands read nothing.
@@ -89,7 +89,7 @@ function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
   }
 }
 
-function flushed(stream: NodeJS.WriteStream): Promise<void> {
+function flushStream(stream: NodeJS.WriteStream): Promise<void> {
   return new Promise((resolve) => stream.write('', () => resolve()))
 }
 
@@ -108,7 +108,7 @@ function main(): void {
   const finished = runProgram(program, process.argv.slice(2), process, (flags) => contextOf(flags, signals))
   // A pipe takes 64 KB at once: the rest is written when its reader is ready.
   const written = finished.then(async (code) => {
-    await Promise.all([process.stdout, process.stderr].map(flushed))
+    await Promise.all([process.stdout, process.stderr].map(flushStream))
     return code
   })
   void Promise.race([written, signals.ended]).then(

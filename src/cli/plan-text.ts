@@ -7,13 +7,13 @@ type Change = ChangePlanJson['Changes'][number]
  * first`. Names lose `prefix`.
  */
 export function planText({ Changes: changes, Errors: errors, Id: id }: ChangePlanJson, prefix = ''): string {
-  const short = (text: string): string => (prefix === '' ? text : text.replaceAll(prefix, ''))
+  const stripPrefix = (text: string): string => (prefix === '' ? text : text.replaceAll(prefix, ''))
   // Managers of 0.1.0 give no warnings.
   const warnings = changes.flatMap((change) => change.Warnings ?? []).map((warning) => `warning: ${warning}`)
   const lines = [
-    ...changes.map((change) => changeLine(change, short)),
+    ...changes.map((change) => changeLine(change, stripPrefix)),
     ...warnings,
-    ...errors.map((error) => short(`error: ${error}`)),
+    ...errors.map((error) => stripPrefix(`error: ${error}`)),
   ]
   if (lines.length === 0) return 'Nothing to do.\n'
   return `${lines.join('\n')}\n${errors.length > 0 ? '' : `Plan ${id}: --if-plan ${id} deploys it if nothing changes until then.\n`}`

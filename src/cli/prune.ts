@@ -23,11 +23,11 @@ export function pruneFilters(context: Context, options: readonly string[]): Reco
 
 /** Warns and asks for confirmation. A refusal does not count as a failure. */
 export function confirmed(context: Context, warning: string): Promise<boolean> {
-  return asked(context, `${warning}\nAre you sure you want to continue?`)
+  return askYesNo(context, `${warning}\nAre you sure you want to continue?`)
 }
 
 /** Asks the user. True only for y or yes, and false at the end of input. */
-export async function asked(context: Context, question: string): Promise<boolean> {
+export async function askYesNo(context: Context, question: string): Promise<boolean> {
   context.stdout.write(`${question} [y/N] `)
   const lines = createInterface({ input: context.stdin })
   try {
@@ -39,7 +39,7 @@ export async function asked(context: Context, question: string): Promise<boolean
 }
 
 /** Prints what was removed, under a title, and the freed space. */
-export function pruned(
+export function printPruned(
   context: Context,
   title: string,
   names: readonly string[] | null | undefined,

@@ -93,8 +93,8 @@ async function printTasks(
         ? (task.Spec?.ContainerSpec?.Image ?? '')
         : (task.Spec?.ContainerSpec?.Image ?? '').replace(/@sha256:.*/, ''),
       node: await names.node(task.NodeID ?? ''),
-      desired: capitalised(task.DesiredState ?? ''),
-      current: `${capitalised(status.State ?? '')} ${ago(status.Timestamp, context.clock.nowMs()).replace(/^./, (letter) => letter.toLowerCase())}`,
+      desired: capitalize(task.DesiredState ?? ''),
+      current: `${capitalize(status.State ?? '')} ${ago(status.Timestamp, context.clock.nowMs()).replace(/^./, (letter) => letter.toLowerCase())}`,
       error,
       ports: (status.PortStatus?.Ports ?? [])
         .map((port) => `*:${port.PublishedPort ?? 0}->${port.TargetPort ?? 0}/${port.Protocol ?? 'tcp'}`)
@@ -124,7 +124,7 @@ function compare(a = '', b = ''): number {
   return a < b ? -1 : a > b ? 1 : 0
 }
 
-function capitalised(word: string): string {
+function capitalize(word: string): string {
   return word.replace(/^./, (letter) => letter.toUpperCase())
 }
 

@@ -49,7 +49,7 @@ export function escapeInLines(text: string): string {
 }
 
 /** A text in quotes, as Go's `strconv.Quote` writes it. */
-export function quoted(text: string): string {
+export function goQuote(text: string): string {
   return `"${escapeControls(text.replace(/["\\]/g, '\\$&'))}"`
 }
 
@@ -78,7 +78,7 @@ export function textWidth(text: string): number {
 }
 
 /** The start of a text that fits into so many columns. */
-export function fitted(text: string, columns: number): string {
+export function fitToColumns(text: string, columns: number): string {
   let width = 0
   let length = 0
   for (const character of text) {

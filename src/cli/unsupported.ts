@@ -31,13 +31,13 @@ const reasonsOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
 }
 
-const found = (table: Readonly<Record<string, string>>, name: string): string | undefined =>
+const lookUp = (table: Readonly<Record<string, string>>, name: string): string | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined
 
 /** Why a docker command such as `checkpoint` is not supported. Undefined if docker does not know it either. */
-export const unsupportedCommand = (words: string): string | undefined => found(commands, words)
+export const unsupportedCommand = (words: string): string | undefined => lookUp(commands, words)
 
 /** Why a docker flag is not supported. Takes its long name and the command (`volume create`). */
 export function unsupportedFlag(name: string, command: string): string | undefined {
-  return found(reasonsOf[command] ?? {}, name) ?? found(flags, name)
+  return lookUp(reasonsOf[command] ?? {}, name) ?? lookUp(flags, name)
 }

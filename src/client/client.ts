@@ -35,12 +35,12 @@ export class Client {
   }
 
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
-    return this.http.json<T>(method, await this.versioned(path), options)
+    return this.http.json<T>(method, await this.versionedPath(path), options)
   }
 
   /** The answer, with its body unread. */
   async send(method: string, path: string, options: CallOptions = {}): Promise<IncomingMessage> {
-    return this.http.send(method, await this.versioned(path), options)
+    return this.http.send(method, await this.versionedPath(path), options)
   }
 
   /** The JSON objects of a streamed answer (`/events`, `/images/load`), one per line. */
@@ -56,7 +56,7 @@ export class Client {
   }
 
   async hijack(method: string, path: string, options: CallOptions = {}): Promise<HijackedConnection> {
-    return this.http.hijack(method, await this.versioned(path), options)
+    return this.http.hijack(method, await this.versionedPath(path), options)
   }
 
   /** The API version, which the first call requests from the daemon. */
@@ -65,7 +65,7 @@ export class Client {
     return this.version
   }
 
-  private async versioned(path: string): Promise<string> {
+  private async versionedPath(path: string): Promise<string> {
     // Without a name, the path would be that of another call, for all objects or none.
     const unnamed = /^\/(container|network|volume|service|task|node|secret|config|exec|plugin)s?\/(?:\/|$|\?)/.exec(
       path,

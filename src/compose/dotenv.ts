@@ -36,7 +36,7 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup, into: M
     if (found) at += found[0].length
     return found
   }
-  const wrong = (start: number, message: string): Error =>
+  const errorAt = (start: number, message: string): Error =>
     invalid(`${file}:${text.slice(0, start).split('\n').length}: ${message}`)
   for (;;) {
     if (take(skipped)) continue
@@ -47,8 +47,8 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup, into: M
     const key = name.trimEnd()
     const strange = /[^\p{L}\p{N}_.[\]\s-]/u.exec(key)
     if (key === '' || strange)
-      throw wrong(start, `unexpected character ${JSON.stringify(strange?.[0] ?? sign)} in variable name`)
-    if (/\s/.test(key)) throw wrong(start, `key cannot contain a space: ${JSON.stringify(key)}`)
+      throw errorAt(start, `unexpected character ${JSON.stringify(strange?.[0] ?? sign)} in variable name`)
+    if (/\s/.test(key)) throw errorAt(start, `key cannot contain a space: ${JSON.stringify(key)}`)
     if (sign !== '=' && sign !== ':') {
       const value = lookup(key)
       if (value !== undefined) into.set(key, value)
@@ -58,7 +58,7 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup, into: M
     let value: string
     if (quote === '"' || quote === "'") {
       const end = closingQuote(text, at + 1, quote)
-      if (end < 0) throw wrong(start, `the quote of ${key} is not closed`)
+      if (end < 0) throw errorAt(start, `the quote of ${key} is not closed`)
       value = text.slice(at + 1, end).replaceAll(`\\${quote}`, quote)
       at = end + 1
       if (quote === "'") {
@@ -78,7 +78,7 @@ export function parseEnvFile(text: string, file: string, lookup: Lookup, into: M
         interpolate(value, valueOf, () => undefined),
       )
     } catch (thrown) {
-      throw wrong(start, messageOf(thrown))
+      throw errorAt(start, messageOf(thrown))
     }
   }
 }

@@ -46,7 +46,7 @@ export function interpolate(text: string, lookup: Lookup, onMissing: (name: stri
       parts.push('$')
       from = dollar + 2
     } else if (next === '{') {
-      const { value, end } = braced(text, dollar, lookup, onMissing, depth)
+      const { value, end } = expandBraces(text, dollar, lookup, onMissing, depth)
       parts.push(value)
       from = end
     } else {
@@ -58,23 +58,23 @@ export function interpolate(text: string, lookup: Lookup, onMissing: (name: stri
 }
 
 /** The value of `${…}` at `start`, and where the text goes on. */
-function braced(
+function expandBraces(
   text: string,
   start: number,
   lookup: Lookup,
   onMissing: (name: string) => void,
   depth: number,
 ): { value: string; end: number } {
-  const wrong = (): Error =>
+  const formatError = (): Error =>
     invalid(`invalid interpolation format.\nYou may need to escape any $ with another $.\n${text}`)
   const name = match(nameAtStart, text, start + 2)
   const afterName = start + 2 + name.length
-  if (name === '') throw wrong()
+  if (name === '') throw formatError()
   if (text[afterName] === '}') return { value: valueOf(name, lookup, onMissing), end: afterName + 1 }
   const operator = match(operatorAtStart, text, afterName)
   const operandStart = afterName + operator.length
   const close = closingBrace(text, operandStart)
-  if (operator === '' || close < 0) throw wrong()
+  if (operator === '' || close < 0) throw formatError()
   const operand = (): string => interpolate(text.slice(operandStart, close), lookup, onMissing, depth + 1)
   const value = lookup(name)
   const isSet = operator.startsWith(':') ? value !== undefined && value !== '' : value !== undefined

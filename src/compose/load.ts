@@ -94,18 +94,18 @@ export class ComposeLoader {
     if (parsed.length > filesMax) throw invalid(`${file} has more than ${filesMax} YAML documents`)
     const documents = parsed.flatMap((document) => {
       if (!(document.value instanceof Map)) throw invalid(`${document.file}: Top-level object must be a mapping`)
-      this.note(document, '', 3)
+      this.recordLocations(document, '', 3)
       return composeFile.read(document, reader.at('')) ?? []
     })
     this.mistakes.push(...reader.mistakes)
     return documents
   }
 
-  private note({ value }: YamlNode, path: string, depth: number): void {
+  private recordLocations({ value }: YamlNode, path: string, depth: number): void {
     if (!(value instanceof Map) || depth === 0) return
     for (const [key, node] of value as ReadonlyMap<string, YamlNode>) {
       this.places.set(`${path}${key}`, `${node.file}:${node.line}`)
-      this.note(node, `${path}${key}.`, depth - 1)
+      this.recordLocations(node, `${path}${key}.`, depth - 1)
     }
   }
 
@@ -114,7 +114,7 @@ export class ComposeLoader {
     const known = this.parsed.get(file)
     if (known) return known
     const { cwd, stdin } = this.settings
-    const documents = (async () => parseYaml(shownPath(file, cwd), file === '-' ? await stdin() : readText(file)))()
+    const documents = (async () => parseYaml(displayPath(file, cwd), file === '-' ? await stdin() : readText(file)))()
     this.parsed.set(file, documents)
     return documents
   }
@@ -208,7 +208,7 @@ function withoutExtends(file: ComposeFile): ComposeFile {
 }
 
 /** A file's path as people give it. */
-function shownPath(file: string, cwd: string): string {
+function displayPath(file: string, cwd: string): string {
   if (file === '-') return 'standard input'
   const path = relative(cwd, file)
   return path.startsWith('..') ? file : path

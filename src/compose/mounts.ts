@@ -2,7 +2,19 @@ import { posix } from 'node:path'
 import { invalid, messageOf } from '#base/errors.js'
 import { absolutePath } from './paths.js'
 import type { Place } from './reader.js'
-import { bytes, flag, labels, list, mapping, oneOf, optOut, permissions, shown, text, type Read } from './shapes.js'
+import {
+  bytes,
+  flag,
+  labels,
+  list,
+  mapping,
+  oneOf,
+  optOut,
+  permissions,
+  alwaysPrinted,
+  text,
+  type Read,
+} from './shapes.js'
 import type { Scalar, YamlNode } from './yaml-nodes.js'
 
 const propagations = ['rprivate', 'private', 'rshared', 'shared', 'rslave', 'slave']
@@ -13,7 +25,7 @@ const volumeFields = {
   target: text,
   read_only: flag,
   consistency: text,
-  bind: shown(
+  bind: alwaysPrinted(
     mapping({
       selinux: oneOf('z', 'Z'),
       propagation: text,
@@ -21,7 +33,7 @@ const volumeFields = {
       recursive: oneOf('enabled', 'disabled', 'writable', 'readonly'),
     }),
   ),
-  volume: shown(mapping({ labels, nocopy: flag, subpath: text })),
+  volume: alwaysPrinted(mapping({ labels, nocopy: flag, subpath: text })),
   tmpfs: mapping({ size: bytes, mode: { ...permissions, write: (mode: number) => mode } }),
   image: mapping({ subpath: text }),
 }
@@ -36,8 +48,9 @@ export const volumes = list<VolumeMount>(
       const mount = longVolume.read(node, at)
       if (!mount) return undefined
       const { type = 'volume', source, target } = mount
-      if (target === undefined) return at.wrong(node, 'needs target')
-      if (type === 'bind' && source === undefined) return at.wrong(node, 'needs source: a bind mount is of a path')
+      if (target === undefined) return at.reportMistake(node, 'needs target')
+      if (type === 'bind' && source === undefined)
+        return at.reportMistake(node, 'needs source: a bind mount is of a path')
       return {
         ...mount,
         type,
@@ -53,7 +66,7 @@ function shortVolume(value: Scalar, at: Place, node: YamlNode): VolumeMount | un
   try {
     return parseVolume(String(value))
   } catch (thrown) {
-    return at.wrong(node, messageOf(thrown))
+    return at.reportMistake(node, messageOf(thrown))
   }
 }
 

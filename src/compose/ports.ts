@@ -24,7 +24,7 @@ export type PortMapping = Omit<Read<typeof longPort>, 'target'> & { target?: num
 export const ports: Shape<PortMapping[]> = {
   read(node, at) {
     if (node.value === null) return undefined
-    if (!Array.isArray(node.value)) return at.wrong(node, 'must be a list')
+    if (!Array.isArray(node.value)) return at.reportMistake(node, 'must be a list')
     return (node.value as readonly YamlNode[]).flatMap((item, index) => {
       const found = readPort(item, at.inside(index))
       at.reader.countPorts(item, found.length)
@@ -53,8 +53,9 @@ function readPort(item: YamlNode, at: Place): PortMapping[] {
   if (item.value instanceof Map) {
     const port = longPort.read(item, at)
     if (!port) return []
-    if (port.host_ip !== undefined && !isAddress(port.host_ip)) at.wrong(item, `invalid ip address: ${port.host_ip}`)
-    if (port.target === undefined) return at.wrong(item, 'needs target') ?? []
+    if (port.host_ip !== undefined && !isAddress(port.host_ip))
+      at.reportMistake(item, `invalid ip address: ${port.host_ip}`)
+    if (port.target === undefined) return at.reportMistake(item, 'needs target') ?? []
     return eachTarget(port, item, at)
   }
   const spec = text.read(item, at)
@@ -69,7 +70,7 @@ function readPort(item: YamlNode, at: Place): PortMapping[] {
       protocol,
     }))
   } catch (thrown) {
-    return at.wrong(item, messageOf(thrown)) ?? []
+    return at.reportMistake(item, messageOf(thrown)) ?? []
   }
 }
 
@@ -89,7 +90,7 @@ function eachTarget({ target = '', ...port }: Read<typeof longPort>, item: YamlN
       ...(published && { published: String(published[index]) }),
     }))
   } catch (thrown) {
-    return at.wrong(item, messageOf(thrown)) ?? []
+    return at.reportMistake(item, messageOf(thrown)) ?? []
   }
 }
 

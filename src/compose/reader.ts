@@ -66,7 +66,7 @@ export class Place {
   }
 
   /** Notes a mistake. Returns undefined, as the value that could not be read. */
-  wrong({ file, line }: YamlNode, message: string): undefined {
+  reportMistake({ file, line }: YamlNode, message: string): undefined {
     this.reader.mistakes.push(`${file}:${line}: ${this.path || '(root)'} ${message}`)
   }
 }

@@ -34,7 +34,7 @@ function readMarked<T>(shape: Shape<T>, node: YamlNode, at: Place): T | undefine
 }
 
 /** A value that `config` prints also if it is empty. */
-export function shown<T>(shape: Shape<T>): Shape<T> {
+export function alwaysPrinted<T>(shape: Shape<T>): Shape<T> {
   return { ...shape, omits: () => false }
 }
 
@@ -69,12 +69,12 @@ function isMapping(node: YamlNode): node is YamlNode & { value: ReadonlyMap<stri
 function scalar<T>(expected: string, parse: (value: string | number | boolean) => T | undefined): Shape<T> {
   return {
     read(node, at) {
-      if (isList(node) || isMapping(node)) return at.wrong(node, `must be ${expected}`)
+      if (isList(node) || isMapping(node)) return at.reportMistake(node, `must be ${expected}`)
       const value = at.reader.scalar(node, at.path)
       if (value === null) return undefined
       // Without interpolation, a variable stands for any value.
       if (!at.reader.options.interpolate && typeof value === 'string' && value.includes('$')) return value as T
-      return parse(value) ?? at.wrong(node, `must be ${expected}`)
+      return parse(value) ?? at.reportMistake(node, `must be ${expected}`)
     },
     merge: takeLater,
     write: keep,
@@ -152,7 +152,7 @@ export function list<T>(item: Shape<T>, { keyOf, replaced = false, single = fals
     read(node, at) {
       if (node.value === null) return undefined
       if (!isList(node)) {
-        const one = single ? readMarked(item, node, at) : at.wrong(node, 'must be a list')
+        const one = single ? readMarked(item, node, at) : at.reportMistake(node, 'must be a list')
         return one === undefined ? undefined : [one]
       }
       return node.value.flatMap((one, index) => {
@@ -215,7 +215,7 @@ function byName([a]: readonly [string, unknown], [b]: readonly [string, unknown]
 /** Mappings whose keys users choose, as they are written. */
 const userMappings = new WeakSet<object>()
 
-function sorted<T>(values: Readonly<Record<string, T>>, write: (value: T) => unknown): Record<string, unknown> {
+function writeSorted<T>(values: Readonly<Record<string, T>>, write: (value: T) => unknown): Record<string, unknown> {
   const written = Object.fromEntries(
     Object.entries(values)
       .sort(([a], [b]) => keyOrder(a, b))
@@ -275,20 +275,20 @@ export function mapping<F extends Fields>(fields: F, { required = [], short }: M
     read(node, at) {
       if (!isMapping(node)) {
         if (node.value === null) return undefined
-        if (!short || isList(node)) return at.wrong(node, 'must be a mapping')
+        if (!short || isList(node)) return at.reportMistake(node, 'must be a mapping')
         const value = at.reader.scalar(node, at.path)
         return value === null ? undefined : (short(value, at, node) as Values<F> | undefined)
       }
       for (const [key, one] of node.value) {
         if (known.has(key) || key.startsWith('x-')) continue
         const meant = closest(key, [...known.keys()])
-        at.wrong(
+        at.reportMistake(
           one,
           `Additional property ${key} is not allowed${meant === undefined ? '' : `: did you mean ${meant}?`}`,
         )
       }
       const missing = required.filter((key) => !node.value.has(key))
-      if (missing.length > 0) return at.wrong(node, `needs ${missing.join(', ')}`)
+      if (missing.length > 0) return at.reportMistake(node, `needs ${missing.join(', ')}`)
       return readEntries(node.value, at, shapeOf) as Values<F>
     },
     merge: (base, over) => mergeEntries(base as Entries | undefined, over as Entries, shapeOf) as Values<F>,
@@ -311,7 +311,7 @@ export interface NamedOptions {
 }
 
 /** A mapping whose keys users choose, such as the names of services. */
-export function named<T>(one: Shape<T>, { pattern, fromList }: NamedOptions = {}): Shape<Record<string, T>> {
+export function namedMapping<T>(one: Shape<T>, { pattern, fromList }: NamedOptions = {}): Shape<Record<string, T>> {
   const shapeOf: ShapeOf = () => one as Shape<unknown>
   return {
     item: one as Shape<never>,
@@ -325,13 +325,13 @@ export function named<T>(one: Shape<T>, { pattern, fromList }: NamedOptions = {}
           }),
         )
       if (!isMapping(node))
-        return at.wrong(node, fromList ? 'must be a mapping or a list of names' : 'must be a mapping')
+        return at.reportMistake(node, fromList ? 'must be a mapping or a list of names' : 'must be a mapping')
       for (const [name, value] of node.value)
-        if (pattern && !pattern.test(name)) at.wrong(value, `Additional property ${name} is not allowed`)
+        if (pattern && !pattern.test(name)) at.reportMistake(value, `Additional property ${name} is not allowed`)
       return readEntries(node.value, at, shapeOf) as Record<string, T>
     },
     merge: (base, over) => mergeEntries(base, over, shapeOf) as Record<string, T>,
-    write: (values) => sorted(values, (value) => (value === null ? null : one.write(value))),
+    write: (values) => writeSorted(values, (value) => (value === null ? null : one.write(value))),
   }
 }
 
@@ -354,7 +354,7 @@ export const pairs: Shape<Record<string, string | null>> = {
   read(node, at) {
     if (node.value === null) return undefined
     if (isMapping(node)) return readEntries(node.value, at, () => textOrNothing) as Record<string, string | null>
-    if (!isList(node)) return at.wrong(node, 'must be a mapping or a list')
+    if (!isList(node)) return at.reportMistake(node, 'must be a mapping or a list')
     return Object.fromEntries(
       node.value.flatMap((item, index): [string, string | null][] => {
         const one = text.read(item, at.inside(index))
@@ -365,7 +365,7 @@ export const pairs: Shape<Record<string, string | null>> = {
     )
   },
   merge: (base, over) => mergeEntries(base, over, () => textOrNothing) as Record<string, string | null>,
-  write: (values) => sorted(values, keep),
+  write: (values) => writeSorted(values, keep),
 }
 
 /** The same, with an empty text for a key without a value. */

@@ -9,12 +9,12 @@ import {
   labels,
   list,
   mapping,
-  named,
+  namedMapping,
   nullable,
   oneOf,
   optOut,
   pairs,
-  shown,
+  alwaysPrinted,
   text,
   texts,
   whole,
@@ -45,7 +45,7 @@ const name = /^[a-zA-Z0-9._-]+$/
 const hook = { command, user: text, privileged: flag, working_dir: text, environment: pairs }
 
 const updateConfig = mapping({
-  parallelism: shown(whole),
+  parallelism: alwaysPrinted(whole),
   delay: duration,
   failure_action: text,
   monitor: duration,
@@ -55,7 +55,7 @@ const updateConfig = mapping({
 
 const deploy = mapping({
   mode: text,
-  replicas: shown(whole),
+  replicas: alwaysPrinted(whole),
   labels,
   update_config: updateConfig,
   rollback_config: updateConfig,
@@ -68,7 +68,7 @@ const deploy = mapping({
       generic_resources: list(mapping({ discrete_resource_spec: mapping({ kind: text, value: whole }) })),
     }),
   }),
-  restart_policy: mapping({ condition: text, delay: duration, max_attempts: shown(whole), window: duration }),
+  restart_policy: mapping({ condition: text, delay: duration, max_attempts: alwaysPrinted(whole), window: duration }),
   placement: mapping({
     constraints: list(text),
     preferences: list(mapping({ spread: text })),
@@ -90,7 +90,7 @@ const build = mapping(
     cache_to: texts,
     no_cache: flag,
     no_cache_filter: texts,
-    additional_contexts: named(buildContext),
+    additional_contexts: namedMapping(buildContext),
     pull: flag,
     extra_hosts: hosts,
     isolation: text,
@@ -112,7 +112,7 @@ export type Build = Read<typeof build>
 const dependency = mapping({
   condition: oneOf('service_started', 'service_healthy', 'service_completed_successfully'),
   restart: flag,
-  required: shown(flag),
+  required: alwaysPrinted(flag),
 })
 
 const networkAttachment = mapping({
@@ -176,7 +176,10 @@ const serviceKeys = {
   configs: fileReferences(''),
   container_name: text,
   credential_spec: mapping({ config: text, file: text, registry: text }),
-  depends_on: named(dependency, { pattern: name, fromList: () => ({ condition: 'service_started', required: true }) }),
+  depends_on: namedMapping(dependency, {
+    pattern: name,
+    fromList: () => ({ condition: 'service_started', required: true }),
+  }),
   deploy,
   device_cgroup_rules: texts,
   devices: list(device, { keyOf: ({ target, source = '' }) => target ?? source }),
@@ -185,7 +188,7 @@ const serviceKeys = {
   dns_search: texts,
   domainname: text,
   entrypoint: command,
-  provider: mapping({ type: text, options: named(texts) }, { required: ['type'] }),
+  provider: mapping({ type: text, options: namedMapping(texts) }, { required: ['type'] }),
   environment: pairs,
   env_file: list(
     mapping(
@@ -211,13 +214,13 @@ const serviceKeys = {
     test: healthTest,
     timeout: duration,
     interval: duration,
-    retries: shown(whole),
+    retries: alwaysPrinted(whole),
     start_period: duration,
     start_interval: duration,
     disable: flag,
   }),
   image: text,
-  init: shown(flag),
+  init: alwaysPrinted(flag),
   ipc: text,
   isolation: text,
   labels,
@@ -229,9 +232,9 @@ const serviceKeys = {
   memswap_limit: bytes,
   mem_swappiness: bytes,
   mac_address: text,
-  models: named(nullable(mapping({ endpoint_var: text, model_var: text })), { fromList: () => null }),
+  models: namedMapping(nullable(mapping({ endpoint_var: text, model_var: text })), { fromList: () => null }),
   network_mode: text,
-  networks: named(nullable(networkAttachment), { pattern: name, fromList: () => null }),
+  networks: namedMapping(nullable(networkAttachment), { pattern: name, fromList: () => null }),
   oom_kill_disable: flag,
   oom_score_adj: whole,
   pid: text,
@@ -243,7 +246,7 @@ const serviceKeys = {
   read_only: flag,
   restart: text,
   runtime: text,
-  scale: shown(whole),
+  scale: alwaysPrinted(whole),
   secrets: fileReferences('/run/secrets'),
   security_opt: texts,
   shm_size: bytes,
@@ -306,7 +309,7 @@ const job = mapping(
   {
     profiles: texts,
     triggers: mapping({
-      manual: shown(flag),
+      manual: alwaysPrinted(flag),
       schedule: list(
         mapping(
           { cron: text, timezone: text, concurrency: oneOf('forbid', 'queue'), missed_fires: oneOf('one', 'skip') },
@@ -351,8 +354,8 @@ export const network = mapping({
   internal: flag,
   attachable: flag,
   labels,
-  enable_ipv4: shown(flag),
-  enable_ipv6: shown(flag),
+  enable_ipv4: alwaysPrinted(flag),
+  enable_ipv6: alwaysPrinted(flag),
 })
 export type Network = Read<typeof network>
 
@@ -388,12 +391,12 @@ export const composeFile = mapping({
   version: text,
   name: text,
   include,
-  services: shown(named(service, { pattern: name })),
-  jobs: named(job, { pattern: name }),
-  networks: named(nullable(network), { pattern: name }),
-  volumes: named(nullable(volume), { pattern: name }),
-  secrets: named(dataObject, { pattern: name }),
-  configs: named(dataObject, { pattern: name }),
-  models: named(model, { pattern: name }),
+  services: alwaysPrinted(namedMapping(service, { pattern: name })),
+  jobs: namedMapping(job, { pattern: name }),
+  networks: namedMapping(nullable(network), { pattern: name }),
+  volumes: namedMapping(nullable(volume), { pattern: name }),
+  secrets: namedMapping(dataObject, { pattern: name }),
+  configs: namedMapping(dataObject, { pattern: name }),
+  models: namedMapping(model, { pattern: name }),
 })
 export type ComposeFile = Read<typeof composeFile>

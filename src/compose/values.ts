@@ -1,6 +1,6 @@
 import { splitWords } from '#base/words.js'
 import { messageOf } from '#base/errors.js'
-import { bytes, labels, list, mapping, named, text, texts, whole, type Read, type Shape } from './shapes.js'
+import { bytes, labels, list, mapping, namedMapping, text, texts, whole, type Read, type Shape } from './shapes.js'
 
 /** The keys that Docker's drivers know are texts and numbers. */
 export const options = labels
@@ -15,7 +15,7 @@ export const command: Shape<string[] | null> = {
     try {
       return splitWords(line)
     } catch (thrown) {
-      return at.wrong(node, messageOf(thrown))
+      return at.reportMistake(node, messageOf(thrown))
     }
   },
   merge: (_, over) => over,
@@ -37,16 +37,16 @@ export const healthTest: Shape<string[]> = {
 /** Addresses by host name: `{db: 10.0.0.2}`, `["db=10.0.0.2"]` or `["db:10.0.0.2"]`. */
 export const hosts: Shape<Record<string, string[]>> = {
   read(node, at) {
-    if (!Array.isArray(node.value)) return named(texts).read(node, at)
+    if (!Array.isArray(node.value)) return namedMapping(texts).read(node, at)
     const found = new Map<string, string[]>()
     for (const item of texts.read(node, at) ?? []) {
       const [, host = '', address = ''] = /^([^=:]*)[=:](.*)$/.exec(item) ?? []
-      if (host === '' || address === '') return at.wrong(node, `bad host name '${item}'`)
+      if (host === '' || address === '') return at.reportMistake(node, `bad host name '${item}'`)
       found.set(host, [...(found.get(host) ?? []), address.replace(/^\[(.*)\]$/, '$1')])
     }
     return Object.fromEntries(found)
   },
-  merge: (base, over) => named(texts).merge(base, over),
+  merge: (base, over) => namedMapping(texts).merge(base, over),
   write: (value) =>
     Object.entries(value)
       .flatMap(([host, addresses]) => addresses.map((one) => `${host}=${one}`))
@@ -54,7 +54,7 @@ export const hosts: Shape<Record<string, string[]>> = {
 }
 
 const limitPair = mapping({ soft: whole, hard: whole }, { required: ['soft', 'hard'] })
-export const limits = named<number | Read<typeof limitPair>>(
+export const limits = namedMapping<number | Read<typeof limitPair>>(
   {
     read: (node, at) => (node.value instanceof Map ? limitPair.read(node, at) : whole.read(node, at)),
     // One of two files may have a number, and the other a mapping.
@@ -73,14 +73,16 @@ export const deviceRequest = mapping(
       read(node, at) {
         const count = text.read(node, at)
         if (count === undefined || /^(all|-?\d+)$/.test(count) || !at.reader.options.interpolate) return count
-        return at.wrong(node, 'must be "all" or an integer')
+        return at.reportMistake(node, 'must be "all" or an integer')
       },
       write: (count) => (count === 'all' ? -1 : Number(count)),
     },
     device_ids: texts,
     options,
   },
-  { short: (value, at, node) => (value === 'all' ? { count: 'all' } : at.wrong(node, 'must be all, or a list')) },
+  {
+    short: (value, at, node) => (value === 'all' ? { count: 'all' } : at.reportMistake(node, 'must be all, or a list')),
+  },
 )
 export type DeviceRequest = Read<typeof deviceRequest>
 
@@ -93,7 +95,8 @@ export const device = mapping(
     required: ['source'],
     short(value, at, node) {
       const [source = '', target = source, access = 'rwm', ...more] = String(value).split(':')
-      if (more.length > 0) return at.wrong(node, `confusing device mapping, please use long syntax: ${String(value)}`)
+      if (more.length > 0)
+        return at.reportMistake(node, `confusing device mapping, please use long syntax: ${String(value)}`)
       return { source, target, permissions: access }
     },
   },
@@ -122,7 +125,7 @@ function scalarLike(shape: Shape<string>, pattern: RegExp, problem: string): Sha
     read(node, at) {
       const value = shape.read(node, at)
       if (value === undefined || pattern.test(value) || !at.reader.options.interpolate) return value
-      return at.wrong(node, problem)
+      return at.reportMistake(node, problem)
     },
   }
 }

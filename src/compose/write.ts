@@ -75,12 +75,12 @@ function withServicesInOrder(file: unknown): unknown {
     jobs,
     ...others
   } = file as { services?: Record<string, Written>; jobs: Record<string, Written> } & Written
-  const ordered = (all: Record<string, Written>): Written =>
+  const orderServices = (all: Record<string, Written>): Written =>
     Object.fromEntries(Object.entries(all).map(([key, service]) => [key, keysInOrder(service)]))
   return {
     ...(name !== undefined && { name }),
-    services: ordered(services),
-    ...(jobs && { jobs: ordered(jobs) }),
+    services: orderServices(services),
+    ...(jobs && { jobs: orderServices(jobs) }),
     ...others,
   }
 }

@@ -92,8 +92,8 @@ class Converter {
     const line = this.lineOf(node)
     if (yaml.isAlias(node)) {
       const target = this.anchors.get(node.source)
-      if (!target) throw this.wrong(line, `there is no anchor &${node.source} before this alias`)
-      if (this.open.has(target)) throw this.wrong(line, `the anchor &${node.source} contains itself`)
+      if (!target) throw this.errorAt(line, `there is no anchor &${node.source} before this alias`)
+      if (this.open.has(target)) throw this.errorAt(line, `the anchor &${node.source} contains itself`)
       return this.convert(target)
     }
     const { anchor } = node as { anchor?: string }
@@ -101,7 +101,7 @@ class Converter {
     this.open.add(node)
     const mark = markOf(node)
     const value = yaml.isMap(node)
-      ? this.mapping(node)
+      ? this.readMapping(node)
       : yaml.isSeq(node)
         ? node.items.map((item) => this.convert(item))
         : scalarOf(yaml.isScalar(node) ? node.value : node)
@@ -110,14 +110,14 @@ class Converter {
     if (anchor !== undefined) this.done.set(node, converted)
     const extent = this.extentOf(converted)
     this.requireWithinLimits(extent, line)
-    if (extent.depth > yamlDepthMax) throw this.wrong(line, nestedTooDeeply)
+    if (extent.depth > yamlDepthMax) throw this.errorAt(line, nestedTooDeeply)
     return converted
   }
 
   private requireWithinLimits({ values, characters }: Omit<Extent, 'depth'>, line: number): void {
-    if (values > yamlValuesMax) throw this.wrong(line, tooManyValues)
+    if (values > yamlValuesMax) throw this.errorAt(line, tooManyValues)
     if (characters > charactersMax)
-      throw this.wrong(line, `the file has more than ${charactersMax} characters, its aliases included`)
+      throw this.errorAt(line, `the file has more than ${charactersMax} characters, its aliases included`)
   }
 
   private extentOf(node: YamlNode): Extent {
@@ -138,17 +138,18 @@ class Converter {
   }
 
   /** The keys of a mapping. Those that `<<` brings in come first and have the lowest priority. */
-  private mapping(node: Yaml.YAMLMap): Map<string, YamlNode> {
+  private readMapping(node: Yaml.YAMLMap): Map<string, YamlNode> {
     const own = new Map<string, YamlNode>()
     const merged = new Map<string, YamlNode>()
     for (const pair of node.items) {
       const key = this.yaml.isScalar(pair.key) ? pair.key.value : undefined
       const line = this.lineOf(pair.key)
-      if (key === undefined || (typeof key === 'object' && key !== null)) throw this.wrong(line, 'a key must be a text')
+      if (key === undefined || (typeof key === 'object' && key !== null))
+        throw this.errorAt(line, 'a key must be a text')
       const value = this.convert(pair.value ?? pair.key)
       const name = String(key)
       if (name === '<<') this.mergeInto(merged, value)
-      else if (own.has(name)) throw this.wrong(line, `mapping key ${JSON.stringify(name)} already defined`)
+      else if (own.has(name)) throw this.errorAt(line, `mapping key ${JSON.stringify(name)} already defined`)
       else own.set(name, pair.value === null ? { value: null, file: this.file, line } : value)
     }
     return new Map([...merged, ...own])
@@ -157,9 +158,9 @@ class Converter {
   private mergeInto(merged: Map<string, YamlNode>, { value, line }: YamlNode): void {
     const sources = Array.isArray(value) ? (value as YamlNode[]).map((item) => item.value) : [value]
     for (const source of sources) {
-      if (!(source instanceof Map)) throw this.wrong(line, 'the value of << must be a mapping, or a list of mappings')
+      if (!(source instanceof Map)) throw this.errorAt(line, 'the value of << must be a mapping, or a list of mappings')
       if ((this.total.mergedKeys += source.size) > mergedKeysMax)
-        throw this.wrong(line, `<< repeats more than ${mergedKeysMax} keys in this file`)
+        throw this.errorAt(line, `<< repeats more than ${mergedKeysMax} keys in this file`)
       for (const [key, one] of source as Map<string, YamlNode>) if (!merged.has(key)) merged.set(key, one)
     }
   }
@@ -169,7 +170,7 @@ class Converter {
     return range ? this.lines.linePos(range[0]).line : 1
   }
 
-  private wrong(line: number, message: string): Error {
+  private errorAt(line: number, message: string): Error {
     return invalid(`${this.file}:${line}: ${message}`)
   }
 }

@@ -38,11 +38,11 @@ export class AuthorizationPlugins implements Reviewer {
   }
 
   request(request: ReviewedRequest): Promise<void> {
-    return this.ask('AuthZPlugin.AuthZReq', { ...fieldsOf(request) })
+    return this.askPlugins('AuthZPlugin.AuthZReq', { ...fieldsOf(request) })
   }
 
   answer(request: ReviewedRequest, { status, headers, body }: ReviewedAnswer): Promise<void> {
-    return this.ask('AuthZPlugin.AuthZRes', {
+    return this.askPlugins('AuthZPlugin.AuthZRes', {
       ...fieldsOf(request),
       ResponseStatusCode: status,
       ResponseHeaders: headers,
@@ -50,7 +50,7 @@ export class AuthorizationPlugins implements Reviewer {
     })
   }
 
-  private async ask(method: string, question: Record<string, unknown>): Promise<void> {
+  private async askPlugins(method: string, question: Record<string, unknown>): Promise<void> {
     for (const name of this.chosen) {
       let decision: Record<string, unknown>
       try {

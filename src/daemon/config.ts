@@ -185,37 +185,38 @@ function readConfigFile(path: string, required: boolean): Record<string, unknown
 }
 
 function convert(key: string, value: unknown, kind: FlagTable[string]['kind']): unknown {
-  const wrong = (what: string) => invalid(`the configuration file's ${JSON.stringify(key)} must be ${what}`)
+  const typeError = (what: string) => invalid(`the configuration file's ${JSON.stringify(key)} must be ${what}`)
   switch (kind) {
     case 'bool':
-      if (typeof value !== 'boolean') throw wrong('true or false')
+      if (typeof value !== 'boolean') throw typeError('true or false')
       return value
     case 'string':
-      if (typeof value !== 'string') throw wrong('a string')
+      if (typeof value !== 'string') throw typeError('a string')
       return value
     case 'int':
     case 'float':
     case 'duration':
-      if (typeof value !== 'number') throw wrong('a number')
+      if (typeof value !== 'number') throw typeError('a number')
       return value
     case 'bytes': {
       const bytes = typeof value === 'string' ? parseBytes(value) : value
-      if (typeof bytes !== 'number') throw wrong('a size such as "64m"')
+      if (typeof bytes !== 'number') throw typeError('a size such as "64m"')
       return bytes
     }
     case 'list':
-      if (key === 'runtimes') return runtimes(value, wrong)
-      if (key === 'log-opts') return pairs(value, wrong)
-      if (key === 'default-network-opts') return networkOptions(value, wrong)
-      if (key === 'default-ulimits') return ulimits(value, wrong)
-      if (key === 'features') return features(value, wrong)
-      if (key === 'default-address-pools') return addressPools(value, wrong)
+      if (key === 'runtimes') return runtimes(value, typeError)
+      if (key === 'log-opts') return pairs(value, typeError)
+      if (key === 'default-network-opts') return networkOptions(value, typeError)
+      if (key === 'default-ulimits') return ulimits(value, typeError)
+      if (key === 'features') return features(value, typeError)
+      if (key === 'default-address-pools') return addressPools(value, typeError)
       // The older name, for one address.
       if (key === 'host-gateway-ip') {
-        if (typeof value !== 'string') throw wrong('a string')
+        if (typeof value !== 'string') throw typeError('a string')
         return value === '' ? [] : [value]
       }
-      if (!Array.isArray(value) || !value.every((item) => typeof item === 'string')) throw wrong('a list of strings')
+      if (!Array.isArray(value) || !value.every((item) => typeof item === 'string'))
+        throw typeError('a list of strings')
       return value
   }
 }

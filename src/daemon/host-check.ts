@@ -74,13 +74,13 @@ export async function checkHost(options: HostCheckOptions): Promise<HostTools> {
  */
 export async function findTools(options: HostCheckOptions): Promise<{ missing: string[]; tools?: HostTools }> {
   const missing: string[] = []
-  const note = (problem: string): undefined => {
+  const recordProblem = (problem: string): undefined => {
     missing.push(problem)
     return undefined
   }
   if (process.getuid?.() !== 0) missing.push(...(await findMeans(options.environment)).missing)
   else if (isChrooted()) {
-    note(
+    recordProblem(
       'chroot: "exec" and health checks would run outside of their containers, on the host itself; start skepd outside of the chroot, or change the root with pivot_root, as "systemd-nspawn" does',
     )
   }
@@ -89,9 +89,10 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
   try {
     cgroupMode = prepareCgroups()
   } catch (thrown) {
-    note(`control groups: ${messageOf(thrown)}`)
+    recordProblem(`control groups: ${messageOf(thrown)}`)
   }
-  if (!(await kernelHas('overlay'))) note('overlayfs: the kernel does not have it; load it with "modprobe overlay"')
+  if (!(await kernelHas('overlay')))
+    recordProblem('overlayfs: the kernel does not have it; load it with "modprobe overlay"')
   if (
     !(await anyFile([
       '/usr/lib/*/libnftables.so.1',
@@ -100,13 +101,13 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
       '/lib/*/libnftables.so.1',
     ]))
   ) {
-    note(
+    recordProblem(
       'nftables: its library libnftables.so.1 is not installed; install the package libnftables1 (Debian, Ubuntu) or nftables-libs',
     )
   }
-  const { runtimes, absent } = await findRuntimes(options, note)
+  const { runtimes, absent } = await findRuntimes(options, recordProblem)
   const conmon = await findProgram('conmon', options.environment)
-  if (conmon === undefined) note('conmon: it is not installed; install the package conmon')
+  if (conmon === undefined) recordProblem('conmon: it is not installed; install the package conmon')
   if (missing.length > 0 || !cgroupMode || conmon === undefined) return { missing }
   const appArmor = isInUserNamespace() ? AppArmor.none : await AppArmor.open()
   const problem = await encryptionCheck(options).problem()

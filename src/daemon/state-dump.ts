@@ -62,7 +62,7 @@ export class StateDumper implements Disposable {
         max: ms(this.loopDelay.max),
       },
       // These keep the event loop alive: timers, sockets, watches, file operations.
-      resources: counted(process.getActiveResourcesInfo()),
+      resources: countByName(process.getActiveResourcesInfo()),
       events: { subscribers: parts.events.subscriberCount },
       images: parts.images.store.list().length,
       containers: parts.engine.all().map((container) => ({
@@ -100,7 +100,7 @@ export class StateDumper implements Disposable {
   }
 }
 
-function counted(names: readonly string[]): Record<string, number> {
+function countByName(names: readonly string[]): Record<string, number> {
   const counts: Record<string, number> = {}
   for (const name of names) counts[name] = (counts[name] ?? 0) + 1
   return counts

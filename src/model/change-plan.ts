@@ -58,12 +58,12 @@ export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes'>>
 
 /** The plan as JSON. */
 export function encodeChangePlan({ id, changes, errors }: ChangePlan): ChangePlanJson {
-  const capitalized = (change: PlannedChange): Capitalized<PlannedChange> =>
+  const capitalizeKeys = (change: PlannedChange): Capitalized<PlannedChange> =>
     Object.fromEntries(
       Object.entries(change).map(([key, value]) => [
         key.replace(/^./, (letter) => letter.toUpperCase()),
         value as unknown,
       ]),
     ) as Capitalized<PlannedChange>
-  return { Id: id, Changes: changes.map(capitalized), Errors: errors }
+  return { Id: id, Changes: changes.map(capitalizeKeys), Errors: errors }
 }

@@ -84,13 +84,13 @@ function valueOf({ key, label }: Constraint, node: Node): string {
     case 'node.platform.arch':
       return node.description?.platform.architecture ?? ''
     case 'node.labels':
-      return own(node.spec.labels, label)
+      return labelValue(node.spec.labels, label)
     case 'engine.labels':
-      return own(node.description?.engineLabels ?? {}, label)
+      return labelValue(node.description?.engineLabels ?? {}, label)
   }
 }
 
-function own(labels: Record<string, string>, label: string): string {
+function labelValue(labels: Record<string, string>, label: string): string {
   return Object.hasOwn(labels, label) ? (labels[label] ?? '') : ''
 }
 

@@ -35,10 +35,10 @@ function fieldsEqual(a: Record<string, unknown>, b: Record<string, unknown>): bo
  * that still meets it need not be replaced. So are credentials: they are for the next pull.
  */
 export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
-  const compared = (spec: TaskSpec) => ({ ...withoutCredentials(spec), placement: undefined })
+  const toComparable = (spec: TaskSpec) => ({ ...withoutCredentials(spec), placement: undefined })
   if (a === b) return true
   if (lastCompared?.a !== a || lastCompared.b !== b)
-    lastCompared = { a, b, areEqual: deepEqual(compared(a), compared(b)) }
+    lastCompared = { a, b, areEqual: deepEqual(toComparable(a), toComparable(b)) }
   return lastCompared.areEqual
 }
 
@@ -65,6 +65,6 @@ export function tasksEqualStable(a: Task, b: Task): boolean {
 
 /** Whether a node reported the same, whichever manager has recorded it and when. */
 export function reportsEqual(a: TaskStatus, b: TaskStatus): boolean {
-  const reported = ({ appliedBy: _by, appliedAtMs: _at, ...rest }: TaskStatus): Partial<TaskStatus> => rest
-  return a.state === b.state && deepEqual(reported(a), reported(b))
+  const reportedFields = ({ appliedBy: _by, appliedAtMs: _at, ...rest }: TaskStatus): Partial<TaskStatus> => rest
+  return a.state === b.state && deepEqual(reportedFields(a), reportedFields(b))
 }

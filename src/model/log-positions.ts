@@ -16,7 +16,7 @@ export class LogPositions {
   }
 
   /** Notes a line that was passed on. Lines of one task come in their order. */
-  note({ taskId, timestamp }: { taskId: string; timestamp: string }): void {
+  recordLine({ taskId, timestamp }: { taskId: string; timestamp: string }): void {
     const before = this.last.get(taskId)
     const lines = before?.timestamp === timestamp ? before.lines + 1 : 1
     this.last.set(taskId, { taskId, timestamp, lines })

@@ -42,9 +42,9 @@ export function fillIn(
     return compileTemplate(text, { strictFields: true, ...(functions && { functions }) })(values)
   } catch (thrown) {
     if (!(thrown instanceof TemplateError)) throw thrown
-    throw invalid(`invalid template ${JSON.stringify(shortened(text))}: ${thrown.message}`)
+    throw invalid(`invalid template ${JSON.stringify(shorten(text))}: ${thrown.message}`)
   }
 }
 
 const shownChars = 200
-const shortened = (text: string): string => (text.length > shownChars ? `${text.slice(0, shownChars)}…` : text)
+const shorten = (text: string): string => (text.length > shownChars ? `${text.slice(0, shownChars)}…` : text)

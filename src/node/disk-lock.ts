@@ -98,7 +98,7 @@ export class DiskLock {
       const held = must(this.held, 'this is a manager whose disk is not locked')
       if (version < held.version) return held.dataKeys
       const next: HeldKeys = version > held.version ? { ...held, unlockKey, version } : { ...held }
-      if (!same(held.unlockKey, next.unlockKey)) {
+      if (!areEqual(held.unlockKey, next.unlockKey)) {
         if (unlockKey) {
           // Use the key on disk: the new one does not exist until the file is written.
           await this.identityFiles.keepKeys(keySeal(held.dataKeys), true)
@@ -169,6 +169,6 @@ export class DiskLock {
   }
 }
 
-function same(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
+function areEqual(a: Uint8Array | undefined, b: Uint8Array | undefined): boolean {
   return a === undefined || b === undefined ? a === b : Buffer.compare(a, b) === 0
 }

@@ -24,13 +24,13 @@ export async function offersOf(
     parts.plugins.listResponding('IpamDriver'),
     genericResources(parts, config),
   ])
-  const named = (type: string, names: readonly string[]) => names.map((name) => ({ type, name }))
+  const toPlugins = (type: string, names: readonly string[]) => names.map((name) => ({ type, name }))
   return {
     plugins: [
-      ...named('Log', [...usableLogDrivers(), ...logPlugins.map(({ client }) => client.name)]),
-      ...named('Network', ['bridge', 'host', 'null', 'overlay', ...networkDrivers]),
-      ...named('Volume', volumeDrivers),
-      ...named(ipamDriverType, [builtInIpam, ...ipamPlugins.map(({ client }) => client.name)]),
+      ...toPlugins('Log', [...usableLogDrivers(), ...logPlugins.map(({ client }) => client.name)]),
+      ...toPlugins('Network', ['bridge', 'host', 'null', 'overlay', ...networkDrivers]),
+      ...toPlugins('Volume', volumeDrivers),
+      ...toPlugins(ipamDriverType, [builtInIpam, ...ipamPlugins.map(({ client }) => client.name)]),
     ],
     generic,
   }

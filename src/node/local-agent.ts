@@ -92,7 +92,7 @@ export class LocalAgent implements AgentSide {
       clock: deps.clock,
       rng: deps.rng,
       log: deps.log.child({ part: 'network' }),
-      onLost: (nodeIds) => this.lose(nodeIds),
+      onLost: (nodeIds) => this.markUnreachable(nodeIds),
     })
     const encryption = encryptionCheck({ wireguardPath: deps.config['wireguard-path'] ?? '', environment: process.env })
     this.host = new HostWatch({
@@ -269,7 +269,7 @@ export class LocalAgent implements AgentSide {
   }
 
   /** These nodes cannot be reached, so new connections avoid them. */
-  private lose(nodeIds: ReadonlySet<string>): void {
+  private markUnreachable(nodeIds: ReadonlySet<string>): void {
     const log = this.deps.log.child({ part: 'network' })
     log.info(
       nodeIds.size > 0

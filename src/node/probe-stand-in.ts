@@ -52,8 +52,8 @@ export async function startStandIn(
     child.kill('SIGKILL')
     throw thrown
   }
-  const failed = (): Error => unavailable('the process that answers for the tasks did not start')
-  if (!(await withTimeout(clock, startTimeoutMs, hasOutput(child.reader(1)), failed))) throw failed()
+  const startError = (): Error => unavailable('the process that answers for the tasks did not start')
+  if (!(await withTimeout(clock, startTimeoutMs, hasOutput(child.reader(1)), startError))) throw startError()
 }
 
 /** Ends the last daemon's stand-in, if there is one. Resolves when its port is free. */

@@ -6,12 +6,12 @@ export function translatingControl(control: Control, translate: (thrown: unknown
     get(target, name) {
       const member: unknown = Reflect.get(target, name)
       if (typeof member !== 'function') return member
-      return (...given: unknown[]): unknown => translated(Reflect.apply(member, target, given), translate)
+      return (...given: unknown[]): unknown => translateErrors(Reflect.apply(member, target, given), translate)
     },
   })
 }
 
-function translated(result: unknown, translate: (thrown: unknown) => unknown): unknown {
+function translateErrors(result: unknown, translate: (thrown: unknown) => unknown): unknown {
   if (result instanceof Promise) {
     return result.catch((thrown: unknown) => {
       throw translate(thrown)

@@ -85,7 +85,7 @@ export class FilterError extends Error {}
  * Filters a stream through a program, at the pace of both sides. Throws `NoProgramError`, `FilterError`, `internal` if
  * the program exists but cannot be started, and errors of the source. The program ends with the iteration.
  */
-export async function* filtered(
+export async function* filterThrough(
   filter: Filter,
   source: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Buffer, void, undefined> {

@@ -84,7 +84,7 @@ export async function resolveCommit(
   const exact = (commit: string): string => {
     if (expected !== undefined && !commit.startsWith(expected))
       throw invalid(
-        `repository ${shown(remote)} has the commit ${commit} at ${ref === '' ? 'HEAD' : ref}, expected ${expected}`,
+        `repository ${redactPassword(remote)} has the commit ${commit} at ${ref === '' ? 'HEAD' : ref}, expected ${expected}`,
       )
     return commit
   }
@@ -105,7 +105,7 @@ export async function resolveCommit(
   )
   const commit = wanted.map((name) => found.get(name)).find((one) => one !== undefined)
   if (commit === undefined)
-    throw invalid(`repository ${shown(remote)} does not contain ref ${ref === '' ? 'HEAD' : ref}`)
+    throw invalid(`repository ${redactPassword(remote)} does not contain ref ${ref === '' ? 'HEAD' : ref}`)
   return exact(commit)
 }
 
@@ -165,12 +165,12 @@ async function git(
       ErrorKind.unsupported,
       'a git repository needs the program git on the host of the daemon: install it there, or send the files in the build context',
     )
-  if (result.code !== 0) throw invalid(`git ${args[0] ?? ''} failed: ${shown(result.stderr.trim())}`)
+  if (result.code !== 0) throw invalid(`git ${args[0] ?? ''} failed: ${redactPassword(result.stderr.trim())}`)
   return result.stdout
 }
 
 /** Removes the password from an address. */
-function shown(text: string): string {
+function redactPassword(text: string): string {
   return text.replace(/\/\/[^/@\s]*@/g, '//')
 }
 

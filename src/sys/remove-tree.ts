@@ -44,9 +44,9 @@ async function remove(path: string | Buffer, calls: Calls): Promise<void> {
   const fd = openFolder(root)
   if (fd === undefined) return
   try {
-    const lift = (folder: Buffer): boolean =>
+    const moveToTop = (folder: Buffer): boolean =>
       movedTo(Buffer.concat([insideOf(fd), Buffer.from(`lifted-${randomBytes(12).toString('hex')}`)]), folder)
-    while (await empty(fd, deepMax, lift, calls));
+    while (await empty(fd, deepMax, moveToTop, calls));
   } finally {
     closeSync(fd)
   }
@@ -56,27 +56,27 @@ async function remove(path: string | Buffer, calls: Calls): Promise<void> {
 /** Removes the contents of a folder. True if some of it was moved up instead. */
 async function empty(fd: number, deep: number, lift: (folder: Buffer) => boolean, calls: Calls): Promise<boolean> {
   const place = insideOf(fd)
-  const inside = ({ name }: Dirent<Buffer>): Buffer => Buffer.concat([place, name])
+  const pathInside = ({ name }: Dirent<Buffer>): Buffer => Buffer.concat([place, name])
   const entries = await list(place, calls)
   const files = entries.filter((entry) => !entry.isDirectory())
   for (let at = 0; at < files.length; at += atOnce) {
-    await Promise.all(files.slice(at, at + atOnce).map((entry) => tolerant(calls.unlink, inside(entry))))
+    await Promise.all(files.slice(at, at + atOnce).map((entry) => tolerant(calls.unlink, pathInside(entry))))
   }
   let lifted = false
   for (const entry of entries) {
     if (!entry.isDirectory()) continue
-    if (deep <= 0 && lift(inside(entry))) {
+    if (deep <= 0 && lift(pathInside(entry))) {
       lifted = true
       continue
     }
-    const below = openFolder(inside(entry))
+    const below = openFolder(pathInside(entry))
     if (below === undefined) continue
     try {
       lifted = (await empty(below, deep - 1, lift, calls)) || lifted
     } finally {
       closeSync(below)
     }
-    await tolerant(calls.rmdir, inside(entry))
+    await tolerant(calls.rmdir, pathInside(entry))
   }
   return lifted
 }

@@ -218,14 +218,14 @@ export class SimGroup {
       rng: seededRng(this.seed),
       log: nullLogger,
     })
-    host.renewal.want(lock.dataKeys as DataKeys)
+    host.renewal.setKeys(lock.dataKeys as DataKeys)
     this.takeUpKey(host)
   }
 
   private takeUpKey({ lock, renewal, name }: Host): void {
     const [{ key, version }] = this.unlockKeys as [{ key: Uint8Array | undefined; version: number }]
     lock?.follow(key, version).then(
-      (keys) => renewal?.want(keys),
+      (keys) => renewal?.setKeys(keys),
       (thrown: unknown) => this.violations.push(`${name}: ${String(thrown)}`),
     )
   }

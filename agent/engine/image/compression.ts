@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
 import { ErrorKind, internal, StatusError } from '#base/errors.js'
-import { filtered, FilterError, NoProgramError, type Filter } from '#sys/exec.js'
+import { filterThrough, FilterError, NoProgramError, type Filter } from '#sys/exec.js'
 import { TarError } from '#base/tar/header.js'
 import { decompressZstd } from './zstd.js'
 
@@ -119,7 +119,7 @@ async function* byProgram(
   whole: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   try {
-    yield* filtered(programs[compression], whole)
+    yield* filterThrough(programs[compression], whole)
   } catch (cause) {
     if (cause instanceof FilterError)
       throw new TarError(`the ${compression} data is damaged or cut off (${cause.message})`)

@@ -1,7 +1,7 @@
 import { pipeline, Readable, type Duplex } from 'node:stream'
 import * as zlib from 'node:zlib'
 import { ErrorKind, StatusError } from '#base/errors.js'
-import { filtered, NoProgramError } from '#sys/exec.js'
+import { filterThrough, NoProgramError } from '#sys/exec.js'
 
 const chunkBytes = 256 * 1024
 const environment = { PATH: process.env['PATH'] ?? '/usr/bin:/bin', LC_ALL: 'C' }
@@ -25,7 +25,7 @@ export async function* compressZstd(
 ): AsyncGenerator<Uint8Array, void, undefined> {
   if (!create) {
     try {
-      yield* filtered(
+      yield* filterThrough(
         {
           program,
           args: ['-qc', ...(level > plainLevelMax ? ['--ultra'] : []), ...(level > 0 ? [`-${level}`] : [])],

@@ -30,11 +30,11 @@ export function reasonToStopOld(task: Task, olds: readonly Task[], config: Updat
 /** Whether the allocator cannot serve the task, which asks for an address of the old one, or for one of a full subnet. */
 function needsAddressOf(old: Task, { spec, status }: Task): boolean {
   if (status.state !== TaskState.new || status.err === '') return false
-  const plain = (address: string): string => address.split('/', 1)[0] ?? address
-  const fixed = spec.networks.flatMap(({ addresses }) => addresses.map(plain))
+  const stripPrefixLength = (address: string): string => address.split('/', 1)[0] ?? address
+  const fixed = spec.networks.flatMap(({ addresses }) => addresses.map(stripPrefixLength))
   return old.networks.some(
     ({ network, addresses }) =>
-      addresses.some((address) => fixed.includes(plain(address))) ||
+      addresses.some((address) => fixed.includes(stripPrefixLength(address))) ||
       network.ipam?.configs.some(({ subnet }) => status.err.includes(noFreeAddressIn(subnet))),
   )
 }

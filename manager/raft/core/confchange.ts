@@ -63,10 +63,10 @@ export function confChangeRefusal(
  */
 export function changedConf(conf: ConfState, change: Pick<ConfChange, 'kind' | 'peer'>): ConfState {
   if (confChangeRefusal(conf, change) || change.kind === ConfChangeKind.update) return conf
-  const without = (ids: readonly PeerId[]) => ids.filter((id) => id !== change.peer)
-  const withPeer = (ids: readonly PeerId[]) => [...without(ids), change.peer].sort((a, b) => a - b)
+  const withoutPeer = (ids: readonly PeerId[]) => ids.filter((id) => id !== change.peer)
+  const withPeer = (ids: readonly PeerId[]) => [...withoutPeer(ids), change.peer].sort((a, b) => a - b)
   return {
-    voters: change.kind === ConfChangeKind.addVoter ? withPeer(conf.voters) : without(conf.voters),
-    learners: change.kind === ConfChangeKind.addLearner ? withPeer(conf.learners) : without(conf.learners),
+    voters: change.kind === ConfChangeKind.addVoter ? withPeer(conf.voters) : withoutPeer(conf.voters),
+    learners: change.kind === ConfChangeKind.addLearner ? withPeer(conf.learners) : withoutPeer(conf.learners),
   }
 }

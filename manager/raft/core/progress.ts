@@ -72,7 +72,7 @@ export class Progress {
   }
 
   /** Records an append that was sent. */
-  sent(lastIndex: number, entryCount: number, bytes: number): void {
+  recordSent(lastIndex: number, entryCount: number, bytes: number): void {
     if (this.state === 'replicate') {
       if (entryCount > 0) {
         this.next = lastIndex + 1
@@ -82,7 +82,7 @@ export class Progress {
   }
 
   /** The follower refused an append at `rejected`. Its log may match up to `hint`. False if the refusal is outdated. */
-  retreat(rejected: number, hint: number): boolean {
+  handleRejection(rejected: number, hint: number): boolean {
     if (this.state === 'snapshot') return false
     if (this.state === 'replicate') {
       if (rejected <= this.match) return false

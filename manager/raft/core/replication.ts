@@ -66,7 +66,7 @@ export function sendAppend(r: RaftState, to: PeerId, progress: Progress, evenEmp
   for (const entry of entries) bytes += entryBytes(entry)
   r.send({ kind: 'append', to, prevIndex, prevTerm, commit: r.log.committed, entries })
   progress.sentCommit = r.log.committed
-  progress.sent(prevIndex + entries.length, entries.length, bytes)
+  progress.recordSent(prevIndex + entries.length, entries.length, bytes)
   return true
 }
 
@@ -146,7 +146,7 @@ export function handleAppendReply(r: RaftState, m: AppendReply): void {
   if (m.reject) {
     // Skip whole terms that the follower cannot have: one round trip per term, not per entry.
     const hint = m.hintTerm > 0 ? r.log.conflictByTerm(m.hintIndex, m.hintTerm).index : m.hintIndex
-    if (progress.retreat(m.index, hint)) {
+    if (progress.handleRejection(m.index, hint)) {
       if (progress.state === 'replicate') progress.becomeProbe()
       sendAppend(r, m.from, progress, true)
     }

@@ -39,7 +39,7 @@ export function raftHandlers(
   started: () => Promise<void> = () => Promise.resolve(),
   checkNonMember: (nodeId: string) => void = () => undefined,
 ): Handlers<RaftMethods> {
-  const running = (): RaftReceiver => {
+  const requireReceiver = (): RaftReceiver => {
     const node = receiver()
     if (!node)
       throw new StatusError(
@@ -51,7 +51,7 @@ export function raftHandlers(
   /** Throws `forbidden` unless the messages are from the node in the certificate. Nobody forwards Raft messages. */
   const checkSender = (sender: Member | undefined, messages: readonly Message[], call: CallContext): void => {
     const nodeId = call.forwardedBy ?? call.caller?.nodeId
-    const memberId = sender && running().nodeIdOf(sender.raftId)
+    const memberId = sender && requireReceiver().nodeIdOf(sender.raftId)
     const isOwnName = sender !== undefined && sender.nodeId === nodeId && (memberId ?? nodeId) === nodeId
     if (!isOwnName || messages.some(({ from }) => from !== sender.raftId))
       throw new StatusError('forbidden', `node ${nodeId} can send Raft messages only in its own name`)
@@ -65,14 +65,14 @@ export function raftHandlers(
         const messages = batch.messages.map(fromWire).filter((m) => m !== undefined)
         // The leader sends to a new member as soon as it is in the group, which is before its log is open.
         if (!receiver()) await started()
-        if (sender && running().wasRemoved(sender.raftId)) return { removed: true }
+        if (sender && requireReceiver().wasRemoved(sender.raftId)) return { removed: true }
         checkSender(sender, messages, call)
-        if (!running().receive(messages, sender)) return { removed: true }
+        if (!requireReceiver().receive(messages, sender)) return { removed: true }
       }
       return { removed: false }
     },
     async sendSnapshot(parts, call) {
-      const node = running()
+      const node = requireReceiver()
       const iterator = parts[Symbol.asyncIterator]()
       const first = await iterator.next()
       const head = first.done ? undefined : first.value
@@ -88,17 +88,17 @@ export function raftHandlers(
       if (call.caller && call.caller.nodeId !== nodeId)
         throw new StatusError('forbidden', `node ${call.caller.nodeId} cannot join in the name of ${nodeId}`)
       admit(nodeId)
-      const { raftId, members, removed } = await running().join(nodeId, address)
+      const { raftId, members, removed } = await requireReceiver().join(nodeId, address)
       return { raftId, members: [...members], removed: [...removed] }
     },
     async leave({ nodeId }, call) {
       if (call.caller && call.caller.nodeId !== nodeId)
         throw new StatusError('forbidden', `node ${call.caller.nodeId} cannot leave in the name of ${nodeId}`)
-      await running().leave(nodeId)
+      await requireReceiver().leave(nodeId)
       return {}
     },
     async resolveAddress({ raftId }) {
-      const address = running().addressOf(raftId)
+      const address = requireReceiver().addressOf(raftId)
       if (address === undefined) throw new StatusError('notFound', `no manager with Raft id ${raftId}`)
       return { address }
     },

@@ -37,7 +37,7 @@ export async function listSegments(disk: Disk, folder: string): Promise<SegmentN
   found.forEach((segment, i) => {
     const before = found[i - 1]
     if (before && before.sequence + 1 !== segment.sequence) {
-      throw damaged(`${folder}: the segments between ${before.file} and ${segment.file} are missing`)
+      throw damageError(`${folder}: the segments between ${before.file} and ${segment.file} are missing`)
     }
   })
   return found
@@ -47,7 +47,7 @@ export async function listSegments(disk: Disk, folder: string): Promise<SegmentN
 const damageRemedy =
   'restore the Raft folder from a backup, or remove this manager from the cluster (skep node demote, skep node rm) and let it join again'
 
-export const damaged = (what: string, cause?: unknown): StatusError =>
+export const damageError = (what: string, cause?: unknown): StatusError =>
   new StatusError('internal', `the Raft log is damaged: ${what}: ${damageRemedy}`, { cause })
 
 /** A segment as it was read. */
@@ -89,7 +89,7 @@ export async function readSegment(
   let synced = 0
   let repairedFrom: number | undefined
   const badRecord = (): StatusError =>
-    damaged(`bad record in ${folder}/${file} at offset ${position} of ${data.length}`)
+    damageError(`bad record in ${folder}/${file} at offset ${position} of ${data.length}`)
   while (position < data.length) {
     let record = decodeRecord(data, position, file, sealer)
     if (!record) {

@@ -180,11 +180,12 @@ export class SnapshotStore {
     try {
       const reader = new RecordReader(handle, name, `${folder}/${name}`, this.options.sealer)
       const first = await reader.next()
-      if (first.kind !== RecordKind.header) throw reader.damaged('it does not start with a header')
+      if (first.kind !== RecordKind.header) throw reader.damageError('it does not start with a header')
       const { format, meta, extra } = JSON.parse(Buffer.from(first.payload).toString()) as {
         format: number
       } & SnapshotHeader
-      if (format !== formatVersion) throw reader.damaged(`it has format ${format}, this program reads ${formatVersion}`)
+      if (format !== formatVersion)
+        throw reader.damageError(`it has format ${format}, this program reads ${formatVersion}`)
       return { header: { meta, extra }, chunks: chunksOf(reader), close: () => handle.close() }
     } catch (thrown) {
       await handle.close()
@@ -260,10 +261,10 @@ async function* chunksOf(reader: RecordReader): AsyncGenerator<Uint8Array> {
     const record = await reader.next()
     if (record.kind === RecordKind.end) {
       const expected = Number(Buffer.from(record.payload).readBigUInt64LE())
-      if (expected !== total) throw reader.damaged(`it holds ${total} bytes instead of ${expected}`)
+      if (expected !== total) throw reader.damageError(`it holds ${total} bytes instead of ${expected}`)
       return
     }
-    if (record.kind !== RecordKind.chunk) throw reader.damaged(`it holds a record of kind ${record.kind}`)
+    if (record.kind !== RecordKind.chunk) throw reader.damageError(`it holds a record of kind ${record.kind}`)
     total += record.payload.length
     yield record.payload
   }
@@ -282,16 +283,17 @@ class RecordReader {
     const header = await this.fetch(recordHeaderBytes)
     const data = await this.fetch(recordLength(header) ?? 0)
     // The encryption is tied to the position in the file, so decode the record as if the whole file were in memory.
-    const record = decodeRecord(data, 0, this.name, this.sealer, this.position) ?? (await this.repaired(data.length))
-    if (!record) throw this.damaged('a bad record')
+    const record =
+      decodeRecord(data, 0, this.name, this.sealer, this.position) ?? (await this.readRepairedRecord(data.length))
+    if (!record) throw this.damageError('a bad record')
     this.position += record.end
     return record
   }
 
   /** The flipped bit may be in the record's length, so this reads more than a chunk needs. */
-  private async repaired(announcedBytes: number): Promise<FileRecord | undefined> {
+  private async readRepairedRecord(announcedBytes: number): Promise<FileRecord | undefined> {
     const data = await this.fetch(Math.max(announcedBytes, 2 * snapshotChunkBytes))
-    return repairRecord(data, 0, this.name, this.sealer, () => this.damaged('a bad record'), this.position)
+    return repairRecord(data, 0, this.name, this.sealer, () => this.damageError('a bad record'), this.position)
   }
 
   private async fetch(length: number): Promise<Buffer> {
@@ -299,7 +301,7 @@ class RecordReader {
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   }
 
-  damaged(why: string): StatusError {
+  damageError(why: string): StatusError {
     return new StatusError(
       'internal',
       `the Raft snapshot ${this.path} is damaged at offset ${this.position} (${why}): remove the file to fall back to the one before, or let this manager join again`,

@@ -19,7 +19,7 @@ import {
 } from './record.js'
 import { totalBytes } from './parts.js'
 import {
-  damaged,
+  damageError,
   listSegments,
   readSegment,
   rewriteSegment,
@@ -381,7 +381,9 @@ class Replay {
     switch (record.kind) {
       case RecordKind.header:
         if (record.payload[0] !== formatVersion) {
-          throw damaged(`${this.folder}/${file} has format ${record.payload[0]}, this program reads ${formatVersion}`)
+          throw damageError(
+            `${this.folder}/${file} has format ${record.payload[0]}, this program reads ${formatVersion}`,
+          )
         }
         return
       case RecordKind.hardState:
@@ -394,14 +396,15 @@ class Replay {
         this.takeMark(decodeMark(record.payload))
         return
       default:
-        throw damaged(`${this.folder}/${file} holds a record of kind ${record.kind}`)
+        throw damageError(`${this.folder}/${file} holds a record of kind ${record.kind}`)
     }
   }
 
   private takeEntry(entry: Entry, file: string): void {
     const first = this.entries[0]?.index ?? entry.index
     const expected = first + this.entries.length
-    if (entry.index > expected) throw damaged(`${this.folder}/${file}: entry ${entry.index} follows ${expected - 1}`)
+    if (entry.index > expected)
+      throw damageError(`${this.folder}/${file}: entry ${entry.index} follows ${expected - 1}`)
     // The end was replaced. Below the first entry, everything read so far was replaced or belongs to released segments.
     this.entries.length = Math.max(0, entry.index - first)
     this.entries.push(entry)

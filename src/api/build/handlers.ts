@@ -128,9 +128,9 @@ function buildHandlers(backend: BuildBackend, clock: Clock) {
     if (filters.has('until') && filters.has('unused-for'))
       throw invalid('conflicting filters: "until" and "unused-for"')
     const until = untilFilterMs([...filters.get('until'), ...filters.get('unused-for')], clock.nowMs())
-    const reservedBytes = query.whole('reserved-space') ?? query.whole('keep-storage')
-    const maxUsedBytes = query.whole('max-used-space')
-    const minFreeBytes = query.whole('min-free-space')
+    const reservedBytes = query.wholeNumber('reserved-space') ?? query.wholeNumber('keep-storage')
+    const maxUsedBytes = query.wholeNumber('max-used-space')
+    const minFreeBytes = query.wholeNumber('min-free-space')
     const { ids, freedBytes } = await backend.prune({
       ...(until !== undefined && { untilMs: until }),
       ...(reservedBytes !== undefined && { reservedBytes }),
@@ -280,7 +280,7 @@ function readAuths(header: string): Record<string, AuthConfig> {
 /** Limits and network for the containers of RUN. */
 function hostConfigOf(query: Query): HostConfig {
   const number = (parameter: string, field: keyof HostConfig): HostConfig => {
-    const value = query.whole(parameter)
+    const value = query.wholeNumber(parameter)
     return value === undefined || value === 0 ? {} : { [field]: value }
   }
   const word = (parameter: string, field: keyof HostConfig): HostConfig => {

@@ -71,7 +71,7 @@ function readHandlers(containers: ContainersBackend) {
     for (const status of filters.get('status')) {
       if (!states.includes(status)) throw invalid(`invalid filter 'status=${status}': use one of ${states.join(', ')}`)
     }
-    const limit = query.whole('limit')
+    const limit = query.wholeNumber('limit')
     const found = await containers.list({
       all: query.flag('all'),
       size: query.flag('size'),

@@ -123,7 +123,7 @@ function checkName(name: string): void {
 /** `signal` exists since 1.42. A negative time waits without a limit. */
 function stopOptions(query: Query, withSignal: boolean): { signal?: string; timeoutSeconds?: number } {
   const signal = withSignal ? query.text('signal') : undefined
-  const seconds = query.whole('t')
+  const seconds = query.wholeNumber('t')
   return {
     ...(signal !== undefined && { signal }),
     ...(seconds !== undefined && { timeoutSeconds: Math.max(-1, seconds) }),

@@ -71,14 +71,14 @@ export function streamHandlers(containers: ContainersBackend, clock: Clock) {
       if (exchange.open && !exchange.signal.aborted) exchange.startStream('application/json')
     }
     let timer: Timer | undefined
-    const accepted = () => {
+    const onAccepted = () => {
       armed = true
       // For the other conditions, a client waits for the header before it starts the container.
       if (condition === 'not-running') timer = clock.setTimer(waitHeaderDelayMs, sendHeader)
       else sendHeader()
     }
     try {
-      const { exitCode, error } = await containers.wait(exchange.param('id'), condition, accepted, exchange.signal)
+      const { exitCode, error } = await containers.wait(exchange.param('id'), condition, onAccepted, exchange.signal)
       sendHeader()
       await exchange.write(
         `${JSON.stringify({ StatusCode: exitCode, ...(error !== undefined && { Error: { Message: error } }) })}\n`,

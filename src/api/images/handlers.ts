@@ -137,7 +137,7 @@ function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm']) {
     const { query, headers, signal } = exchange
     const term = query.text('term')
     if (term === undefined) throw invalid('the query parameter term is needed: what to search for')
-    const limit = query.whole('limit') ?? 0
+    const limit = query.wholeNumber('limit') ?? 0
     if (limit < 0 || limit > searchLimitMax)
       throw invalid(`limit ${limit} is outside the range of [1, ${searchLimitMax}]`)
     const options = {

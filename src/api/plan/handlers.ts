@@ -6,7 +6,7 @@ import { configSpec, secretSpec } from '#model/secret.js'
 import type { ApiDeps } from '../backends.js'
 import { decodeNetworkSpec } from '../networks/encode.js'
 import { createBody } from '../networks/shape.js'
-import { givenAuth, withAuth } from '../registry-auth.js'
+import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 import { decodeServiceSpec } from '../services/empty-objects.js'
@@ -28,7 +28,7 @@ const changeRequest: Check<ChangeRequest> = (value, path) => {
     configs: list('Configs', configSpec.fromJson),
     networks: list('Networks', createBody).map(decodeNetworkSpec),
     services: list('Services', decodeServiceSpec).map((spec) =>
-      withAuth(spec, givenAuth({ 'x-registry-auth': own(auth, spec.name) })),
+      withAuth(spec, rawAuthHeader({ 'x-registry-auth': own(auth, spec.name) })),
     ),
     removedServices: list('RemovedServices', text),
     rolledBackServices: list('RolledBackServices', text),

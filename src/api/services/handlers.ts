@@ -2,7 +2,7 @@ import { invalid } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import type { Service } from '#model/service.js'
 import type { Filters } from '../filters.js'
-import { givenAuth, withAuth } from '../registry-auth.js'
+import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
 import { completeSpec, type CompletionDeps } from './completed-spec.js'
@@ -63,7 +63,7 @@ function serviceHandlers(deps: Deps) {
 
   const create: Handler = async (exchange) => {
     const control = swarm.control()
-    const sent = withAuth(await exchange.readJson(decodeServiceSpec), givenAuth(exchange.headers))
+    const sent = withAuth(await exchange.readJson(decodeServiceSpec), rawAuthHeader(exchange.headers))
     const { spec, warnings } = await completeSpec(deps, sent, undefined)
     const created = await control.createService(spec.name === '' ? { ...spec, name: randomName() } : spec)
     warnings.push(...(await volumeWarningsOf(control, created)))
@@ -88,7 +88,7 @@ function serviceHandlers(deps: Deps) {
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
     // Without new credentials, the service keeps its own.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
-    const auth = givenAuth(exchange.headers) ?? known?.task.container?.registryAuth
+    const auth = rawAuthHeader(exchange.headers) ?? known?.task.container?.registryAuth
     const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service.spec)
     const updated = await control.updateService(service.id, version, wanted, rollback === 'previous')
     warnings.push(...(await volumeWarningsOf(control, updated, deepEqual(service.spec, updated.spec))))

@@ -32,15 +32,15 @@ export function serviceLogHandlers(swarm: SwarmBackend) {
       tail: tail ?? -1,
       ...(sinceMs !== undefined && { sinceMs }),
     }
-    const framed = (message: LogMessage): Uint8Array => {
-      const line = prefixed(message, timestamps, details)
+    const toFrame = (message: LogMessage): Uint8Array => {
+      const line = formatLine(message, timestamps, details)
       // Clients expect one message per frame.
       return tty ? line : stdcopyFrame(StdStream[message.stream], line)
     }
     exchange.startStream(streamType(tty, exchange.version))
     try {
       for await (const messages of linesOf(swarm.control(), selector, options, exchange.signal))
-        if (messages.length > 0) await exchange.write(Buffer.concat(messages.map(framed)))
+        if (messages.length > 0) await exchange.write(Buffer.concat(messages.map(toFrame)))
     } catch (thrown) {
       if (exchange.signal.aborted) throw thrown
       await exchange.write(encodeLogFailure(tty, thrown))
@@ -66,7 +66,7 @@ async function* linesOf(
     try {
       for await (const messages of control.serviceLogs(selector, continued, signal)) {
         accepted = true
-        for (const message of messages) read.note(message)
+        for (const message of messages) read.recordLine(message)
         yield messages
       }
       return
@@ -77,7 +77,7 @@ async function* linesOf(
 }
 
 /** The line in the format that clients parse: `[timestamp ][details ]text`. */
-function prefixed(message: LogMessage, timestamps: boolean, details: boolean): Uint8Array {
+function formatLine(message: LogMessage, timestamps: boolean, details: boolean): Uint8Array {
   const prefix = `${timestamps ? `${message.timestamp} ` : ''}${details ? `${detailsOf(message)} ` : ''}`
   return prefix === '' ? message.data : Buffer.concat([Buffer.from(prefix), message.data])
 }

@@ -70,13 +70,14 @@ class Check {
       if (at === undefined || (at === 'map' && i === path.length - 1)) return
       const next: TemplateFields | 'text' | 'map' | undefined =
         typeof at === 'object' && Object.hasOwn(at, name) ? at[name] : undefined
-      if (next === undefined) throw parsingError(`there is no field .${path.join('.')}; ${known(at, path.slice(0, i))}`)
+      if (next === undefined)
+        throw parsingError(`there is no field .${path.join('.')}; ${listKnownFields(at, path.slice(0, i))}`)
       at = next
     }
   }
 }
 
-function known(at: TemplateFields | 'text' | 'map', before: readonly string[]): string {
+function listKnownFields(at: TemplateFields | 'text' | 'map', before: readonly string[]): string {
   const prefix = before.map((name) => `.${name}`).join('')
   if (typeof at !== 'object') return `${prefix} has none`
   return `use ${Object.keys(at)

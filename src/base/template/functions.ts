@@ -1,5 +1,5 @@
 import { TemplateError } from './parse.js'
-import { compared, isTrue, itemAt, lengthOf, printed, toJson } from './values.js'
+import { compareValues, isTrue, itemAt, lengthOf, formatValue, toJson } from './values.js'
 
 export type TemplateFunction = (...args: unknown[]) => unknown
 
@@ -9,14 +9,14 @@ const widthMax = 1024
 function count(value: unknown): number {
   const number = Number(value)
   if (!Number.isInteger(number) || number < 0 || number > widthMax)
-    throw new TemplateError(`template: ${printed(value)} is not a number from 0 to ${widthMax}`)
+    throw new TemplateError(`template: ${formatValue(value)} is not a number from 0 to ${widthMax}`)
   return number
 }
 
 /** Go's `Sprintf` for the verbs that templates use. */
-function formatted(format: unknown, ...values: unknown[]): string {
+function sprintf(format: unknown, ...values: unknown[]): string {
   let next = 0
-  return printed(format).replace(
+  return formatValue(format).replace(
     /%([-+0 ]*)(\d*)(?:\.(\d+))?([a-zA-Z%])/g,
     (all: string, flags: string, width: string, precision: string | undefined, verb: string) => {
       if (verb === '%') return '%'
@@ -33,7 +33,7 @@ function formatted(format: unknown, ...values: unknown[]): string {
 }
 
 function inVerb(value: unknown, verb: string, precision: number | undefined): string | undefined {
-  const text = printed(value)
+  const text = formatValue(value)
   switch (verb) {
     case 's':
     case 'v':
@@ -67,11 +67,11 @@ const htmlEscapes: Readonly<Record<string, string>> = {
 }
 
 /** Go's `Sprint`: a space between two values of which neither is a text. */
-function spaced(...values: unknown[]): string {
+function sprint(...values: unknown[]): string {
   return values
     .map(
       (value, i) =>
-        (i > 0 && typeof value !== 'string' && typeof values[i - 1] !== 'string' ? ' ' : '') + printed(value),
+        (i > 0 && typeof value !== 'string' && typeof values[i - 1] !== 'string' ? ' ' : '') + formatValue(value),
     )
     .join('')
 }
@@ -91,28 +91,29 @@ function part(value: unknown, from: unknown = 0, to?: unknown): unknown {
  */
 export const standardFunctions: Readonly<Record<string, TemplateFunction>> = {
   json: toJson,
-  join: (list, separator) => (Array.isArray(list) ? list.map(printed).join(printed(separator ?? '')) : printed(list)),
-  split: (value, separator) => printed(value).split(printed(separator ?? '')),
-  lower: (value) => printed(value).toLowerCase(),
-  upper: (value) => printed(value).toUpperCase(),
-  title: (value) => printed(value).replace(/(^|\s)\S/g, (letter) => letter.toUpperCase()),
-  trim: (value) => printed(value).trim(),
+  join: (list, separator) =>
+    Array.isArray(list) ? list.map(formatValue).join(formatValue(separator ?? '')) : formatValue(list),
+  split: (value, separator) => formatValue(value).split(formatValue(separator ?? '')),
+  lower: (value) => formatValue(value).toLowerCase(),
+  upper: (value) => formatValue(value).toUpperCase(),
+  title: (value) => formatValue(value).replace(/(^|\s)\S/g, (letter) => letter.toUpperCase()),
+  trim: (value) => formatValue(value).trim(),
   pad: (value, before, after) =>
-    printed(value) === '' ? '' : ' '.repeat(count(before)) + printed(value) + ' '.repeat(count(after)),
-  truncate: (value, length) => [...printed(value)].slice(0, Number(length)).join(''),
-  println: (...values) => `${values.map(printed).join(' ')}\n`,
-  print: spaced,
-  printf: formatted,
-  html: (...values) => spaced(...values).replace(/["'&<>\0]/g, (character) => htmlEscapes[character] as string),
-  urlquery: (...values) => encodeURIComponent(spaced(...values)).replaceAll('%20', '+'),
+    formatValue(value) === '' ? '' : ' '.repeat(count(before)) + formatValue(value) + ' '.repeat(count(after)),
+  truncate: (value, length) => [...formatValue(value)].slice(0, Number(length)).join(''),
+  println: (...values) => `${values.map(formatValue).join(' ')}\n`,
+  print: sprint,
+  printf: sprintf,
+  html: (...values) => sprint(...values).replace(/["'&<>\0]/g, (character) => htmlEscapes[character] as string),
+  urlquery: (...values) => encodeURIComponent(sprint(...values)).replaceAll('%20', '+'),
   len: lengthOf,
   index: (value, ...keys) => itemAt(value, keys),
   slice: part,
   not: (value) => !isTrue(value),
   eq: (first, ...others) => others.some((other) => first === other),
   ne: (a, b) => a !== b,
-  lt: (a, b) => compared(a, b) < 0,
-  le: (a, b) => compared(a, b) <= 0,
-  gt: (a, b) => compared(a, b) > 0,
-  ge: (a, b) => compared(a, b) >= 0,
+  lt: (a, b) => compareValues(a, b) < 0,
+  le: (a, b) => compareValues(a, b) <= 0,
+  gt: (a, b) => compareValues(a, b) > 0,
+  ge: (a, b) => compareValues(a, b) >= 0,
 }

@@ -144,7 +144,7 @@ class BlockParser {
         this.ranges++
         const body = this.block()
         this.ranges--
-        const otherwise = this.closing() === 'end' ? [] : this.lastBlock()
+        const otherwise = this.readClosingAction() === 'end' ? [] : this.lastBlock()
         return { kind: 'range', pipeline, body, otherwise }
       }
       case 'break':
@@ -164,7 +164,7 @@ class BlockParser {
   private conditional(kind: 'if' | 'with', condition: string): TemplateNode {
     const branches = [{ condition: parsePipeline(condition), body: this.block() }]
     for (;;) {
-      const closing = this.closing()
+      const closing = this.readClosingAction()
       if (closing === 'end') return { kind, branches, otherwise: [] }
       const more = /^else\s+(if|with)\s+([\s\S]+)$/.exec(closing)
       if (!more) return { kind, branches, otherwise: this.lastBlock() }
@@ -183,12 +183,12 @@ class BlockParser {
   /** The block behind `{{else}}`, with its `{{end}}`. */
   private lastBlock(): TemplateNode[] {
     const nodes = this.block()
-    const closing = this.closing()
+    const closing = this.readClosingAction()
     if (closing !== 'end') throw parsingError(`unexpected {{${closing}}} after {{else}}`)
     return nodes
   }
 
-  private closing(): string {
+  private readClosingAction(): string {
     const action = this.nextAction()
     if (action === undefined) throw parsingError('unexpected EOF (an {{end}} is missing)')
     this.at++

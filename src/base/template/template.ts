@@ -1,7 +1,7 @@
 import { checkNodes } from './check.js'
 import { standardFunctions, type TemplateFunction } from './functions.js'
 import { parseTemplate, TemplateError, type Operand, type Pipeline, type TemplateNode } from './parse.js'
-import { entriesOf, isTrue, printed } from './values.js'
+import { entriesOf, isTrue, formatValue } from './values.js'
 
 /** A compiled template: a value in, its text out. Throws `TemplateError` when the template does not fit the value. */
 export type Template = (value: unknown) => string
@@ -85,7 +85,7 @@ class Evaluation {
         return undefined
       case 'output': {
         const value = this.pipeline(node.pipeline, dot, variables)
-        if (node.pipeline.names.length === 0) this.write(printed(value))
+        if (node.pipeline.names.length === 0) this.write(formatValue(value))
         return undefined
       }
       case 'if':

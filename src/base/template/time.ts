@@ -10,15 +10,15 @@ export function templateTime(ms: number): object {
     Unix: Math.floor(ms / 1000),
     UnixMilli: Math.floor(ms),
     UnixNano: `${Math.floor(ms)}000000`,
-    Format: (layout: unknown) => formatted(new Date(ms), String(layout)),
-    String: () => formatted(new Date(ms), '2006-01-02 15:04:05.000 -0700 MST'),
+    Format: (layout: unknown) => formatTime(new Date(ms), String(layout)),
+    String: () => formatTime(new Date(ms), '2006-01-02 15:04:05.000 -0700 MST'),
     toJSON: () => new Date(ms).toISOString(),
   }
   return { ...time, UTC: time }
 }
 
 /** A layout shows how the time `Mon Jan 2 15:04:05 MST 2006` would look (pkg.go.dev/time#Layout). */
-function formatted(date: Date, layout: string): string {
+function formatTime(date: Date, layout: string): string {
   const name = (part: 'month' | 'weekday'): string => date.toLocaleString('en', { [part]: 'long', timeZone: 'UTC' })
   const hours = date.getUTCHours()
   const numbers = [date.getUTCMonth() + 1, date.getUTCDate(), hours % 12 || 12, date.getUTCMinutes()]

@@ -17,12 +17,12 @@ export function isTrue(value: unknown): boolean {
 export function entriesOf(value: unknown): Iterable<[unknown, unknown]> {
   if (value === null || value === undefined) return []
   if (Array.isArray(value)) return value.entries()
-  if (typeof value === 'number') return counted(value)
+  if (typeof value === 'number') return countUpTo(value)
   if (typeof value === 'object') return sortedEntries(value)
   throw new TemplateError(`template: range can't iterate over ${String(value)}`)
 }
 
-function* counted(end: number): Generator<[unknown, unknown]> {
+function* countUpTo(end: number): Generator<[unknown, unknown]> {
   for (let i = 0; i < end; i++) yield [i, i]
 }
 
@@ -32,16 +32,16 @@ const pairsOf = (value: object): [string, unknown][] =>
 const sortedEntries = (value: object): [string, unknown][] => pairsOf(value).sort(([a], [b]) => (a < b ? -1 : 1))
 
 /** Formats a value as Go prints it: `[a b]`, `map[k:v]`. */
-export function printed(value: unknown): string {
+export function formatValue(value: unknown): string {
   if (typeof value === 'string') return value
   if (value === undefined) return '<no value>'
   if (value === null) return '<nil>'
-  if (Array.isArray(value)) return `[${value.map(printed).join(' ')}]`
-  if (typeof value === 'function') return printed((value as () => unknown)())
+  if (Array.isArray(value)) return `[${value.map(formatValue).join(' ')}]`
+  if (typeof value === 'function') return formatValue((value as () => unknown)())
   if (typeof value === 'object') {
     // As in Go, a value may say how it is printed.
-    if ('String' in value && typeof value.String === 'function') return printed(value.String)
-    const pairs = sortedEntries(value).map(([key, item]) => `${key}:${printed(item)}`)
+    if ('String' in value && typeof value.String === 'function') return formatValue(value.String)
+    const pairs = sortedEntries(value).map(([key, item]) => `${key}:${formatValue(item)}`)
     return `map[${pairs.join(' ')}]`
   }
   return String(value)
@@ -69,17 +69,17 @@ export function itemAt(value: unknown, keys: readonly unknown[]): unknown {
     if (at === null || at === undefined) return undefined
     if (Array.isArray(at)) {
       if (typeof key !== 'number' || key < 0 || key >= at.length)
-        throw new TemplateError(`template: index out of range: ${printed(key)}`)
+        throw new TemplateError(`template: index out of range: ${formatValue(key)}`)
       at = at[key]
-    } else if (at instanceof Map) at = at.get(printed(key)) ?? ''
+    } else if (at instanceof Map) at = at.get(formatValue(key)) ?? ''
     else if (typeof at === 'object')
-      at = Object.hasOwn(at, printed(key)) ? (at as Record<string, unknown>)[printed(key)] : undefined
+      at = Object.hasOwn(at, formatValue(key)) ? (at as Record<string, unknown>)[formatValue(key)] : undefined
     else throw new TemplateError(`template: can't index item of type ${typeof at}`)
   }
   return at
 }
 
-export function compared(a: unknown, b: unknown): number {
+export function compareValues(a: unknown, b: unknown): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b
   if (typeof a === 'string' && typeof b === 'string') return a < b ? -1 : a > b ? 1 : 0
   throw new TemplateError('template: incompatible types for comparison')

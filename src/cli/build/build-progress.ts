@@ -47,7 +47,7 @@ export class BuildProgress implements Disposable {
   }
 
   /** The context is being sent. Call the returned function when all of it is. */
-  sending(sentBytes: () => number): () => void {
+  trackContextTransfer(sentBytes: () => number): () => void {
     const vertex: Vertex = {
       digest: 'context',
       name: '[internal] load build context',
@@ -113,15 +113,15 @@ export class BuildProgress implements Disposable {
     if (startedMs !== undefined) this.clockAheadMs ??= startedMs - this.clock.nowMs()
     const ahead = this.clockAheadMs ?? 0
     if (Math.abs(ahead) < clockDifferenceMsMax) return status
-    const moved = <T extends { startedMs?: number; completedMs?: number }>(one: T): T => ({
+    const shiftTimes = <T extends { startedMs?: number; completedMs?: number }>(one: T): T => ({
       ...one,
       ...(one.startedMs !== undefined && { startedMs: one.startedMs - ahead }),
       ...(one.completedMs !== undefined && { completedMs: one.completedMs - ahead }),
     })
     return {
       warnings: status.warnings,
-      vertexes: status.vertexes.map(moved),
-      statuses: status.statuses.map((one) => ({ ...moved(one), timeMs: one.timeMs - ahead })),
+      vertexes: status.vertexes.map(shiftTimes),
+      statuses: status.statuses.map((one) => ({ ...shiftTimes(one), timeMs: one.timeMs - ahead })),
       logs: status.logs.map((one) => ({ ...one, timeMs: one.timeMs - ahead })),
     }
   }

@@ -44,7 +44,7 @@ function* pieces(
         archive.header({ ...entryOf(file), type: TarType.link, linkName: earlier.key, size: 0 })
       } else if (file.type === TarType.file) {
         sent(file.stat.size)
-        const fd = opened(file.path)
+        const fd = openFile(file.path)
         archive.header(entryOf(file))
         yield* content(archive, fd, file)
       } else archive.header(entryOf(file))
@@ -72,7 +72,7 @@ function* content(
   }
 }
 
-function opened(path: string): number {
+function openFile(path: string): number {
   try {
     // Without blocking, because it may have become a FIFO.
     return openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)

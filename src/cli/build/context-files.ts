@@ -65,13 +65,13 @@ class Walk {
       if (!stat) continue
       const wanted = !this.ignored || always.includes(below) || !this.ignored.ignores(below)
       if (stat.isDirectory()) {
-        if (wanted) found.push(folderAt(inside, this.named(`${below}/`), stat))
+        if (wanted) found.push(folderAt(inside, this.prefixPath(`${below}/`), stat))
         if (!wanted && !this.exceptions && !always.some((one) => one.startsWith(`${below}/`))) continue
         yield found
         found = []
         yield* this.folder(below)
       } else if (wanted) {
-        const file = this.leaf(this.named(below), inside, stat)
+        const file = this.leaf(this.prefixPath(below), inside, stat)
         if (file) found.push(file)
         if (found.length < filesAtOnce) continue
         yield found
@@ -94,7 +94,7 @@ class Walk {
     return stat.isFIFO() ? { type: TarType.fifo, name, linkName: '', path, stat } : undefined
   }
 
-  private named(path: string): string {
+  private prefixPath(path: string): string {
     return this.part.prefix === '' ? path : `${this.part.prefix}/${path}`
   }
 }

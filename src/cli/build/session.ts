@@ -197,11 +197,11 @@ function receive(stream: ServerHttp2Stream, receiver: SessionDeps['receivers'][n
   let status: Record<string, string> = { 'grpc-status': Status.ok }
   stream.once('wantTrailers', () => stream.sendTrailers(status))
   const archive = Readable.from(pieces(), { objectMode: false })
-  const failed = (thrown: unknown): void => {
+  const onFailure = (thrown: unknown): void => {
     status = { 'grpc-status': Status.unknown, 'grpc-message': encodeURIComponent(messageOf(thrown)) }
   }
   receiver(archive)
-    .catch(failed)
+    .catch(onFailure)
     .finally(() => afterReceiving(() => stream.end()))
 }
 

@@ -16,16 +16,16 @@ export interface Entry {
 
 /** All commands of a tree, starting with the program itself. */
 function entriesOf(program: string, commands: readonly (Verb | Noun)[], globals: FlagTable): Entry[] {
-  return [entryOf(program, commands, globals), ...commands.flatMap((command) => below(program, command))]
+  return [entryOf(program, commands, globals), ...commands.flatMap((command) => entriesBelow(program, command))]
 }
 
-function below(parent: string, command: Verb | Noun): Entry[] {
+function entriesBelow(parent: string, command: Verb | Noun): Entry[] {
   return [command.name, ...command.aliases].flatMap((name) => {
     const path = `${parent} ${name}`
     if (command.kind === 'verb') return [entryOf(path, [], command.flags, listingOf(command, parent))]
     return [
       entryOf(path, command.commands, command.flags ?? {}),
-      ...command.commands.flatMap((one) => below(path, one)),
+      ...command.commands.flatMap((one) => entriesBelow(path, one)),
     ]
   })
 }

@@ -1,27 +1,27 @@
 import type { Entry } from './entries.js'
 
 /** Quotes a text for POSIX shells. */
-const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`
+const shellQuote = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`
 
 /** Shell patterns for the words that lead to a subcommand. */
-const deeper = (entries: readonly Entry[]): string =>
+const subcommandPatterns = (entries: readonly Entry[]): string =>
   entries
     .slice(1)
-    .map(({ path }) => quoted(path))
+    .map(({ path }) => shellQuote(path))
     .join('|')
 
 /** For `source <(skep completion bash)`. Names come from the daemon, and file names complete everything else. */
 export function bashScript(entries: readonly Entry[]): string {
   const cases = entries.map(({ path, commands, flags, listing }) => {
     const words = [...commands.map(({ name }) => name), ...flags.map(({ name }) => `--${name}`)]
-    return `    ${quoted(path)}) words=${quoted(words.join(' '))}${listing === undefined ? '' : ` listing=${quoted(listing)}`} ;;`
+    return `    ${shellQuote(path)}) words=${shellQuote(words.join(' '))}${listing === undefined ? '' : ` listing=${shellQuote(listing)}`} ;;`
   })
   return `# bash completion for skep
 _skep() {
   local cur=\${COMP_WORDS[COMP_CWORD]} at=skep words='' listing='' i
   for ((i = 1; i < COMP_CWORD; i++)); do
     case "$at \${COMP_WORDS[i]}" in
-      ${deeper(entries)}) at="$at \${COMP_WORDS[i]}" ;;
+      ${subcommandPatterns(entries)}) at="$at \${COMP_WORDS[i]}" ;;
     esac
   done
   case "$at" in
@@ -41,11 +41,11 @@ complete -o default -F _skep skep
 
 /** Save it as `_skep` in a folder of `$fpath`, or source it. */
 export function zshScript(entries: readonly Entry[]): string {
-  const described = (name: string, help: string): string => quoted(`${name.replaceAll(':', '\\:')}:${help}`)
+  const formatCandidate = (name: string, help: string): string => shellQuote(`${name.replaceAll(':', '\\:')}:${help}`)
   const cases = entries.map(({ path, commands, flags, listing }) => {
-    const names = commands.map(({ name, summary }) => described(name, summary))
-    const options = flags.map(({ name, help }) => described(`--${name}`, help))
-    return `    ${quoted(path)})\n      names=(${names.join(' ')})\n      options=(${options.join(' ')})${listing === undefined ? '' : `\n      listing=${quoted(listing)}`} ;;`
+    const names = commands.map(({ name, summary }) => formatCandidate(name, summary))
+    const options = flags.map(({ name, help }) => formatCandidate(`--${name}`, help))
+    return `    ${shellQuote(path)})\n      names=(${names.join(' ')})\n      options=(${options.join(' ')})${listing === undefined ? '' : `\n      listing=${shellQuote(listing)}`} ;;`
   })
   return `#compdef skep
 _skep() {
@@ -53,7 +53,7 @@ _skep() {
   local -a names options
   for ((i = 2; i < CURRENT; i++)); do
     case "$at \${words[i]}" in
-      ${deeper(entries)}) at="$at \${words[i]}" ;;
+      ${subcommandPatterns(entries)}) at="$at \${words[i]}" ;;
     esac
   done
   case "$at" in

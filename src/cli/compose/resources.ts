@@ -5,7 +5,7 @@ import type { Network as NetworkSpec, Volume as VolumeSpec } from '#compose/spec
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
-import { asked } from '../prune.js'
+import { askYesNo } from '../prune.js'
 import { networkHash, volumeHash } from './config-hash.js'
 import { labelOf, projectLabels } from './names.js'
 import type { ProjectContainer } from './observed.js'
@@ -195,7 +195,7 @@ export class Resources {
     const { name = key } = volume
     report.release()
     const question = `Volume ${JSON.stringify(name)} exists but doesn't match configuration in compose file. Recreate (data will be lost)?`
-    if (options.yes !== true && !(await asked(context, question))) return [...containers]
+    if (options.yes !== true && !(await askYesNo(context, question))) return [...containers]
     const users = containers.filter(({ service }) => usesVolume(project, service, key))
     await removeContainers(context, users, report, { timeout: options.timeout })
     try {

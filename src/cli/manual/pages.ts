@@ -1,4 +1,4 @@
-import { shownDefault, valueWord } from '#base/flag-help.js'
+import { formatDefault, valueWord } from '#base/flag-help.js'
 import type { FlagTable } from '#base/flags.js'
 import type { Noun, Verb } from '../command.js'
 
@@ -51,6 +51,6 @@ export function optionsOf(flags: FlagTable): ManualOption[] {
     .map(([name, flag]) => ({
       words: `${flag.short ? `-${flag.short}, ` : ''}--${name}${valueWord(flag)}`,
       help: flag.help,
-      defaultValue: shownDefault(flag),
+      defaultValue: formatDefault(flag),
     }))
 }

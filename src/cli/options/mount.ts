@@ -10,7 +10,7 @@ export function parseMount(text: string): Mount {
   const volumeLabels: string[] = []
   const volumeOptions: string[] = []
   for (const { key, value, field } of csvFields(text)) {
-    const need = (): string => {
+    const requireValue = (): string => {
       if (value === undefined) throw invalid(`invalid field '${field}' must be a key=value pair`)
       return value
     }
@@ -21,7 +21,7 @@ export function parseMount(text: string): Mount {
     }
     switch (key) {
       case 'type': {
-        const type = need().toLowerCase()
+        const type = requireValue().toLowerCase()
         if (!['bind', 'volume', 'tmpfs', 'image', 'npipe', 'cluster'].includes(type))
           throw invalid(`invalid mount type '${type}' (known: bind, volume, tmpfs, image)`)
         mount.Type = type as NonNullable<Mount['Type']>
@@ -29,28 +29,28 @@ export function parseMount(text: string): Mount {
       }
       case 'source':
       case 'src':
-        mount.Source = need()
+        mount.Source = requireValue()
         break
       case 'target':
       case 'dst':
       case 'destination':
-        mount.Target = need()
+        mount.Target = requireValue()
         break
       case 'readonly':
       case 'ro':
         mount.ReadOnly = flagValue()
         break
       case 'consistency':
-        mount.Consistency = need()
+        mount.Consistency = requireValue()
         break
       case 'bind-propagation':
-        mount.BindOptions = { ...mount.BindOptions, Propagation: need() as 'rprivate' }
+        mount.BindOptions = { ...mount.BindOptions, Propagation: requireValue() as 'rprivate' }
         break
       case 'bind-nonrecursive':
         mount.BindOptions = { ...mount.BindOptions, NonRecursive: flagValue() }
         break
       case 'bind-recursive': {
-        const mode = need()
+        const mode = requireValue()
         if (mode === 'disabled') mount.BindOptions = { ...mount.BindOptions, NonRecursive: true }
         else if (mode === 'writable') mount.BindOptions = { ...mount.BindOptions, ReadOnlyNonRecursive: true }
         else if (mode === 'readonly') mount.BindOptions = { ...mount.BindOptions, ReadOnlyForceRecursive: true }
@@ -64,33 +64,33 @@ export function parseMount(text: string): Mount {
         mount.VolumeOptions = { ...mount.VolumeOptions, NoCopy: flagValue() }
         break
       case 'volume-subpath':
-        mount.VolumeOptions = { ...mount.VolumeOptions, Subpath: need() }
+        mount.VolumeOptions = { ...mount.VolumeOptions, Subpath: requireValue() }
         break
       case 'volume-label':
-        volumeLabels.push(need())
+        volumeLabels.push(requireValue())
         break
       case 'volume-driver':
         mount.VolumeOptions = {
           ...mount.VolumeOptions,
-          DriverConfig: { ...mount.VolumeOptions?.DriverConfig, Name: need() },
+          DriverConfig: { ...mount.VolumeOptions?.DriverConfig, Name: requireValue() },
         }
         break
       case 'volume-opt':
-        volumeOptions.push(need())
+        volumeOptions.push(requireValue())
         break
       case 'tmpfs-size': {
-        const size = parseBytes(need())
+        const size = parseBytes(requireValue())
         if (size === undefined) throw invalid(`invalid value for ${key}: ${String(value)}`)
         mount.TmpfsOptions = { ...mount.TmpfsOptions, SizeBytes: size }
         break
       }
       case 'tmpfs-mode': {
-        if (!/^[0-7]{1,4}$/.test(need())) throw invalid(`invalid value for ${key}: ${String(value)}`)
-        mount.TmpfsOptions = { ...mount.TmpfsOptions, Mode: Number.parseInt(need(), 8) }
+        if (!/^[0-7]{1,4}$/.test(requireValue())) throw invalid(`invalid value for ${key}: ${String(value)}`)
+        mount.TmpfsOptions = { ...mount.TmpfsOptions, Mode: Number.parseInt(requireValue(), 8) }
         break
       }
       case 'image-subpath':
-        mount.ImageOptions = { Subpath: need() }
+        mount.ImageOptions = { Subpath: requireValue() }
         break
       default:
         throw invalid(`unexpected key '${key}' in '${field}'`)

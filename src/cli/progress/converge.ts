@@ -51,7 +51,7 @@ export async function followConvergence(
     const reason = await unlessInterrupted(report.catch(() => undefined))
     return new StatusError(ErrorKind.unavailable, reason ? [headline, reason, remedy].join('\n') : headline)
   }
-  const paused = (what: string, message: string): Promise<StatusError> =>
+  const pausedError = (what: string, message: string): Promise<StatusError> =>
     failure(
       `service ${what} paused: ${message}`,
       reportOfMessage(context, message),
@@ -85,12 +85,12 @@ export async function followConvergence(
       if (!tasks) return leave()
       if (tasks.every((task) => !isWanted(task) || isDone(service, task))) return
       outlastsUpdate = true
-    } else if (state === 'paused') throw await paused('update', message)
+    } else if (state === 'paused') throw await pausedError('update', message)
     else if (state === 'rollback_started') {
       if (!wantsRollback) rolledBack = message
       if (!rollback && message !== '') lines.show({ id: 'rollback', text: message })
       rollback = true
-    } else if (state === 'rollback_paused') throw await paused('rollback', message)
+    } else if (state === 'rollback_paused') throw await pausedError('rollback', message)
     else if (state === 'rollback_completed') {
       if (!wantsRollback) rolledBack ??= message
       if (convergedAtMs === undefined) atEnd = message

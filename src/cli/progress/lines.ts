@@ -1,5 +1,5 @@
 import type { OutputStream } from '../context.js'
-import { escapeInLines, fitted, plainLine } from '../terminal-text.js'
+import { escapeInLines, fitToColumns, plainLine } from '../terminal-text.js'
 
 /** The content of one line of progress. */
 export interface Progress {
@@ -51,7 +51,7 @@ export class ProgressLines {
     }
     const { columns = 80, rows = 24 } = this.out
     // A line that continues on the next one would break the count of lines.
-    const line = fitted(plainLine(`${id}: ${text} ${bar ? drawnBar(bar, columns) : ''}`), columns - 1)
+    const line = fitToColumns(plainLine(`${id}: ${text} ${bar ? drawnBar(bar, columns) : ''}`), columns - 1)
     if (this.last.get(id) === line) return
     this.last.set(id, line)
     let at = this.ids.indexOf(id)

@@ -8,7 +8,7 @@ const hashes: Readonly<Record<string, string>> = { prime256v1: 'sha256', secp384
 
 /** Signs a manifest under a name. Throws `invalid` for a kind of key that cosign does not have. */
 export function signManifest(key: KeyObject, name: string, digest: string): NewSignature {
-  const sealed = (data: Buffer): string => sign(hashOf(key), data, key).toString('base64')
+  const signData = (data: Buffer): string => sign(hashOf(key), data, key).toString('base64')
   const [payload, statement] = [signaturePayload(name, digest), signatureStatement(name, digest)].map((text) =>
     Buffer.from(text),
   ) as [Buffer, Buffer]
@@ -16,9 +16,9 @@ export function signManifest(key: KeyObject, name: string, digest: string): NewS
     Digest: digest,
     Key: createPublicKey(key).export({ type: 'spki', format: 'pem' }).toString(),
     Payload: payload.toString('base64'),
-    Signature: sealed(payload),
+    Signature: signData(payload),
     Statement: statement.toString('base64'),
-    StatementSignature: sealed(envelopeText(statementType, statement)),
+    StatementSignature: signData(envelopeText(statementType, statement)),
   }
 }
 

@@ -13,7 +13,7 @@ import type { StackFile } from './load.js'
 import { DeployedObjects } from './deployed-objects.js'
 import { impliedNames } from './implied-names.js'
 import { Mistakes } from './mistakes.js'
-import { imageLabel, ofStack, scoped, stackLabel } from './names.js'
+import { imageLabel, ofStack, scopedName, stackLabel } from './names.js'
 import { dataOf, networksOf, type StackData, type StackNetworks } from './parts.js'
 import { checkPresentObjects } from './present-objects.js'
 import { pruneServices, pruneUnused } from './prune.js'
@@ -60,7 +60,7 @@ export async function deployStack(
   )
   mistakes.throwAny()
   await refuseMissingNetworks(context, networks)
-  const names = services.map(([key]) => scoped(stack, key))
+  const names = services.map(([key]) => scopedName(stack, key))
   for (const warning of await checkPresentObjects(context, stack, networks.own, names)) context.stderr.write(warning)
   const wanted = [
     ...[...secrets.nameOf.values()].map((name) => `secret ${name}`),
@@ -154,13 +154,13 @@ async function createNetworks(
   for (const network of own) {
     const name = network.Name ?? ''
     if (there.has(name)) {
-      await deployed.found('network', name)
-      deployed.finished('network', name)
+      await deployed.recordFound('network', name)
+      deployed.recordFinished('network', name)
       continue
     }
     stdout.write(`Creating network ${name}\n`)
     const { Id: id = '' } = await api.networks.create(network)
-    await deployed.created('network', name, id)
+    await deployed.recordCreated('network', name, id)
   }
 }
 
@@ -194,7 +194,7 @@ async function putData(
       const { [stackLabel]: _, ...labels } = spec.Labels ?? {}
       const next =
         owner === stack ? spec : { ...spec, Labels: owner === undefined ? labels : { ...labels, [stackLabel]: owner } }
-      if (owner === stack) await deployed.found(kind, name)
+      if (owner === stack) await deployed.recordFound(kind, name)
       try {
         await client.update(id, version, next)
       } catch (thrown) {
@@ -202,12 +202,12 @@ async function putData(
         stdout.write(`Updating ${kind} ${name}\n`)
         ids.set(name, await client.change(id, version, next, services))
       }
-      deployed.finished(kind, name)
+      deployed.recordFinished(kind, name)
     } else if (spec) {
       stdout.write(`Creating ${kind} ${name}\n`)
       const id = await client.create(spec)
       ids.set(name, id)
-      await deployed.created(kind, name, id)
+      await deployed.recordCreated(kind, name, id)
     } else throw new StatusError(ErrorKind.notFound, `${kind} not found: ${name}`)
   }
   return ids
@@ -230,7 +230,7 @@ async function settleImage(
   options: DeployOptions,
 ): Promise<Target> {
   const unpinned = present
-    ? await keepWhatTheFileDoesNotSay(context, spec, present, options)
+    ? await keepDigestAndForceUpdate(context, spec, present, options)
     : options.resolveImage === 'never'
       ? []
       : await pinImage(context, spec)
@@ -252,18 +252,18 @@ async function putServices(
       stdout.write(`Creating service ${name}\n`)
       const { ID: id = '', Warnings: warnings } = await api.services.create(spec, auth)
       for (const warning of [...(warnings ?? []), ...unpinned]) stderr.write(`${warning}\n`)
-      await deployed.created('service', name, id)
+      await deployed.recordCreated('service', name, id)
       continue
     }
     const id = present.ID ?? ''
-    await deployed.found('service', name)
+    await deployed.recordFound('service', name)
     // A job runs again, although the plans of 0.1.0 do not say so.
     const isChanged = !changed || changed.has(name) || isJob(present)
     stdout.write(isChanged ? `Updating service ${name} (id: ${id})\n` : `Service ${name} is unchanged\n`)
     // An unchanged spec is sent too. It declares the version wanted that a rollback has restored.
     const { Warnings: warnings } = await api.services.update(id, present.Version?.Index ?? 0, spec, auth)
     for (const warning of [...(warnings ?? []), ...(isChanged ? unpinned : [])]) stderr.write(`${warning}\n`)
-    deployed.finished('service', name)
+    deployed.recordFinished('service', name)
   }
 }
 
@@ -278,7 +278,7 @@ function keepConfigPaths(container: ContainerSpec | undefined, before: Container
  * Keeps the digest of an unchanged image, and the counter of forced updates, so that tasks are replaced only for real
  * changes. Returns warnings.
  */
-async function keepWhatTheFileDoesNotSay(
+async function keepDigestAndForceUpdate(
   context: Context,
   spec: ServiceSpec,
   present: SwarmService,

@@ -19,22 +19,22 @@ export class DeployedObjects {
   ) {}
 
   /** Tells that this object of the stack is there, before it is used or changed. */
-  async found(kind: StackObject['kind'], name: string): Promise<void> {
+  async recordFound(kind: StackObject['kind'], name: string): Promise<void> {
     if (this.first) return
     this.first = { kind, name }
     this.seen = await this.isThere()
   }
 
   /** Records that an object is as the file wants it. */
-  finished(kind: StackObject['kind'], name: string): void {
+  recordFinished(kind: StackObject['kind'], name: string): void {
     this.done.add(`${kind} ${name}`)
   }
 
   /** Records an object that this deployment created. */
-  async created(kind: StackObject['kind'], name: string, id: string): Promise<void> {
+  async recordCreated(kind: StackObject['kind'], name: string, id: string): Promise<void> {
     this.made.push({ kind, name, id })
-    this.finished(kind, name)
-    await this.found(kind, name)
+    this.recordFinished(kind, name)
+    await this.recordFound(kind, name)
   }
 
   /**

@@ -3,7 +3,7 @@ import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
 import { blockLimitsOf, devicesOf } from '../compose/common-fields.js'
 import { securityOption } from '../options/security.js'
 import { defined, nonEmpty } from '../compose/defined.js'
-import { scoped } from './names.js'
+import { scopedName } from './names.js'
 
 type Extension = NonNullable<ContainerSpec['Skep']>
 
@@ -73,7 +73,7 @@ export function startSettings(service: Service, stack: string, inactive: readonl
   const settings = defined({
     DependsOn: nonEmpty(
       dependencies.map(([name, { condition = 'service_started', restart, required }]) => ({
-        Service: scoped(stack, name),
+        Service: scopedName(stack, name),
         Condition: condition,
         ...(restart === true && { Restart: true }),
         ...(required === false && { Optional: true }),

@@ -54,7 +54,7 @@ type Ignored = readonly [option: string, reason: string]
 /** The options of a file that a deployment ignores, as lines for the user. Users' own keys (`x-…`) are not settings. */
 export function ignoredOptions(file: StackFile, { conflicts }: Pick<ImpliedNames, 'conflicts'>): string {
   const reasons = new Map<string, string>([
-    ...Object.values(file.services).flatMap(unused),
+    ...Object.values(file.services).flatMap(unusedSettings),
     ...Object.entries(file.networks ?? {}).flatMap(([name, network]) => bridgeOptions(name, network)),
     ...conflicts.map((reason): Ignored => ['links', reason]),
     ...(file.jobs
@@ -62,15 +62,15 @@ export function ignoredOptions(file: StackFile, { conflicts }: Pick<ImpliedNames
       : []),
   ])
   const given = [...reasons.keys()].sort()
-  const listed = (what: string, keys: readonly string[]): string =>
+  const formatIgnored = (what: string, keys: readonly string[]): string =>
     keys.length > 0 ? `Ignoring ${what} options: ${keys.join(', ')}\n\n` : ''
   const explained = given.flatMap((key) => (reasons.get(key) ? `${key}: ${reasons.get(key) ?? ''}\n` : []))
   return [
-    listed(
+    formatIgnored(
       'unsupported',
       given.filter((key) => !deprecated.has(key)),
     ),
-    listed(
+    formatIgnored(
       'deprecated',
       given.filter((key) => deprecated.has(key)),
     ),
@@ -79,7 +79,7 @@ export function ignoredOptions(file: StackFile, { conflicts }: Pick<ImpliedNames
   ].join('')
 }
 
-function unused(service: Service): Ignored[] {
+function unusedSettings(service: Service): Ignored[] {
   const { networks = {}, volumes = [], volumes_from: others = [], ports = [], network_mode: mode } = service
   const keys = Object.keys(service) as Key[]
   return [

@@ -26,7 +26,7 @@ export function impliedNames(services: Readonly<Record<string, Service>>): Impli
         (key === name || networks[network]?.aliases?.includes(name) === true),
     )
   }
-  const give = (network: string, name: string, service: string): boolean => {
+  const claimName = (network: string, name: string, service: string): boolean => {
     if (isTaken(network, name, service)) return false
     names.set(network, (names.get(network) ?? new Map<string, string>()).set(name, service))
     return true
@@ -37,14 +37,14 @@ export function impliedNames(services: Readonly<Record<string, Service>>): Impli
       if (shared.length === 0)
         conflicts.add(`${key} does not reach ${target}, because they have no network in common: put both on one`)
       for (const network of alias === target ? [] : shared)
-        if (!give(network, alias, target))
+        if (!claimName(network, alias, target))
           conflicts.add(
             `${key} cannot have the name ${alias} for ${target}, because another service has it on network ${network}: use another name`,
           )
     }
   }
   for (const [key, { container_name: name, networks = {} }] of Object.entries(services))
-    if (name !== undefined && name !== key) for (const network of Object.keys(networks)) give(network, name, key)
+    if (name !== undefined && name !== key) for (const network of Object.keys(networks)) claimName(network, name, key)
   return {
     of: (network, service) =>
       [...(names.get(network) ?? [])].flatMap(([name, holder]) => (holder === service ? [name] : [])),

@@ -14,7 +14,7 @@ export function ofStack(stack: string): { label: string[] } {
 }
 
 /** The name of a stack's object in the cluster. */
-export function scoped(stack: string, name: string): string {
+export function scopedName(stack: string, name: string): string {
   return `${stack}_${name}`
 }
 

@@ -8,7 +8,7 @@ import { containsAddress, parseSubnet } from '#model/subnet.js'
 import { defined, nonEmpty } from '../compose/defined.js'
 import type { StackFile } from './load.js'
 import type { Mistakes } from './mistakes.js'
-import { externalName, scoped, stackLabels } from './names.js'
+import { externalName, scopedName, stackLabels } from './names.js'
 
 /** The networks of a stack. */
 export interface StackNetworks {
@@ -30,7 +30,7 @@ export function networksOf({ services, networks = {} }: StackFile, stack: string
   for (const key of [...used].filter((name) => declared.has(name)).sort()) {
     const network = declared.get(key) ?? null
     const there = externalName(network, key)
-    nameOf.set(key, there ?? network?.name ?? scoped(stack, key))
+    nameOf.set(key, there ?? network?.name ?? scopedName(stack, key))
     if (there !== undefined) external.push(there)
     else own.push(ownNetwork(network ?? {}, nameOf.get(key) ?? key, stack, fixedAddresses(services, key)))
   }
@@ -111,7 +111,7 @@ export function dataOf(file: StackFile, kind: 'secrets' | 'configs', stack: stri
   const nameOf = new Map<string, string>()
   for (const [key, data] of Object.entries(file[kind] ?? {})) {
     const external = externalName(data, key)
-    const name = external ?? data.name ?? scoped(stack, key)
+    const name = external ?? data.name ?? scopedName(stack, key)
     nameOf.set(key, name)
     if (external !== undefined) continue
     const { driver, template_driver: template } = data

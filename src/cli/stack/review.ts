@@ -3,7 +3,7 @@ import type { Changes } from '#client/plans.js'
 import type { ChangePlanJson } from '#model/change-plan.js'
 import type { Context } from '../context.js'
 import { needsConsent, planText } from '../plan-text.js'
-import { asked } from '../prune.js'
+import { askYesNo } from '../prune.js'
 
 export interface ReviewOptions {
   /** Only shows the plan. */
@@ -46,7 +46,7 @@ export async function reviewChanges(
     )
   if (yes || ifPlan !== undefined || !stdout.isTTY || !stdin.isTTY || plan.Changes.length === 0) return plan
   stdout.write(planText(plan, prefix))
-  return !needsConsent(plan) || (await asked(context, 'Deploy this?')) ? plan : 1
+  return !needsConsent(plan) || (await askYesNo(context, 'Deploy this?')) ? plan : 1
 }
 
 /** The review for a command that makes a plan only on request. Returns the exit code if the command ends here. */

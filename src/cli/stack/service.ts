@@ -10,7 +10,7 @@ import { deploySettings } from './deploy-section.js'
 import { containerExtension, startSettings } from './extension.js'
 import type { ImpliedNames } from './implied-names.js'
 import type { StackFile } from './load.js'
-import { imageLabel, nodeNetworks, scoped, stackLabels } from './names.js'
+import { imageLabel, nodeNetworks, scopedName, stackLabels } from './names.js'
 import { mountsOf } from './volumes.js'
 
 type Named = ReadonlyMap<string, { name: string; id: string }>
@@ -43,7 +43,7 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
   }
   const before = startSettings(service, scope.stack, scope.file.inactive)
   return {
-    Name: scoped(scope.stack, key),
+    Name: scopedName(scope.stack, key),
     Labels: stackLabels(scope.stack, { ...deploy.labels, ...portLabels(service), [imageLabel]: image }),
     TaskTemplate: task,
     Mode: deploy.mode,

@@ -6,7 +6,7 @@ import type { Service, Volume } from '#compose/specification.js'
 import type { Mount } from '#model/engine-api/container.js'
 import { volumeGroup } from '#model/volume.js'
 import { defined } from '../compose/defined.js'
-import { externalName, scoped, stackLabels } from './names.js'
+import { externalName, scopedName, stackLabels } from './names.js'
 
 /** The inputs for the mounts of a service. */
 export interface VolumeScope {
@@ -107,7 +107,7 @@ function clusterSource(service: string, { source = '', target = '' }: VolumeMoun
   if (volumeGroup(source) !== undefined) return source
   const volume = scope.volumes.get(source)
   if (volume === undefined) throw invalid(`undefined volume "${source}"`)
-  return externalName(volume, source) ?? volume?.name ?? scoped(scope.stack, source)
+  return externalName(volume, source) ?? volume?.name ?? scopedName(scope.stack, source)
 }
 
 /** The volume for a name in the file: one of the stack, or an existing one. */
@@ -123,7 +123,7 @@ function namedVolume(
   if (external !== undefined) return { Source: external, ...defined({ VolumeOptions: options }) }
   const { name, driver, driver_opts: driverOptions = {}, labels } = volume ?? {}
   return {
-    Source: name ?? scoped(stack, key),
+    Source: name ?? scopedName(stack, key),
     VolumeOptions: {
       ...options,
       Labels: stackLabels(stack, { ...labels, ...mountLabels }),

@@ -12,7 +12,7 @@ import { ipv4First } from '#model/subnet.js'
 
 /** This host's networks in the format of the Engine API. */
 export function networksBackend(networks: NetworkController, engine: Engine, view: ClusterView): NetworksBackend {
-  const known = (ref: string): Pick<Network, 'id' | 'name' | 'driver'> => {
+  const describeNetwork = (ref: string): Pick<Network, 'id' | 'name' | 'driver'> => {
     try {
       return networks.inspect(ref)
     } catch (thrown) {
@@ -42,11 +42,11 @@ export function networksBackend(networks: NetworkController, engine: Engine, vie
     connect: async (ref, container, endpoint) => {
       await engine.connectNetwork(container, ref, endpoint)
       // For a stopped container, only the managers may know a network of the swarm.
-      const { id, name, driver } = known(ref)
+      const { id, name, driver } = describeNetwork(ref)
       engine.events.publish('network', 'connect', id, { container: engine.find(container).id, name, type: driver })
     },
     disconnect: async (ref, container, _force) => {
-      const { id, name, driver } = known(ref)
+      const { id, name, driver } = describeNetwork(ref)
       await engine.disconnectNetwork(container, ref)
       engine.events.publish('network', 'disconnect', id, { container: engine.find(container).id, name, type: driver })
     },

@@ -119,7 +119,7 @@ function systemInfo(
     RegistryConfig: {
       InsecureRegistryCIDRs: ['127.0.0.0/8', '::1/128', ...config['insecure-registry'].filter(isSubnet)],
       IndexConfigs: indexConfigs(config),
-      Mirrors: shownMirrors(config['registry-mirror']),
+      Mirrors: formatMirrors(config['registry-mirror']),
     },
     GenericResources: [],
     HttpProxy: shownProxy(proxies.httpProxy),
@@ -187,7 +187,7 @@ function firewallBackend(others: readonly string[]): FirewallInfo {
 }
 
 /** With the slash at the end that dockerd puts there. */
-export function shownMirrors(mirrors: readonly string[]): string[] {
+export function formatMirrors(mirrors: readonly string[]): string[] {
   return mirrors.map((mirror) => mirror.replace(/\/*$/, '/'))
 }
 
@@ -195,7 +195,7 @@ export function shownMirrors(mirrors: readonly string[]): string[] {
 function indexConfigs(config: DaemonConfig): NonNullable<NonNullable<SystemInfo['RegistryConfig']>['IndexConfigs']> {
   const hosts = config['insecure-registry'].filter((one) => !one.includes('/'))
   return {
-    'docker.io': { Name: 'docker.io', Mirrors: shownMirrors(config['registry-mirror']), Secure: true, Official: true },
+    'docker.io': { Name: 'docker.io', Mirrors: formatMirrors(config['registry-mirror']), Secure: true, Official: true },
     ...Object.fromEntries(hosts.map((host) => [host, { Name: host, Mirrors: [], Secure: false, Official: false }])),
   }
 }

@@ -48,7 +48,7 @@ export class Doctor {
     answers.set(own.NodeID, { report: own, aheadMs: 0, errorMs: 0 })
     await Promise.all(
       others.map(({ id }) =>
-        turns.run(async () => void answers.set(id, await this.ask(id, signal).catch(messageOf)), signal),
+        turns.run(async () => void answers.set(id, await this.askNode(id, signal).catch(messageOf)), signal),
       ),
     )
     const reports = others.flatMap(({ id }) => {
@@ -82,13 +82,13 @@ export class Doctor {
     clock: () => Promise.resolve(Buffer.from(String(this.deps.clock.nowMs()))),
   }
 
-  private async ask(nodeId: string, signal: AbortSignal): Promise<NodeAnswer> {
+  private async askNode(nodeId: string, signal: AbortSignal): Promise<NodeAnswer> {
     const { swarm, clock } = this.deps
-    const ask = (kind: string) => swarm.control().askNode(nodeId, kind, new Uint8Array(), signal)
-    const report = readReport(await ask('doctor'))
+    const askNode = (kind: string) => swarm.control().askNode(nodeId, kind, new Uint8Array(), signal)
+    const report = readReport(await askNode('doctor'))
     // A question of its own, because the time that its answer takes is the error.
     const askedMs = clock.monotonicMs()
-    const time = Number(Buffer.from(await ask('clock')).toString())
+    const time = Number(Buffer.from(await askNode('clock')).toString())
     const errorMs = (clock.monotonicMs() - askedMs) / 2
     if (!Number.isFinite(time)) throw invalid('its answer has no time')
     return { report, aheadMs: time + errorMs - clock.nowMs(), errorMs }

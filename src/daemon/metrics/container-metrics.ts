@@ -26,7 +26,7 @@ export async function containerMetrics(
   writer.add('machine_cpu_cores', {}, host.cpus)
   writer.add('machine_memory_bytes', {}, host.memoryBytes)
   const { device: dataDevice, diskBytes } = addHost(writer, dataRoot)
-  const sizes = layers.known([...engine.all()].filter(({ isUp }) => isUp).map(({ id }) => id))
+  const sizes = layers.knownSizes([...engine.all()].filter(({ isUp }) => isUp).map(({ id }) => id))
   let inTurn = 0
   for (const container of engine.all()) {
     if (!container.isUp) continue

@@ -18,7 +18,7 @@ export class LayerSizes {
   ) {}
 
   /** In bytes, by the id of the container. New containers are missing until the next round has ended. */
-  known(containerIds: readonly string[]): ReadonlyMap<string, number> {
+  knownSizes(containerIds: readonly string[]): ReadonlyMap<string, number> {
     if (this.clock.monotonicMs() >= this.nextRoundMs) void this.round(containerIds)
     return this.sizes
   }

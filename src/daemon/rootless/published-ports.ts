@@ -37,7 +37,7 @@ export class PublishedPorts implements Disposable {
       throw internal(
         `Bind for ${hostIp}:${port} failed: port is already allocated. Without root, a port can only be published once, whatever its address is`,
       )
-    const { id } = this.forwarded(protocol, hostIp, port) ?? this.forward(protocol, hostIp, port)
+    const { id } = this.findForward(protocol, hostIp, port) ?? this.forward(protocol, hostIp, port)
     const one = { protocol, hostIp, port, id }
     this.taken.set(key, one)
     return {
@@ -58,7 +58,7 @@ export class PublishedPorts implements Disposable {
   restore(): number {
     for (const one of this.taken.values()) {
       const { protocol, hostIp, port } = one
-      one.id = (this.forwarded(protocol, hostIp, port) ?? this.forward(protocol, hostIp, port)).id
+      one.id = (this.findForward(protocol, hostIp, port) ?? this.forward(protocol, hostIp, port)).id
     }
     return this.taken.size
   }
@@ -69,7 +69,7 @@ export class PublishedPorts implements Disposable {
   }
 
   /** What an earlier daemon has left, for a container that still runs. */
-  private forwarded(protocol: Protocol, hostIp: string, port: number): Forward | undefined {
+  private findForward(protocol: Protocol, hostIp: string, port: number): Forward | undefined {
     return this.all().find((one) => one.proto === protocol && one.host_addr === hostIp && one.host_port === port)
   }
 

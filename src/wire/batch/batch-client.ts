@@ -68,9 +68,9 @@ export class BatchClient {
     if (nowMs < this.aloneUntilMs || this.isEnding || signal?.aborted) return callAlone(path, request, options)
     return new Promise((resolve, reject) => {
       const id = ++this.lastId
-      const late = (): void =>
+      const onTimeout = (): void =>
         this.take(id)?.reject(new StatusError('deadline', `no answer from ${address} within ${String(timeoutMs)} ms`))
-      const timer = timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, late)
+      const timer = timeoutMs === undefined ? undefined : clock.setTimer(timeoutMs, onTimeout)
       const listener = signal && onAbort(signal, () => this.take(id)?.reject(abortError(signal)))
       const release = (): void => {
         timer?.cancel()
@@ -141,14 +141,14 @@ export class BatchClient {
   private connect(): Stream {
     const { address, open } = this.deps
     const stream = open()
-    const ended = (why: StatusError): void => {
+    const onEnded = (why: StatusError): void => {
       if (this.stream === stream) this.failAll(why)
     }
     stream.on('data', (bytes: Uint8Array) => {
       try {
         this.receive(bytes)
       } catch (thrown) {
-        ended(fromStatus(thrown, address))
+        onEnded(fromStatus(thrown, address))
         stream.cancel()
       }
     })
@@ -157,8 +157,8 @@ export class BatchClient {
       this.isFull = false
       this.send()
     })
-    stream.on('error', (thrown) => ended(fromStatus(thrown, address)))
-    stream.on('end', () => ended(new StatusError('unavailable', `${address} ended the calls without an answer`)))
+    stream.on('error', (thrown) => onEnded(fromStatus(thrown, address)))
+    stream.on('end', () => onEnded(new StatusError('unavailable', `${address} ended the calls without an answer`)))
     return stream
   }
 

@@ -28,7 +28,7 @@ export async function serveBatches(
   let settle: (failure?: Error) => void = () => undefined
   const over = new Promise<void>((resolve, reject) => (settle = (failure) => (failure ? reject(failure) : resolve())))
 
-  const flow = (): void => {
+  const updateFlow = (): void => {
     if (hasEnded && unanswered === 0) settle()
     else if (isFull || unanswered >= unansweredMax) stream.pause()
     else if (stream.isPaused()) stream.resume()
@@ -39,7 +39,7 @@ export async function serveBatches(
     if (signal.aborted) return
     unanswered -= answers.length
     isFull = !stream.write(answerBatchCodec.encode({ answers }))
-    flow()
+    updateFlow()
   }
   const add = (one: BatchedAnswer): void => {
     if (ready.push(one) === 1) setImmediate(send)
@@ -60,18 +60,18 @@ export async function serveBatches(
       if (calls.length > batchCallsMax)
         throw invalid(`a batch has ${calls.length} calls: send at most ${batchCallsMax} in one`)
       for (const call of calls) void begin(call)
-      flow()
+      updateFlow()
     } catch (thrown) {
       settle(thrown as Error)
     }
   })
   stream.on('drain', () => {
     isFull = false
-    flow()
+    updateFlow()
   })
   stream.on('end', () => {
     hasEnded = true
-    flow()
+    updateFlow()
   })
   using _aborted = onAbort(signal, () => settle(signal.reason as Error))
   await over

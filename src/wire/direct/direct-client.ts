@@ -1,5 +1,5 @@
 import { connect, createSecureContext, type PeerCertificate, type SecureContext, type TLSSocket } from 'node:tls'
-import { drained, onAbort } from '#base/abort.js'
+import { waitForDrain, onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { messageOf, unavailable, type StatusError } from '#base/errors.js'
 import { answerBatchCodec, callBatchCodec, noBytes } from '../batch/batch-messages.js'
@@ -139,7 +139,7 @@ class DirectCall {
       }
       throw new Error('it ended without an answer')
     } catch (thrown) {
-      throw this.failure ?? this.lost(messageOf(thrown))
+      throw this.failure ?? this.lostError(messageOf(thrown))
     }
   }
 
@@ -148,7 +148,7 @@ class DirectCall {
     const { socket } = this
     for await (const message of requests) {
       if (!socket.writable) return
-      if (!writeFrame(socket, message)) await drained(socket, this.ended.signal)
+      if (!writeFrame(socket, message)) await waitForDrain(socket, this.ended.signal)
     }
     if (socket.writable) writeEndMark(socket)
   }
@@ -156,11 +156,11 @@ class DirectCall {
   private watchSigns(): void {
     this.timer.cancel()
     if (this.ended.signal.aborted) return
-    if (this.missingSigns++ >= missingSignsMax) this.end(this.lost('it shows no sign of life'))
+    if (this.missingSigns++ >= missingSignsMax) this.end(this.lostError('it shows no sign of life'))
     else this.timer = this.clock.setTimer(signOfLifeMs, () => this.watchSigns())
   }
 
-  private lost(why: string): StatusError {
+  private lostError(why: string): StatusError {
     return unavailable(`connection to ${this.address} was lost: ${why}`)
   }
 }

@@ -54,15 +54,15 @@ export class DirectServer implements Disposable {
     const identity = this.managerAt(socket)
     if (!identity || this.isClosed) return void socket.destroy()
     const gone = new AbortController()
-    const wentAway = (): StatusError => new StatusError('cancelled', 'the caller went away')
+    const cancelledError = (): StatusError => new StatusError('cancelled', 'the caller went away')
     let timer: Timer = clock.setTimer(patienceMs, () => socket.destroy())
     this.sockets.add(socket.setNoDelay())
     socket.once('close', () => {
       timer.cancel()
       this.sockets.delete(socket)
-      gone.abort(wentAway())
+      gone.abort(cancelledError())
     })
-    const frames = new FrameReader(socket, wentAway)
+    const frames = new FrameReader(socket, cancelledError)
     const path = callBatchCodec.decode((await frames.next()).value ?? noBytes).calls[0]?.path
     const served = methods.get(path ?? '')
     if (served?.method.kind !== CallKind.clientStream || socket.destroyed) return void socket.destroy()

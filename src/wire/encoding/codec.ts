@@ -2,7 +2,7 @@ import { messageOf, StatusError } from '#base/errors.js'
 import { asBuffer } from './encoded-message.js'
 import { MessageReader } from './message-reader.js'
 import { MessageWriter } from './message-writer.js'
-import { plain, plainWithViews } from './plain-message.js'
+import { toPlain, plainWithViews } from './plain-message.js'
 
 /** Encodes and decodes one type of the model, or one message of an RPC. */
 export interface Codec<T> {
@@ -33,7 +33,7 @@ export const messageBytesMax = 16 * 1024 * 1024
  * either.
  */
 export function codec<T extends object>(type: GeneratedType, bytesMax = messageBytesMax): Codec<T> {
-  return codecWith(type, bytesMax, plain)
+  return codecWith(type, bytesMax, toPlain)
 }
 
 /** As `codec`, for a message that only carries others: those share its memory, and are not kept. */
@@ -41,7 +41,7 @@ export function envelopeCodec<T extends object>(type: GeneratedType): Codec<T> {
   return codecWith(type, messageBytesMax, plainWithViews)
 }
 
-function codecWith<T extends object>(type: GeneratedType, bytesMax: number, convert: typeof plain): Codec<T> {
+function codecWith<T extends object>(type: GeneratedType, bytesMax: number, convert: typeof toPlain): Codec<T> {
   const encoded = <Bytes>(value: T, finish: () => Bytes): Bytes => {
     try {
       // The generated encoder reads fields by name from any object.

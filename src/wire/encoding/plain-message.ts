@@ -13,7 +13,7 @@ type Converter = (message: object) => Plain
  * Converts a message as protobufjs has decoded it into a value of the model: a plain object in which lists, maps and
  * scalars that are not `optional` are always present. Throws for a number that is not safe.
  */
-export function plain(message: object): Plain {
+export function toPlain(message: object): Plain {
   const convert = (message as { [converter]?: Converter })[converter]
   return (convert ?? addConverter(Object.getPrototypeOf(message) as object))(message)
 }
@@ -24,7 +24,7 @@ let copiesBytes = true
 export function plainWithViews(message: object): Plain {
   copiesBytes = false
   try {
-    return plain(message)
+    return toPlain(message)
   } finally {
     copiesBytes = true
   }
@@ -46,7 +46,7 @@ function addConverter(prototype: object): Converter {
       return `if (message${field} != null) this${field} = plainValue(message${field})`
     })
   const make = new Function('safe', 'plainValue', `return function (message) {\n${lines.join('\n')}\n}`)
-  const Value = make(safe, plainValue) as { new (message: object): Plain; prototype: object }
+  const Value = make(requireSafeInteger, plainValue) as { new (message: object): Plain; prototype: object }
   Value.prototype = Object.prototype
   const convert: Converter = isShared(prototype)
     ? once((message) => new Value(message))
@@ -66,14 +66,14 @@ function once(convert: Converter): Converter {
 }
 
 function plainValue(value: unknown): unknown {
-  if (typeof value === 'number') return safe(value)
+  if (typeof value === 'number') return requireSafeInteger(value)
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) {
     const first: unknown = value[0]
     return typeof first === 'object' || typeof first === 'number' ? value.map(plainValue) : value
   }
   if (value instanceof Uint8Array) return copiesBytes ? ownBytes(value) : value
-  if (Object.getPrototypeOf(value) !== Object.prototype) return plain(value)
+  if (Object.getPrototypeOf(value) !== Object.prototype) return toPlain(value)
   // In a map, all values are scalars, or all are messages.
   for (const key in value) {
     const map = value as Plain
@@ -89,7 +89,7 @@ function ownBytes({ buffer, byteOffset, length }: Uint8Array): Uint8Array {
 }
 
 /** 64-bit numbers are safe integers here. A larger one means damage. */
-function safe(value: number): number {
+function requireSafeInteger(value: number): number {
   if (Number.isInteger(value) && !Number.isSafeInteger(value)) throw new RangeError(`number ${value} is out of range`)
   return value
 }

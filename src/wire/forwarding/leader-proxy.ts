@@ -70,10 +70,10 @@ export class LeaderRouter {
   }
 
   /** Serves methods on this manager: here if it leads, otherwise forwarded to the leader. */
-  served<M>(table: ServiceTable<M>, handlers: Handlers<M>): ServedMethod[] {
+  serveOrForward<M>(table: ServiceTable<M>, handlers: Handlers<M>): ServedMethod[] {
     return servedMethods(table, handlers).map(({ path, method, handle, answer }) => {
       const routed: ServedMethod['handle'] = (requests, call) => {
-        if (call.forwardedBy !== undefined) return this.here(() => handle(requests, call), call)
+        if (call.forwardedBy !== undefined) return this.handleLocally(() => handle(requests, call), call)
         return this.route(method, requests, call.signal, (leader, input, signal) => {
           if (leader.self) return handle(input, { ...call, signal })
           return this.options.connections
@@ -81,15 +81,15 @@ export class LeaderRouter {
             .call(path, input, { signal, onBehalfOf: call, multiplexed: isMultiplexed(method) })
         })
       }
-      return { path, method, handle: routed, ...(answer && { answer: this.answering(path, answer, routed) }) }
+      return { path, method, handle: routed, ...(answer && { answer: this.answerThroughLeader(path, answer, routed) }) }
     })
   }
 
   /** Tries a call of a batch once with the present leader. If that had no effect, it is routed as other calls are. */
-  private answering(path: string, answer: Answer, routed: ServedMethod['handle']): Answer {
+  private answerThroughLeader(path: string, answer: Answer, routed: ServedMethod['handle']): Answer {
     const { leadership, connections } = this.options
     return async (request, call) => {
-      if (call.forwardedBy !== undefined) return this.here(() => answer(request, call), call)
+      if (call.forwardedBy !== undefined) return this.handleLocally(() => answer(request, call), call)
       const leader = leadership.current()
       try {
         if (leader?.self) return await answer(request, call)
@@ -136,7 +136,7 @@ export class LeaderRouter {
   }
 
   /** A call that another manager forwarded is not forwarded again. */
-  private here<T>(handle: () => T, call: CallContext): T {
+  private handleLocally<T>(handle: () => T, call: CallContext): T {
     if (this.options.leadership.current()?.self !== true) {
       throw new NotAppliedError(`this manager does not lead (asked by ${String(call.forwardedBy)})`)
     }

@@ -1,4 +1,4 @@
-import { drained, onAbort } from '#base/abort.js'
+import { waitForDrain, onAbort } from '#base/abort.js'
 import type { PeerCertificate } from 'node:tls'
 import {
   connectivityState,
@@ -264,7 +264,7 @@ class Sending {
     try {
       for await (const bytes of requests) {
         if (this.ended.signal.aborted) return
-        if (!this.stream.write(bytes)) await drained(this.stream, this.ended.signal)
+        if (!this.stream.write(bytes)) await waitForDrain(this.stream, this.ended.signal)
       }
       this.stream.end()
     } catch (thrown) {

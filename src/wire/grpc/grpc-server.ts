@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events'
-import { drained, unlessAborted } from '#base/abort.js'
+import { waitForDrain, unlessAborted } from '#base/abort.js'
 import {
   experimental,
   logVerbosity,
@@ -111,7 +111,7 @@ export class GrpcServer implements AsyncDisposable {
     setLogVerbosity(logVerbosity.NONE)
     const server = new GrpcServer(options)
     server.register(exchangePath, (call, signal) => server.exchange(call, signal))
-    server.register(carryPath, (call, signal) => server.carry(call, signal))
+    server.register(carryPath, (call, signal) => server.serveMultiplexed(call, signal))
     server.serve(methods)
     await server.bind()
     server.direct.attach(server.server)
@@ -219,7 +219,7 @@ export class GrpcServer implements AsyncDisposable {
     setMaxListeners(0, signal)
     const answer = async ({ path, request = noBytes, onBehalfOf }: ReceivedCall): Promise<Uint8Array> => {
       // A late heartbeat would end a session, whose successor brings more work.
-      if (request.length > shortRequestBytesMax) await this.slices.turn()
+      if (request.length > shortRequestBytesMax) await this.slices.waitForTurn()
       try {
         const served = this.methods.get(path)
         if (!served?.answer) throw new StatusError('unsupported', `${path} cannot be called in a batch`)
@@ -233,7 +233,7 @@ export class GrpcServer implements AsyncDisposable {
   }
 
   /** Serves multiplexed streams. Each is checked by itself, as the calls of a batch are. */
-  private carry(call: Call, carried: AbortSignal): Promise<void> {
+  private serveMultiplexed(call: Call, carried: AbortSignal): Promise<void> {
     const { identity, address } = this.peerOf(call, carried)
     requireRole(['worker', 'manager'], identity, carryPath)
     const begin = ({ path, request = noBytes, onBehalfOf }: ReceivedCall, signal: AbortSignal) => {
@@ -331,7 +331,7 @@ async function* requestsOf(call: Call, signal: AbortSignal): AsyncGenerator<Uint
 async function respond(call: Call, responses: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
   for await (const bytes of responses) {
     signal.throwIfAborted()
-    if (!call.write(bytes)) await drained(call, signal)
+    if (!call.write(bytes)) await waitForDrain(call, signal)
   }
 }
 

@@ -105,7 +105,7 @@ export class MultiplexClient {
     const stream: OpenStream = { id: call.id, messages: [], unreportedBytes: 0, outcome: undefined, wake: undefined }
     this.streams.set(stream.id, stream)
     this.unsent.opened.push(call)
-    this.added(call.request.length + call.path.length)
+    this.countUnsent(call.request.length + call.path.length)
     return stream
   }
 
@@ -113,13 +113,13 @@ export class MultiplexClient {
     if (stream.outcome !== undefined) return
     stream.unreportedBytes -= bytes
     this.unsent.read.push({ id: stream.id, bytes })
-    this.added(0)
+    this.countUnsent(0)
   }
 
   private cancel(stream: OpenStream, outcome: 'complete' | Error): void {
     if (stream.outcome === undefined) {
       this.unsent.cancelled.push(stream.id)
-      this.added(0)
+      this.countUnsent(0)
     }
     stream.messages.length = 0
     this.finish(stream, outcome)
@@ -131,7 +131,7 @@ export class MultiplexClient {
     if (this.streams.delete(stream.id) && this.isEnding) this.end()
   }
 
-  private added(bytes: number): void {
+  private countUnsent(bytes: number): void {
     this.unsentBytes += bytes
     if (++this.unsentCount === 1) setImmediate(() => this.flush())
     if (this.unsentCount >= streamRequestsMax || this.unsentBytes >= carriedBytesAim) this.flush()
@@ -158,19 +158,19 @@ export class MultiplexClient {
   private connect(): Carrier {
     const { address, open } = this.deps
     const carrier = open()
-    const ended = (why: StatusError): void => {
+    const onEnded = (why: StatusError): void => {
       if (this.carrier === carrier) this.failAll(why)
     }
     carrier.on('data', (bytes: Uint8Array) => {
       try {
         this.receive(bytes)
       } catch (thrown) {
-        ended(fromStatus(thrown, address))
+        onEnded(fromStatus(thrown, address))
         carrier.cancel()
       }
     })
-    carrier.on('error', (thrown) => ended(fromStatus(thrown, address)))
-    carrier.on('end', () => ended(new StatusError('unavailable', `${address} ended the streams without an answer`)))
+    carrier.on('error', (thrown) => onEnded(fromStatus(thrown, address)))
+    carrier.on('end', () => onEnded(new StatusError('unavailable', `${address} ended the streams without an answer`)))
     return carrier
   }
 

@@ -113,7 +113,7 @@ export class MultiplexServer {
     try {
       if (this.streams.size > streamsMax)
         throw new StatusError('exhausted', `the connection has ${streamsMax} open streams: close some first`)
-      await slices.turn()
+      await slices.waitForTurn()
       if (!isRead()) return
       for await (const message of open(call, stream.controller.signal)) {
         if (!isRead()) return

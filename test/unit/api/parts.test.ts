@@ -44,8 +44,8 @@ describe('query parameters', () => {
     assert.equal(query.flag('missing', true), true)
   })
   it('are parsed as numbers, lists and times', () => {
-    assert.equal(query.whole('n'), -5)
-    assert.throws(() => query.whole('x'), /query parameter x: '1.5'/)
+    assert.equal(query.wholeNumber('n'), -5)
+    assert.throws(() => query.wholeNumber('x'), /query parameter x: '1.5'/)
     assert.throws(() => query.wholeNeeded('missing', 'version'), /invalid version ''/)
     assert.deepEqual(query.all('many'), ['a', 'b'])
     assert.ok(Math.abs((query.timeMs('s') ?? 0) - 1_136_073_600_000) < 1e-3)

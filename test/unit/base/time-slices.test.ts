@@ -8,7 +8,7 @@ describe('time slices', () => {
     const slices = new TimeSlices(clock)
     const turns: number[][] = [[]]
     const work = async (tookMs: number): Promise<void> => {
-      await slices.turn()
+      await slices.waitForTurn()
       // The time passes several promises later, as in a handler.
       for (let step = 0; step < 20; step++) await Promise.resolve()
       clock.jump(tookMs)

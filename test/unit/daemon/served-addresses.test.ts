@@ -6,7 +6,7 @@ import { parseFlags } from '#base/flags.js'
 import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
 import { remoteApiWarnings, openServedAddresses } from '#daemon/api-sockets/served-addresses.js'
-import { shownMirrors } from '#daemon/backends/system.js'
+import { formatMirrors } from '#daemon/backends/system.js'
 import { loadConfig, type DaemonConfig } from '#daemon/config.js'
 import { daemonFlags } from '#daemon/flags.js'
 import { listenOnUnixSocket } from '#engine/kernel/unix-listener.js'
@@ -67,7 +67,7 @@ describe('the addresses of the API', () => {
 
 describe('registry mirrors', () => {
   it('are shown as by dockerd', () => {
-    assert.deepEqual(shownMirrors(['https://a.test', 'http://b.test:5000/']), [
+    assert.deepEqual(formatMirrors(['https://a.test', 'http://b.test:5000/']), [
       'https://a.test/',
       'http://b.test:5000/',
     ])

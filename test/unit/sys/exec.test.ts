@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { ErrorKind, StatusError } from '#base/errors.js'
-import { filtered, FilterError, NoProgramError, type Filter } from '#sys/exec.js'
+import { filterThrough, FilterError, NoProgramError, type Filter } from '#sys/exec.js'
 import { eventually } from '../../support/eventually.js'
 
 const env = { PATH: process.env['PATH'] ?? '/usr/bin:/bin' }
@@ -16,7 +16,7 @@ async function* words(...texts: string[]): AsyncGenerator<Buffer, void, undefine
 
 async function through(filter: Partial<Filter>, source: AsyncIterable<Uint8Array> = words('a', 'b')): Promise<string> {
   const pieces: Buffer[] = []
-  for await (const piece of filtered({ program: 'cat', args: [], env, ...filter }, source)) pieces.push(piece)
+  for await (const piece of filterThrough({ program: 'cat', args: [], env, ...filter }, source)) pieces.push(piece)
   return Buffer.concat(pieces).toString()
 }
 
@@ -47,8 +47,8 @@ describe('a stream that is filtered by a program', () => {
     writeFileSync(
       script,
       `import { openSync } from 'node:fs'
-import { filtered } from ${JSON.stringify(module)}
-const all = async () => { for await (const piece of filtered({ program: 'cat', args: [], env: process.env }, (async function* () { yield Buffer.from('a') })())) void piece }
+import { filterThrough } from ${JSON.stringify(module)}
+const all = async () => { for await (const piece of filterThrough({ program: 'cat', args: [], env: process.env }, (async function* () { yield Buffer.from('a') })())) void piece }
 try { for (;;) openSync('/dev/null') } catch {}
 all().then(() => 'no error', (thrown) => thrown.message).then((text) => { process.stdout.write(text); process.exit() })\n`,
     )

@@ -173,7 +173,7 @@ describe('calls in batches', () => {
     const routerOf = async (nodeId: string, current: () => Leader | undefined): Promise<ServedMethod[]> => {
       const { pool } = await client('', nodeId, 'manager')
       const leadership = { current, onChange: () => () => undefined }
-      return new LeaderRouter({ leadership, connections: pool, clock: systemClock, rng: seededRng(1) }).served(
+      return new LeaderRouter({ leadership, connections: pool, clock: systemClock, rng: seededRng(1) }).serveOrForward(
         table,
         handlers,
       )

@@ -59,7 +59,7 @@ describe('calls to the leader', () => {
     const server = scope.use(
       await GrpcServer.listen(
         { address: '127.0.0.1:0', identity, isRevoked: () => false, clock: systemClock, log: nullLogger },
-        router.served(controlService, handlers),
+        router.serveOrForward(controlService, handlers),
       ),
     )
     const leader = (): Leader => ({ self: false, nodeId, address: `127.0.0.1:${server.port}` })
@@ -255,7 +255,7 @@ describe('calls to the leader', () => {
     const [leading, following] = [await manager('m1', {}), await manager('m2', {})]
     leading.leadership.set({ self: true })
     following.leadership.set(leading.leader())
-    for (const one of [leading, following]) one.server.serve(one.router.served(logBrokerService, handlers))
+    for (const one of [leading, following]) one.server.serve(one.router.serveOrForward(logBrokerService, handlers))
     const worker = scope.use(new ConnectionPool(await cluster.identity('w1', 'worker'), systemClock))
     const broker = clientOf(logBrokerService, worker.to(`127.0.0.1:${following.server.port}`))
     const lines = async function* () {

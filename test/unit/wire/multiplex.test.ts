@@ -214,7 +214,7 @@ describe('multiplexed streams', () => {
       const { pool } = await client('', nodeId, 'manager')
       const leadership = { current: () => leader, onChange: () => () => undefined }
       const router = new LeaderRouter({ leadership, connections: pool, clock: systemClock, rng: seededRng(1) })
-      return router.served(table, handlers)
+      return router.serveOrForward(table, handlers)
     }
     const leader = await listen(await routerOf('m1', { self: true }))
     const follower = await listen(await routerOf('m2', { self: false, nodeId: 'm1', address: leader.address }))

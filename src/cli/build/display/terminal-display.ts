@@ -3,7 +3,7 @@ import type { OutputStream } from '../../context.js'
 import { BuildSteps, type BuildStep } from './build-steps.js'
 import { failureText, transferState, type BuildDisplay } from './display.js'
 import type { SolveStatus } from './solve-status.js'
-import { fitted, plainLine, textWidth } from '../../terminal-text.js'
+import { fitToColumns, plainLine, textWidth } from '../../terminal-text.js'
 
 const escape = '\u001b['
 const colours = { done: '34', canceled: '33', failed: '31', output: '2' } as const
@@ -97,7 +97,7 @@ export class TerminalDisplay implements BuildDisplay {
     const seconds = this.startedMs === undefined ? 0 : Math.max(0, this.clock.nowMs() - this.startedMs) / 1000
     const finished = over && completedCount === started.length && !started.some(({ vertex }) => vertex.error !== '')
     const text = `[+] Building ${seconds.toFixed(1)}s (${completedCount}/${started.length})${finished ? ' FINISHED' : ''}`
-    return { text: fitted(text, columns - 1) }
+    return { text: fitToColumns(text, columns - 1) }
   }
 
   private stepRows(step: BuildStep, columns: number, outputLines: number): Row[] {
@@ -122,7 +122,7 @@ export class TerminalDisplay implements BuildDisplay {
     }
     if (!completed)
       for (const line of step.tail(outputLines))
-        rows.push({ text: fitted(` => => # ${plainLine(line)}`, columns - 1), colour: 'output' })
+        rows.push({ text: fitToColumns(` => => # ${plainLine(line)}`, columns - 1), colour: 'output' })
     return rows
   }
 }
@@ -134,8 +134,8 @@ function row(name: string, state: string, durationMs: number, columns: number, c
   const room = columns - 1 - ' => '.length - time.length - 1
   const left = room - (state === '' ? 0 : state.length + 1)
   const shown = left >= nameColumnsMin ? state : ''
-  const text = fitted(plainLine(name), Math.max(0, shown === '' ? room : left))
+  const text = fitToColumns(plainLine(name), Math.max(0, shown === '' ? room : left))
   const line = ` => ${text}${shown === '' ? '' : ` ${shown}`}`
   const gap = Math.max(1, columns - 1 - textWidth(line) - time.length)
-  return { text: fitted(`${line}${' '.repeat(gap)}${time}`, Math.max(1, columns - 1)), ...(colour && { colour }) }
+  return { text: fitToColumns(`${line}${' '.repeat(gap)}${time}`, Math.max(1, columns - 1)), ...(colour && { colour }) }
 }

@@ -1,6 +1,6 @@
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
-import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { build } from '../image/build.js'
 
 const prune = verb({
@@ -26,7 +26,7 @@ const prune = verb({
       ...(maxUsed !== undefined && { 'max-used-space': maxUsed }),
       ...(minFree !== undefined && { 'min-free-space': minFree }),
     })
-    pruned(context, 'Deleted build cache objects', ids, bytes)
+    printPruned(context, 'Deleted build cache objects', ids, bytes)
     return 0
   },
 })

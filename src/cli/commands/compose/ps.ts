@@ -9,7 +9,7 @@ import { ago, ellipsis } from '../../units.js'
 import { shortId } from '#base/short-id.js'
 import { portsText } from '../container/ports-text.js'
 import { withConfiguredFormat } from '../../options/configured.js'
-import { quoted } from '../../terminal-text.js'
+import { goQuote } from '../../terminal-text.js'
 
 /** Ports as docker compose has them in JSON. */
 function publishers(ports: readonly Port[] = []) {
@@ -42,7 +42,7 @@ function psListing(project: string, nowMs: number, noTrunc: boolean): Listing<Pr
       Image: { header: 'IMAGE', value: ({ summary }) => summary.Image ?? '' },
       Command: {
         header: 'COMMAND',
-        value: ({ summary: { Command: command = '' } }) => quoted(noTrunc ? command : ellipsis(command, 20)),
+        value: ({ summary: { Command: command = '' } }) => goQuote(noTrunc ? command : ellipsis(command, 20)),
       },
       Service: { header: 'SERVICE', value: ({ service }) => service },
       CreatedAt: {

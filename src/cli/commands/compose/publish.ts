@@ -12,7 +12,7 @@ import { projectOf } from '../../compose/target.js'
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
-import { asked } from '../../prune.js'
+import { askYesNo } from '../../prune.js'
 
 export const publish = composeVerb({
   name: 'publish',
@@ -33,7 +33,7 @@ export const publish = composeVerb({
     const { publicationOf } = await import('../../compose/published-files.js')
     const publication = await publicationOf(project)
     for (const question of questions(services, publication, flags['with-env']))
-      if (!flags.yes && !(await asked(context, question))) throw new ExitError(130, 'canceled')
+      if (!flags.yes && !(await askYesNo(context, question))) throw new ExitError(130, 'canceled')
     const { push } = await import('../image/noun.js')
     for (const [, { build, image }] of services)
       if (build && image !== undefined && !isDryRun(context)) await push.invoke(context, [image], 'skep push')

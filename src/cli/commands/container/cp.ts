@@ -94,7 +94,7 @@ async function fromContainer(
     keepOwners: choice.archive,
     ...(place.rename && { rename: place.rename }),
   })
-  succeeded(context, choice, counted.bytes(), destination)
+  printSuccess(context, choice, counted.bytes(), destination)
 }
 
 interface Source {
@@ -158,7 +158,7 @@ async function toContainer(
   const { packFiles } = await import('../../archive/pack.js')
   const counted = countedStream(packFiles({ path: local.path, name: place.name }))
   await containers.writeArchive(container, place.folder, counted.stream, options)
-  succeeded(context, choice, counted.bytes(), `${container}:${destination}`)
+  printSuccess(context, choice, counted.bytes(), `${container}:${destination}`)
 }
 
 interface LocalSource {
@@ -223,7 +223,7 @@ function countedStream(source: Readable): { stream: Readable; bytes: () => numbe
   return { stream, bytes: () => bytes }
 }
 
-function succeeded({ stderr }: Context, { quiet }: Choice, bytes: number, destination: string): void {
+function printSuccess({ stderr }: Context, { quiet }: Choice, bytes: number, destination: string): void {
   if (!quiet) stderr.write(`Successfully copied ${humanSize(bytes)} to ${destination}\n`)
 }
 

@@ -4,7 +4,7 @@ import { verb, type Verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { errorText } from '../../errors.js'
-import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 
 type Containers = Context['api']['containers']
 
@@ -128,7 +128,7 @@ export const prune = verb({
     const { ContainersDeleted: ids, SpaceReclaimed: bytes } = await context.api.containers.prune(
       pruneFilters(context, flags.filter),
     )
-    pruned(context, 'Deleted Containers', ids, bytes)
+    printPruned(context, 'Deleted Containers', ids, bytes)
     return 0
   },
 })

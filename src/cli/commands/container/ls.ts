@@ -7,7 +7,7 @@ import { shortId } from '#base/short-id.js'
 import { humanSize } from '#base/byte-size.js'
 import { portsText } from './ports-text.js'
 import { withConfiguredFormat } from '../../options/configured.js'
-import { quoted } from '../../terminal-text.js'
+import { goQuote } from '../../terminal-text.js'
 
 const commandLengthMax = 20
 const mountLengthMax = 15
@@ -21,7 +21,7 @@ function containerListing(noTrunc: boolean, nowMs: number): Listing<ContainerSum
       Image: { header: 'IMAGE', value: (container) => imageText(container, noTrunc) },
       Command: {
         header: 'COMMAND',
-        value: ({ Command: command = '' }) => quoted(cut(command, commandLengthMax)),
+        value: ({ Command: command = '' }) => goQuote(cut(command, commandLengthMax)),
       },
       CreatedAt: { header: 'CREATED AT', value: ({ Created: created = 0 }) => goTime(created * 1000) },
       RunningFor: { header: 'CREATED', value: ({ Created: created = 0 }) => ago(created * 1000, nowMs) },

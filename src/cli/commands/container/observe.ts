@@ -54,18 +54,18 @@ export const port = verb({
   async run({ context, args: [ref = '', wanted] }) {
     const { NetworkSettings: settings = {} } = await context.api.containers.inspect(ref)
     const ports = settings.Ports ?? {}
-    const where = ({ HostIp: ip = '', HostPort: number = '' }): string =>
+    const formatBinding = ({ HostIp: ip = '', HostPort: number = '' }): string =>
       `${ip.includes(':') ? `[${ip}]` : ip}:${number}`
     if (wanted !== undefined) {
       const key = wanted.includes('/') ? wanted : `${wanted}/tcp`
       if (!/^\d{1,5}\/[a-z]+$/.test(key)) throw invalid(`invalid port: ${wanted}`)
       const bindings = ports[key]
       if (!bindings) throw new StatusError(ErrorKind.notFound, `no public port '${key}' published for ${ref}`)
-      context.stdout.write(bindings.map((binding) => `${where(binding)}\n`).join(''))
+      context.stdout.write(bindings.map((binding) => `${formatBinding(binding)}\n`).join(''))
       return
     }
     const rows = Object.entries(ports).flatMap(([key, bindings]) =>
-      (bindings ?? []).map((binding) => ({ key, text: `${key} -> ${where(binding)}` })),
+      (bindings ?? []).map((binding) => ({ key, text: `${key} -> ${formatBinding(binding)}` })),
     )
     rows.sort((a, b) => Number.parseInt(a.key, 10) - Number.parseInt(b.key, 10) || (a.text < b.text ? -1 : 1))
     context.stdout.write(rows.map(({ text }) => `${text}\n`).join(''))

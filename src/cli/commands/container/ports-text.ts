@@ -17,7 +17,7 @@ export function portsText(ports: readonly Port[]): string {
   const mapped: string[] = []
   for (const { IP: ip = '', PrivatePort: inside = 0, PublicPort: outside = 0, Type: type = 'tcp' } of sorted) {
     if (ip !== '' && outside !== inside) {
-      mapped.push(`${joined(ip, outside)}->${inside}/${type}`)
+      mapped.push(`${joinHostPort(ip, outside)}->${inside}/${type}`)
       continue
     }
     const key = `${ip}/${type}`
@@ -34,10 +34,10 @@ export function portsText(ports: readonly Port[]): string {
 
 function rangeText({ ip, type, first, last }: { ip: string; type: string; first: number; last: number }): string {
   const numbers = first === last ? String(first) : `${first}-${last}`
-  return `${ip === '' ? '' : `${joined(ip, numbers)}->`}${numbers}/${type}`
+  return `${ip === '' ? '' : `${joinHostPort(ip, numbers)}->`}${numbers}/${type}`
 }
 
-function joined(ip: string, port: number | string): string {
+function joinHostPort(ip: string, port: number | string): string {
   return `${ip.includes(':') ? `[${ip}]` : ip}:${port}`
 }
 

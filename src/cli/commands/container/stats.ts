@@ -74,7 +74,7 @@ export const stats = verb({
       }
     }
     if (flags['no-stream']) {
-      const refs = args.length > 0 ? args : await listed(context, flags.all)
+      const refs = args.length > 0 ? args : await listContainerIds(context, flags.all)
       await Promise.all(refs.map((ref) => watch(ref, false)))
       printListing(context, [...rows.values()], listing, flags)
       return 0
@@ -94,8 +94,8 @@ export const stats = verb({
     else {
       // Subscribe before listing, so that a container that starts in between is not missed.
       const events = await context.api.system.events({ filters: { type: ['container'] } }, context.signal)
-      for (const ref of await listed(context, flags.all)) follow(ref)
-      keepUp(events, flags.all).catch(
+      for (const ref of await listContainerIds(context, flags.all)) follow(ref)
+      followEvents(events, flags.all).catch(
         (thrown: unknown) => kindOf(thrown) === ErrorKind.cancelled || failures.push(thrown),
       )
     }
@@ -107,7 +107,7 @@ export const stats = verb({
     }
 
     /** Adds and removes lines as the daemon reports containers that start and stop. */
-    async function keepUp(events: AsyncIterable<EventMessage>, all: boolean): Promise<void> {
+    async function followEvents(events: AsyncIterable<EventMessage>, all: boolean): Promise<void> {
       for await (const { Action: action, Actor: actor } of events) {
         const ref = shortId(actor?.ID ?? '')
         if (action === 'start' || (all && action === 'create')) {
@@ -120,7 +120,7 @@ export const stats = verb({
 })
 
 /** The containers to show if none are named. */
-async function listed({ api }: Context, all: boolean): Promise<string[]> {
+async function listContainerIds({ api }: Context, all: boolean): Promise<string[]> {
   return (await api.containers.list({ ...(all && { all: true }) })).map(({ Id: id = '' }) => shortId(id))
 }
 

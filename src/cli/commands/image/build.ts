@@ -188,7 +188,7 @@ export const build = verb({
       }
       using progress = new BuildProgress(display, clock, quiet ? undefined : stderr)
       warnings = progress.warnings
-      const sent = prepared.archive ? progress.sending(() => sentBytes) : () => undefined
+      const sent = prepared.archive ? progress.trackContextTransfer(() => sentBytes) : () => undefined
       prepared.archive?.once('end', sent)
       // Awaited here, because the display ends with this function.
       try {

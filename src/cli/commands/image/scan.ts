@@ -60,7 +60,7 @@ export const scan = verb({
     const limit = flags['fail-on']
     if (limit !== undefined && (limit === 'unknown' || !isSeverity(limit)))
       throw invalid(`invalid value for --fail-on: ${JSON.stringify(limit)} (low, medium, high or critical)`)
-    const found = await scanned(context, ref, flags.platform)
+    const found = await scanImage(context, ref, flags.platform)
     const ignored = new Set(flags.ignore.flatMap((text) => text.split(',')))
     const shown = found.Vulnerabilities.filter(
       ({ ID: id, Aliases: aliases, FixedVersion: fixed }) =>
@@ -108,7 +108,7 @@ export function countsText(counts: Partial<Record<Severity, number>>, unchecked:
 
 const isSeverity = (text: string): text is Severity => severities.some((one) => one === text)
 
-async function scanned(context: Context, ref: string, wanted: string | undefined): Promise<ImageScan> {
+async function scanImage(context: Context, ref: string, wanted: string | undefined): Promise<ImageScan> {
   const lines = new ProgressLines(context.stderr)
   const progress = await context.api.images.scan(ref, { ...(wanted !== undefined && { platform: wanted }) })
   for await (const { id, status = '', error, aux } of progress) {

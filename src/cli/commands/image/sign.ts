@@ -33,14 +33,14 @@ export const sign = verb({
     })
     const auth = await registryAuthOf(context, name)
     const { Name: full, Manifests: manifests } = await context.api.images.manifests(name, auth)
-    for (const { Digest: digest, Platform: own } of chosen(manifests, platform, recursive)) {
+    for (const { Digest: digest, Platform: own } of chooseManifests(manifests, platform, recursive)) {
       await context.api.images.addSignature(name, signManifest(key, full, digest), auth)
       context.stdout.write(`Signed ${full}${own === undefined ? '' : ` for ${own}`}: ${digest}\n`)
     }
   },
 })
 
-function chosen(
+function chooseManifests(
   all: readonly SignableManifest[],
   platform: string | undefined,
   recursive: boolean,

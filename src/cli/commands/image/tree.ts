@@ -28,7 +28,7 @@ function rowsOf(image: ImageSummary): string[][] {
       shortId(image.Id ?? ''),
       humanSize(total, 3),
       humanSize(content, 3),
-      manifests.some(used) ? 'U' : '',
+      manifests.some(isInUse) ? 'U' : '',
     ],
     ...names.slice(1).map((name) => [name, '', '', '', '']),
     ...manifests.map((manifest, i) => [
@@ -36,12 +36,12 @@ function rowsOf(image: ImageSummary): string[][] {
       shortId(manifest.ID ?? ''),
       humanSize(manifest.Size?.Total ?? 0, 3),
       humanSize(manifest.Size?.Content ?? 0, 3),
-      used(manifest) ? 'U' : '',
+      isInUse(manifest) ? 'U' : '',
     ]),
   ]
 }
 
-function used({ ImageData: data }: ImageManifestSummary): boolean {
+function isInUse({ ImageData: data }: ImageManifestSummary): boolean {
   return (data?.Containers ?? []).length > 0
 }
 

@@ -12,7 +12,7 @@ import {
 } from '../../formatter.js'
 import { pairsOf } from '../../options/key-value.js'
 import { naturalOrder } from '../../table.js'
-import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { goTimeOf } from '../../units.js'
 import { shortId } from '#base/short-id.js'
 import { labelsText } from '../container/ls.js'
@@ -159,11 +159,14 @@ const prune = verb({
   async run({ context, flags }) {
     if (
       !flags.force &&
-      !(await confirmed(context, 'WARNING! This will remove all custom networks not used by at least one container.'))
+      !(await confirmed(
+        context,
+        'WARNING! This will remove all custom networks not used by at least one container.',
+      ))
     )
       return 0
     const { NetworksDeleted: names } = await context.api.networks.prune(pruneFilters(context, flags.filter))
-    pruned(context, 'Deleted Networks', names)
+    printPruned(context, 'Deleted Networks', names)
     return 0
   },
 })

@@ -12,7 +12,7 @@ interface Row {
   trustRoot: string | undefined
 }
 
-const capitalised = (word: string | undefined): string => (word ?? '').replace(/^./, (letter) => letter.toUpperCase())
+const capitalize = (word: string | undefined): string => (word ?? '').replace(/^./, (letter) => letter.toUpperCase())
 
 const listing: Listing<Row> = {
   columns: {
@@ -25,10 +25,10 @@ const listing: Listing<Row> = {
     Hostname: { header: 'HOSTNAME', value: ({ node }) => node.Description?.Hostname ?? '' },
     Status: {
       header: 'STATUS',
-      value: ({ node }) => capitalised(node.Status?.State),
-      cell: ({ node }) => `${capitalised(node.Status?.State)}${remarkOn(node.Status)}`,
+      value: ({ node }) => capitalize(node.Status?.State),
+      cell: ({ node }) => `${capitalize(node.Status?.State)}${statusRemark(node.Status)}`,
     },
-    Availability: { header: 'AVAILABILITY', value: ({ node }) => capitalised(node.Spec?.Availability) },
+    Availability: { header: 'AVAILABILITY', value: ({ node }) => capitalize(node.Spec?.Availability) },
     ManagerStatus: {
       header: 'MANAGER STATUS',
       value: ({ node }) => managerStatus(node),
@@ -75,11 +75,11 @@ function tlsStatus({ node, trustRoot }: Row): string {
 function managerStatus({ ManagerStatus: status, Spec: spec, Status: own }: Node): string {
   if (status?.Leader) return 'Leader'
   const joining = spec?.Role === 'manager' && own?.State !== 'down' && (status?.Reachability ?? 'unknown') === 'unknown'
-  return joining ? 'Joining' : capitalised(status?.Reachability)
+  return joining ? 'Joining' : capitalize(status?.Reachability)
 }
 
 /** The node's message says more: see "node inspect --pretty". */
-function remarkOn(status: { State?: string; Message?: string } | undefined): string {
+function statusRemark(status: { State?: string; Message?: string } | undefined): string {
   if (status?.State === 'disconnected') return ' (restarting)'
   if (status?.Message?.startsWith(shortOfSpace)) return ` (${shortOfSpace})`
   return status?.State === 'ready' && status.Message ? ' (degraded)' : ''

@@ -14,14 +14,14 @@ export function prettyNode(node: Node): string {
     `Joined at:             \t${goTimeOf(node.CreatedAt ?? '').toLowerCase()}`,
     'Status:',
   )
-  lines.push(` State:\t\t\t${capitalised(status.State)}`)
+  lines.push(` State:\t\t\t${capitalize(status.State)}`)
   if (status.Message) lines.push(` Message:              \t${status.Message}`)
-  lines.push(` Availability:         \t${capitalised(spec.Availability)}`, ` Address:\t\t${status.Addr ?? ''}`)
+  lines.push(` Availability:         \t${capitalize(spec.Availability)}`, ` Address:\t\t${status.Addr ?? ''}`)
   if (node.ManagerStatus) {
     lines.push(
       'Manager Status:',
       ` Address:\t\t${node.ManagerStatus.Addr ?? ''}`,
-      ` Raft Status:\t\t${capitalised(node.ManagerStatus.Reachability)}`,
+      ` Raft Status:\t\t${capitalize(node.ManagerStatus.Reachability)}`,
     )
     lines.push(` Leader:\t\t${node.ManagerStatus.Leader ? 'Yes' : 'No'}`)
   }
@@ -59,6 +59,6 @@ export function prettyNode(node: Node): string {
   return `${lines.join('\n')}\n`
 }
 
-function capitalised(word: string | undefined): string {
+function capitalize(word: string | undefined): string {
   return (word ?? '').replace(/^./, (letter) => letter.toUpperCase())
 }

@@ -6,7 +6,7 @@ import type { Context } from '../../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
 import { withLatestTag, splitReference } from '#model/image-reference.js'
 import { showProgress } from '../../progress/image-progress.js'
-import { asked } from '../../prune.js'
+import { askYesNo } from '../../prune.js'
 
 const grantFlags = {
   'disable-content-trust': flag.bool('Skip image verification', { default: true, hidden: true }),
@@ -57,7 +57,7 @@ export const upgrade = verb({
     if (
       !flags['skip-remote-check'] &&
       old !== wanted &&
-      !(await asked(context, 'Plugin images do not match, are you sure?'))
+      !(await askYesNo(context, 'Plugin images do not match, are you sure?'))
     ) {
       throw new StatusError(ErrorKind.cancelled, 'plugin upgrade has been cancelled')
     }
@@ -77,7 +77,7 @@ async function granted(context: Context, remote: string, all: boolean): Promise<
     context.stdout.write(`Plugin ${JSON.stringify(remote)} is requesting the following privileges:\n`)
     for (const { Name: name = '', Value: values } of privileges)
       context.stdout.write(` - ${name}: [${(values ?? []).join(' ')}]\n`)
-    if (!(await asked(context, 'Do you grant the above permissions?')))
+    if (!(await askYesNo(context, 'Do you grant the above permissions?')))
       throw new StatusError(ErrorKind.forbidden, `permission denied while installing plugin ${remote}`)
   }
   return { remote, privileges, ...(auth !== undefined && { auth }) }

@@ -35,7 +35,7 @@ export const login = verb({
       context.stdout.write(`${known}\n`)
       return
     }
-    const auth = await asked(context, store, registry, { username: flags.username, password })
+    const auth = await promptForCredentials(context, store, registry, { username: flags.username, password })
     const { Status: status, IdentityToken: identitytoken } = await context.api.system.login(auth)
     await store.set(registry, { ...auth, ...(identitytoken && { identitytoken }) })
     if (store.helperName(registry) === undefined) {
@@ -64,7 +64,7 @@ async function loggedInBefore(context: Context, store: CredentialStore, registry
   }
 }
 
-async function asked(
+async function promptForCredentials(
   context: Context,
   store: CredentialStore,
   registry: string,

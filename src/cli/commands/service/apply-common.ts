@@ -17,8 +17,13 @@ export function applyCommonFlags(spec: ServiceSpec, flags: CommonFlagValues, giv
   applyHealth(container, flags, given)
   applyResources(task, flags)
   applyRestart(task, flags)
-  spec.UpdateConfig = changed('update', spec.UpdateConfig, flags, given) as ServiceSpec['UpdateConfig']
-  spec.RollbackConfig = changed('rollback', spec.RollbackConfig, flags, given) as ServiceSpec['RollbackConfig']
+  spec.UpdateConfig = applyRolloutFlags('update', spec.UpdateConfig, flags, given) as ServiceSpec['UpdateConfig']
+  spec.RollbackConfig = applyRolloutFlags(
+    'rollback',
+    spec.RollbackConfig,
+    flags,
+    given,
+  ) as ServiceSpec['RollbackConfig']
   if (flags['endpoint-mode'] !== undefined) {
     if (flags['endpoint-mode'] !== 'vip' && flags['endpoint-mode'] !== 'dnsrr')
       throw invalid(`unknown endpoint mode: ${flags['endpoint-mode']} (vip or dnsrr)`)
@@ -51,12 +56,12 @@ function applyContainer(container: ContainerSpec, flags: CommonFlagValues, given
   const added = withPrefix(flags['cap-add'])
   const dropped = withPrefix(flags['cap-drop']).filter((name) => !added.includes(name))
   // A capability has three states. Adding a dropped one restores the default, and vice versa.
-  const merged = (had: string[], opposite: string[], now: string[], undone: string[]): string[] =>
+  const mergeCapabilities = (had: string[], opposite: string[], now: string[], undone: string[]): string[] =>
     [
       ...new Set([...had.filter((name) => !undone.includes(name)), ...now.filter((name) => !opposite.includes(name))]),
     ].sort()
-  container.CapabilityAdd = merged(hadAdded, hadDropped, added, dropped)
-  container.CapabilityDrop = merged(hadDropped, hadAdded, dropped, added)
+  container.CapabilityAdd = mergeCapabilities(hadAdded, hadDropped, added, dropped)
+  container.CapabilityDrop = mergeCapabilities(hadDropped, hadAdded, dropped, added)
 }
 
 function applyHealth(container: ContainerSpec, flags: CommonFlagValues, given: ReadonlySet<string>): void {
@@ -109,7 +114,7 @@ function applyRestart(task: TaskSpec, flags: CommonFlagValues): void {
   if (Object.keys(policy).length > 0) task.RestartPolicy = { ...task.RestartPolicy, ...policy }
 }
 
-function changed(
+function applyRolloutFlags(
   kind: 'update' | 'rollback',
   current: object | undefined,
   flags: CommonFlagValues,

@@ -132,12 +132,12 @@ function attributesOf(text: string): Record<string, string> {
       .filter((pair) => pair.includes('='))
       .map((pair) => {
         const at = pair.indexOf('=')
-        return [decoded(pair.slice(0, at)), decoded(pair.slice(at + 1))]
+        return [decodeText(pair.slice(0, at)), decodeText(pair.slice(at + 1))]
       }),
   )
 }
 
-function decoded(text: string): string {
+function decodeText(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {

@@ -36,10 +36,10 @@ export function prettyService(service: SwarmService, networks: ReadonlyMap<strin
   const health = task.ContainerSpec?.Healthcheck
   if (health) {
     page.line(' Healthcheck:')
-    page.valued('  Interval = ', health.Interval, goDuration)
-    page.valued('  Retries = ', health.Retries, String)
-    page.valued('  StartPeriod = ', health.StartPeriod, goDuration)
-    page.valued('  Timeout = ', health.Timeout, goDuration)
+    page.printIfSet('  Interval = ', health.Interval, goDuration)
+    page.printIfSet('  Retries = ', health.Retries, String)
+    page.printIfSet('  StartPeriod = ', health.StartPeriod, goDuration)
+    page.printIfSet('  Timeout = ', health.Timeout, goDuration)
     if (health.Test && health.Test.length > 0) {
       page.line('  Tests:')
       for (const word of health.Test) page.line(`\t Test = ${word}`)
@@ -56,7 +56,7 @@ class Page {
   }
 
   /** Nothing for an absent or a zero value. */
-  valued(label: string, value: number | undefined, shown: (value: number) => string): void {
+  printIfSet(label: string, value: number | undefined, shown: (value: number) => string): void {
     if (value) this.line(`${label}${shown(value)}`)
   }
 
@@ -78,8 +78,8 @@ function mode(page: Page, { Spec: spec, ServiceStatus: status }: SwarmService): 
   else if (globalJob) page.line('Service Mode:\tGlobalJob')
   else if (job) {
     page.line('Service Mode:\tReplicatedJob')
-    page.valued(' Max Concurrent:\t', job.MaxConcurrent, String)
-    page.valued(' Total Completions:\t', job.TotalCompletions, String)
+    page.printIfSet(' Max Concurrent:\t', job.MaxConcurrent, String)
+    page.printIfSet(' Total Completions:\t', job.TotalCompletions, String)
   } else {
     page.line('Service Mode:\tReplicated')
     page.line(` Replicas:\t${replicated?.Replicas ?? status?.DesiredTasks ?? 1}`)
@@ -104,16 +104,16 @@ function placement(page: Page, { Placement: wanted }: TaskSpec): void {
     ({ Spread: spread }) => `spread=${spread?.SpreadDescriptor ?? ''}`,
   )
   if (preferences.length > 0) page.line(` Preferences:\t[${preferences.join(' ')}]`)
-  page.valued(' Max Replicas Per Node:\t', wanted?.MaxReplicas, String)
+  page.printIfSet(' Max Replicas Per Node:\t', wanted?.MaxReplicas, String)
 }
 
 function updateConfig(page: Page, title: string, word: string, config: ServiceSpec['UpdateConfig']): void {
   if (!config) return
   page.line(title)
   page.line(` Parallelism:\t${config.Parallelism ?? 0}`)
-  page.valued(' Delay:\t\t', config.Delay, goDuration)
+  page.printIfSet(' Delay:\t\t', config.Delay, goDuration)
   page.line(` On failure:\t${config.FailureAction ?? 'pause'}`)
-  page.valued(' Monitoring Period: ', config.Monitor, goDuration)
+  page.printIfSet(' Monitoring Period: ', config.Monitor, goDuration)
   page.line(` Max failure ratio: ${config.MaxFailureRatio ?? 0}`)
   page.line(
     ` ${`${word.replace(/^./, (letter) => letter.toUpperCase())} order:`.padEnd(19)}${config.Order ?? 'stop-first'}`,
@@ -163,13 +163,13 @@ function resources(page: Page, { Resources: wanted, LogDriver: log }: TaskSpec):
   page.line('Resources:')
   if (reserved?.NanoCPUs || reserved?.MemoryBytes) {
     page.line(' Reservations:')
-    page.valued('  CPU:\t\t', reserved.NanoCPUs, (nano) => String(nano / 1e9))
-    page.valued('  Memory:\t', reserved.MemoryBytes, binarySize)
+    page.printIfSet('  CPU:\t\t', reserved.NanoCPUs, (nano) => String(nano / 1e9))
+    page.printIfSet('  Memory:\t', reserved.MemoryBytes, binarySize)
   }
   if (limits?.NanoCPUs || limits?.MemoryBytes || limits?.Pids) {
     page.line(' Limits:')
-    page.valued('  CPU:\t\t', limits.NanoCPUs, (nano) => String(nano / 1e9))
-    page.valued('  Memory:\t', limits.MemoryBytes, binarySize)
-    page.valued('  PIDs:\t\t', limits.Pids, String)
+    page.printIfSet('  CPU:\t\t', limits.NanoCPUs, (nano) => String(nano / 1e9))
+    page.printIfSet('  Memory:\t', limits.MemoryBytes, binarySize)
+    page.printIfSet('  PIDs:\t\t', limits.Pids, String)
   }
 }

@@ -149,14 +149,14 @@ function editHosts(
 ): string[] | undefined {
   if (added.length === 0 && removed.length === 0) return current
   // `host` removes all its addresses, `host:ip` only that one.
-  const goes = (line: string): boolean => {
+  const isRemoved = (line: string): boolean => {
     const [ip = '', ...names] = line.split(/\s+/)
     return removed.some((item) => {
       const at = item.indexOf(':')
       return at < 0 ? names.includes(item) : names.includes(item.slice(0, at)) && ip === item.slice(at + 1)
     })
   }
-  return [...(current ?? []).filter((line) => !goes(line) && !added.includes(line)), ...added]
+  return [...(current ?? []).filter((line) => !isRemoved(line) && !added.includes(line)), ...added]
 }
 
 type Ports = NonNullable<NonNullable<ServiceSpec['EndpointSpec']>['Ports']>

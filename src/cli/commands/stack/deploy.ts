@@ -10,7 +10,7 @@ import { configText } from '../../stack/config.js'
 import { ignoredAddresses, ignoredOptions } from '../../stack/ignored.js'
 import { impliedNames } from '../../stack/implied-names.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
-import { checkStackName, scoped } from '../../stack/names.js'
+import { checkStackName, scopedName } from '../../stack/names.js'
 import { reviewChanges } from '../../stack/review.js'
 
 const composeFile = flag.list('Path to a Compose file, or "-" to read from stdin', { short: 'c', valueName: 'strings' })
@@ -54,7 +54,7 @@ export const deploy = verb({
     const options = { prune: flags.prune, resolveImage, withRegistryAuth: flags['with-registry-auth'] }
     const review = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
     const names = await deployStack(context, stack, project, options, (changes) =>
-      reviewChanges(context, changes, review, scoped(stack, '')),
+      reviewChanges(context, changes, review, scopedName(stack, '')),
     )
     if (typeof names === 'number') return names
     return flags.detach ? 0 : followAll(context, names, flags.quiet)

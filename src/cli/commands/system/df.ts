@@ -61,9 +61,9 @@ function summaryRows({ LayersSize: layers = 0, Images, Containers, Volumes, Buil
   const running = containers.filter(
     ({ State: state }) => state === 'running' || state === 'paused' || state === 'restarting',
   )
-  const written = (list: readonly ContainerSummary[]): number =>
+  const sumWrittenBytes = (list: readonly ContainerSummary[]): number =>
     list.reduce((sum, { SizeRw: bytes }) => sum + (bytes ?? 0), 0)
-  const stored = (list: readonly Volume[]): number =>
+  const sumVolumeBytes = (list: readonly Volume[]): number =>
     list.reduce((sum, { UsageData: data }) => sum + Math.max(0, data?.Size ?? 0), 0)
   const linked = volumes.filter(({ UsageData: data }) => (data?.RefCount ?? 0) > 0)
   // Parts of the cache that images share count as theirs.
@@ -80,15 +80,15 @@ function summaryRows({ LayersSize: layers = 0, Images, Containers, Volumes, Buil
       type: 'Containers',
       total: containers.length,
       active: running.length,
-      bytes: written(containers),
-      reclaimable: written(containers) - written(running),
+      bytes: sumWrittenBytes(containers),
+      reclaimable: sumWrittenBytes(containers) - sumWrittenBytes(running),
     },
     {
       type: 'Local Volumes',
       total: volumes.length,
       active: linked.length,
-      bytes: stored(volumes),
-      reclaimable: stored(volumes) - stored(linked),
+      bytes: sumVolumeBytes(volumes),
+      reclaimable: sumVolumeBytes(volumes) - sumVolumeBytes(linked),
     },
     { type: 'Build Cache', total: BuildCache?.length ?? 0, active: 0, bytes: cacheBytes, reclaimable: cacheBytes },
   ]

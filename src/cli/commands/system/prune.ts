@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
-import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 
 export const prune = verb({
   name: 'prune',
@@ -29,16 +29,16 @@ export const prune = verb({
     if (!flags.force && !(await confirmed(context, question))) return 0
     // Containers come first, because what they used becomes unused.
     const containers = await api.containers.prune(filters)
-    pruned(context, 'Deleted Containers', containers.ContainersDeleted)
+    printPruned(context, 'Deleted Containers', containers.ContainersDeleted)
     const networks = await api.networks.prune(filters)
-    pruned(context, 'Deleted Networks', networks.NetworksDeleted)
+    printPruned(context, 'Deleted Networks', networks.NetworksDeleted)
     const volumes = flags.volumes ? await api.volumes.prune(filters) : undefined
-    pruned(context, 'Deleted Volumes', volumes?.VolumesDeleted)
+    printPruned(context, 'Deleted Volumes', volumes?.VolumesDeleted)
     const images = await api.images.prune({ ...filters, dangling: [String(!flags.all)] })
     const items = (images.ImagesDeleted ?? []).map(({ Untagged: untagged, Deleted: deleted }) =>
       untagged ? `untagged: ${untagged}` : `deleted: ${deleted ?? ''}`,
     )
-    pruned(
+    printPruned(
       context,
       'Deleted Images',
       items,

@@ -13,7 +13,7 @@ import {
 } from '../../formatter.js'
 import { labelsOf, optionsOf } from '../../options/key-value.js'
 import { naturalOrder } from '../../table.js'
-import { confirmed, pruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { humanSize } from '#base/byte-size.js'
 import { labelsText } from '../container/ls.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
@@ -177,7 +177,7 @@ const prune = verb({
       return 0
     const filters = { ...pruneFilters(context, flags.filter), ...(flags.all && { all: ['true'] }) }
     const { VolumesDeleted: names, SpaceReclaimed: bytes } = await context.api.volumes.prune(filters)
-    pruned(context, 'Deleted Volumes', names, bytes)
+    printPruned(context, 'Deleted Volumes', names, bytes)
     return 0
   },
 })

@@ -1,6 +1,6 @@
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
-import { asked } from '../../prune.js'
+import { askYesNo } from '../../prune.js'
 import { renderTable } from '../../table.js'
 import { rootFlags } from '../root-flags.js'
 import { modelVariables } from '../variables.js'
@@ -22,6 +22,6 @@ export async function confirmVariables(context: Context): Promise<void> {
   })
   const table = renderTable([['VARIABLE', 'VALUE', 'SOURCE', 'REQUIRED', 'DEFAULT'], ...rows], 0)
   context.stdout.write(`\nFound the following variables in configuration:\n${table}\n`)
-  if (!(await asked(context, 'Do you want to proceed with these variables?')))
+  if (!(await askYesNo(context, 'Do you want to proceed with these variables?')))
     throw new ExitError(1, 'operation cancelled by user')
 }

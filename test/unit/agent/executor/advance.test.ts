@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
-import { ended, moved, nextStep, waiting } from '#agent/executor/advance.js'
+import { statusAfterFailure, statusAfterStep, nextStep, statusWhileRetrying } from '#agent/executor/advance.js'
 import { ExitError, TaskError } from '#agent/executor/controller.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
 import { taskOf } from '#test/support/agent-task.js'
@@ -54,20 +54,20 @@ describe('the next step of a task', () => {
   it('records what was observed, and refuses to go back', () => {
     const { status } = taskOf('t')
     const container = { containerId: 'c', pid: 7, exitCode: 0 }
-    const running = moved(status, TaskState.running, 'started', 5, { container })
+    const running = statusAfterStep(status, TaskState.running, 'started', 5, { container })
     assert.deepEqual(
       [running.state, running.container, running.timestampMs, running.err],
       [TaskState.running, container, 5, ''],
     )
-    assert.throws(() => moved(running, TaskState.starting, 'starting', 6), /never goes back/)
+    assert.throws(() => statusAfterStep(running, TaskState.starting, 'starting', 6), /never goes back/)
   })
 
   it('records a failure as rejected before the start, and as failed afterwards', () => {
     const { status } = taskOf('t')
-    const before = ended({ ...status, state: TaskState.preparing }, new TaskError('No such image: x'), 1)
+    const before = statusAfterFailure({ ...status, state: TaskState.preparing }, new TaskError('No such image: x'), 1)
     assert.deepEqual([before.state, before.err], [TaskState.rejected, 'No such image: x'])
     const observed = { container: { containerId: 'c', pid: 0, exitCode: 0 } }
-    const after = ended({ ...status, state: TaskState.running }, new ExitError(3), 1, observed)
+    const after = statusAfterFailure({ ...status, state: TaskState.running }, new ExitError(3), 1, observed)
     assert.deepEqual(
       [after.state, after.err, after.container?.exitCode],
       [TaskState.failed, 'task: non-zero exit (3)', 3],
@@ -77,8 +77,8 @@ describe('the next step of a task', () => {
 
   it('reports only once what a task waits for', () => {
     const { status } = taskOf('t')
-    const first = waiting(status, new Error('waiting for secret a'), 1)
+    const first = statusWhileRetrying(status, new Error('waiting for secret a'), 1)
     assert.equal(first.err, 'waiting for secret a')
-    assert.equal(waiting(first, new Error('waiting for secret a'), 2), first)
+    assert.equal(statusWhileRetrying(first, new Error('waiting for secret a'), 2), first)
   })
 })

@@ -263,7 +263,7 @@ describe('addresses in a subnet', () => {
             held.delete(name)
           }
         }
-        assert.equal(small.owned().length, held.size)
+        assert.equal(small.listOwners().length, held.size)
       }),
     )
   })
