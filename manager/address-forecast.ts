@@ -27,11 +27,11 @@ export class AddressForecast {
   ) {
     this.nowMs = clock.monotonicMs() + addressRestMs
     this.allocations = new Allocations(before.list('cluster')[0])
-    this.allocations.restore(before, clock, nullLogger, this.tasksNearby(before))
+    this.allocations.restore(before, clock, nullLogger, this.tasksOnChangedNetworks(before))
   }
 
   /** The tasks on the networks of changed services. Reading all addresses of a large cluster would take too long. */
-  private tasksNearby(before: ReadTx): Task[] {
+  private tasksOnChangedNetworks(before: ReadTx): Task[] {
     const changed = this.after
       .list('service')
       .filter(({ id, spec }) => !deepEqual(before.get('service', id)?.spec, spec))

@@ -37,8 +37,8 @@ export async function callController(drivers: CsiDrivers, request: ControllerReq
   const { secrets } = request
   switch (request.call) {
     case 'create': {
-      const hasPlaces = request.requisite.length + request.preferred.length > 0
-      if (hasPlaces && !plugin.has(PluginCapability.accessibilityConstraints))
+      const hasTopology = request.requisite.length + request.preferred.length > 0
+      if (hasTopology && !plugin.has(PluginCapability.accessibilityConstraints))
         throw invalid(`driver ${request.driver} knows no topologies: leave out --topology-required and -preferred`)
       if (!can.has(ControllerCapability.createDeleteVolume)) return { info: describeExistingVolume(request.name) }
       const { volume } = await connection.call(
@@ -51,7 +51,7 @@ export async function callController(drivers: CsiDrivers, request: ControllerReq
           ...((request.requiredBytes > 0 || request.limitBytes > 0) && {
             capacityRange: { requiredBytes: request.requiredBytes, limitBytes: request.limitBytes },
           }),
-          ...(hasPlaces && {
+          ...(hasTopology && {
             accessibilityRequirements: { requisite: request.requisite, preferred: request.preferred },
           }),
         },

@@ -216,22 +216,22 @@ export class NodeVolumes {
 }
 
 /** A path as the driver sees it, and the same on the host. */
-interface Place {
+interface MountPath {
   seen: string
   host: string
 }
 
 interface Paths {
-  staging: Place
-  target: Place
+  staging: MountPath
+  target: MountPath
 }
 
 function pathsFor(driver: FoundDriver, folder: string, id: string): Paths {
   const { staged, published } = driver.managed
     ? inPlugin
     : { staged: join(folder, 'staged'), published: join(folder, 'published') }
-  const place = (seen: string): Place => ({ seen, host: onHost(driver, seen) })
-  return { staging: place(join(staged, id)), target: place(join(published, id)) }
+  const toMountPath = (seen: string): MountPath => ({ seen, host: onHost(driver, seen) })
+  return { staging: toMountPath(join(staged, id)), target: toMountPath(join(published, id)) }
 }
 
 function onHost({ managed }: FoundDriver, path: string): string {

@@ -210,7 +210,7 @@ export class AttachedNetworks implements NetworkProvider {
   /** Resolves when the attachment's container is disconnected from the network. */
   async waitForDisconnect(task: Task, signal: AbortSignal): Promise<void> {
     if (!this.isHeld(task)) return
-    const held = this.held.get(placeOf(task))
+    const held = this.held.get(keyOfTask(task))
     if (held) await unlessAborted(held.left, signal)
   }
 
@@ -218,7 +218,7 @@ export class AttachedNetworks implements NetworkProvider {
   async expel(task: Task): Promise<void> {
     this.offers.get(task.id)?.failed(new TaskError('the attachment was taken away'))
     if (!this.isHeld(task)) return
-    const held = this.held.get(placeOf(task))
+    const held = this.held.get(keyOfTask(task))
     if (!held) return
     try {
       await this.containers?.disconnect(held.containerId, held.networkId)
@@ -341,7 +341,7 @@ export class AttachedNetworks implements NetworkProvider {
     const [attachment] = task.networks
     const containerId = task.spec.attachment?.containerId
     if (!attachment || containerId === undefined) return false
-    const held = this.held.get(placeOf(task))
+    const held = this.held.get(keyOfTask(task))
     if (held) return held.taskId === task.id
     const endpoint = this.deps.controller
       .endpointsOf(containerId)
@@ -435,7 +435,7 @@ function keyOf(containerId: string, networkId: string): string {
   return `${containerId}/${networkId}`
 }
 
-function placeOf(task: Task): string {
+function keyOfTask(task: Task): string {
   return keyOf(task.spec.attachment?.containerId ?? '', task.networks[0]?.network.id ?? '')
 }
 

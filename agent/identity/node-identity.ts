@@ -42,7 +42,7 @@ export class NodeIdentity implements IdentitySource {
   private soughtRole: NodeRole | undefined
   /** Another role was requested than for the last attempt, so do not wait. */
   private urgent = false
-  private underWay = 0
+  private inFlight = 0
 
   private constructor(
     private readonly deps: NodeIdentityDeps,
@@ -96,7 +96,7 @@ export class NodeIdentity implements IdentitySource {
 
   /** Whether a certificate was requested and has not arrived. */
   get renewing(): boolean {
-    return this.underWay > 0
+    return this.inFlight > 0
   }
 
   current(): TlsIdentity {
@@ -148,11 +148,11 @@ export class NodeIdentity implements IdentitySource {
   /** Requests a certificate for a new key now. `ca` chooses a manager for each request. */
   async renew(ca: () => Client<CaMethods>, signal: AbortSignal): Promise<void> {
     const before = this.role
-    this.underWay++
+    this.inFlight++
     try {
       await this.take(await requestCertificate(ca, this.held.rootsPem, { clock: this.deps.clock, signal }))
     } finally {
-      this.underWay--
+      this.inFlight--
     }
     this.notifyListeners()
     if (this.role !== before) for (const listener of this.roleListeners) listener(this.role)

@@ -298,7 +298,7 @@ export class Ipam {
     if (up.length < hosts.length) return this.freeSubnet(up, length, own)
     throw new StatusError(
       ErrorKind.exhausted,
-      `could not find an available subnet of /${length || this.subnetSize} in the default address pools (${this.pools.join(', ')})${inTheWay(this.pools, hosts)}: remove unused networks, or give the network a subnet of its own`,
+      `could not find an available subnet of /${length || this.subnetSize} in the default address pools (${this.pools.join(', ')})${describeConflicts(this.pools, hosts)}: remove unused networks, or give the network a subnet of its own`,
     )
   }
 
@@ -311,7 +311,7 @@ export class Ipam {
     if (!found)
       throw new StatusError(
         ErrorKind.exhausted,
-        `could not find an available IPv6 subnet in ${text}${inTheWay([text], hosts)}: give the network a subnet of its own`,
+        `could not find an available IPv6 subnet in ${text}${describeConflicts([text], hosts)}: give the network a subnet of its own`,
       )
     return found
   }
@@ -339,7 +339,7 @@ function readAddress(text: string): { family: 4 | 6; value: bigint } {
 }
 
 /** The end of an error, such as `, where nodes are on networks of their own (10.0.0.0/8 on host1)`, or nothing. */
-function inTheWay(pools: readonly string[], hosts: readonly HostSubnet[]): string {
+function describeConflicts(pools: readonly string[], hosts: readonly HostSubnet[]): string {
   const blocks = pools.map(parseSubnet)
   const clashes = hosts
     .filter(({ block }) => blocks.some((pool) => overlaps(pool, block)))

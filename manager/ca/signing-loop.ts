@@ -15,7 +15,7 @@ class Signing implements LoopHandler {
   readonly name = 'certificate signing'
   private readonly pending = new Set<NodeId>()
   /** Nodes whose request is being handled. */
-  private readonly underWay = new Map<NodeId, Promise<void>>()
+  private readonly inFlight = new Map<NodeId, Promise<void>>()
   private wake: (() => void) | undefined
   private readonly stopped = new AbortController()
 
@@ -43,22 +43,22 @@ class Signing implements LoopHandler {
     const failures: unknown[] = []
     do {
       if (failures.length === 0) this.begin(failures)
-      if (this.underWay.size > 0) await new Promise<void>((resolve) => (this.wake = resolve))
-    } while (this.underWay.size > 0 || (this.pending.size > 0 && failures.length === 0))
+      if (this.inFlight.size > 0) await new Promise<void>((resolve) => (this.wake = resolve))
+    } while (this.inFlight.size > 0 || (this.pending.size > 0 && failures.length === 0))
     if (failures.length > 0) throw failures[0]
   }
 
   /** Handles one request per node at a time. The node may send another while its first is handled. */
   private begin(failures: unknown[]): void {
     for (const id of this.pending) {
-      if (this.underWay.size >= atOnce) return
-      if (this.underWay.has(id)) continue
+      if (this.inFlight.size >= atOnce) return
+      if (this.inFlight.has(id)) continue
       this.pending.delete(id)
       const onEnded = (): void => {
-        this.underWay.delete(id)
+        this.inFlight.delete(id)
         this.wakeUp()
       }
-      this.underWay.set(
+      this.inFlight.set(
         id,
         this.sign(id)
           .catch((thrown: unknown) => void failures.push(thrown))

@@ -191,7 +191,7 @@ export class NetworkTables {
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )
-    return this.place(
+    return this.replaceRows(
       id,
       rows,
       (table) => table.endpoints,
@@ -206,7 +206,7 @@ export class NetworkTables {
 
   private setService(id: string, service: Service | undefined): TableChange[] {
     const rows = new Map((service ? servicesOf(service) : []).map((row) => [row.networkId as string, row]))
-    return this.place(
+    return this.replaceRows(
       id,
       rows,
       (table) => table.services,
@@ -215,7 +215,7 @@ export class NetworkTables {
   }
 
   /** Replaces an object's rows, by network. */
-  private place<Row>(
+  private replaceRows<Row>(
     id: string,
     rows: ReadonlyMap<string, Row>,
     select: (table: NetworkTable) => Map<string, Row>,

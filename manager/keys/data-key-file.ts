@@ -141,8 +141,8 @@ export function openDataKeys({ format, sealed, version }: SealedKeys, unlockKey:
 }
 
 /** Ties a key to its position, so that none can be removed or moved to the front. */
-function contextOf(version: number, place?: { id: number; at: number; of: number }): Buffer {
-  return Buffer.from(`manager data key ${version}${place ? ` ${place.id} ${place.at} of ${place.of}` : ''}`)
+function contextOf(version: number, position?: { id: number; at: number; of: number }): Buffer {
+  return Buffer.from(`manager data key ${version}${position ? ` ${position.id} ${position.at} of ${position.of}` : ''}`)
 }
 
 const asKeys = ([first, ...others]: readonly NamedKey[]): DataKeys => [must(first, 'there is a key'), ...others]

@@ -3,7 +3,7 @@ import type { SnapshotExtra } from './log-storage.js'
 import type { SnapshotMeta } from './core/message.js'
 import type { IncomingSnapshot, SnapshotStore } from './wal/snapshot-file.js'
 
-type Place = Pick<SnapshotMeta, 'index' | 'term'>
+type LogPosition = Pick<SnapshotMeta, 'index' | 'term'>
 
 /**
  * Snapshots that the leader sent. They have a temporary name until the core accepts them, and are removed if it does
@@ -40,7 +40,7 @@ export class IncomingSnapshots {
   }
 
   /** The core accepted the snapshot: it gets its permanent name. */
-  async commit(meta: Place): Promise<void> {
+  async commit(meta: LogPosition): Promise<void> {
     const written = this.offered.get(keyOf(meta))
     if (!written) throw internal(`the snapshot at index ${meta.index} was taken but is not on disk`)
     this.offered.delete(keyOf(meta))
@@ -54,4 +54,4 @@ export class IncomingSnapshots {
   }
 }
 
-const keyOf = ({ index, term }: Place): string => `${index}/${term}`
+const keyOf = ({ index, term }: LogPosition): string => `${index}/${term}`

@@ -1,7 +1,7 @@
 import type { Rng } from '#base/rng.js'
 import type { NodeInfo } from './node-info.js'
 
-interface Place {
+interface Position {
   level: number
   at: number
 }
@@ -14,7 +14,7 @@ export class LoadIndex {
   /** `levels[3]` are the nodes with three tasks, in any order. */
   private readonly levels: NodeInfo[][] = []
   /** Where each node is in `levels`. */
-  private readonly places = new Map<NodeInfo, Place>()
+  private readonly positions = new Map<NodeInfo, Position>()
   /** The number of each service's tasks on all nodes. */
   private readonly services = new Map<string, number>()
 
@@ -28,15 +28,15 @@ export class LoadIndex {
     const count = this.serviceCount(serviceId) + by
     if (count > 0) this.services.set(serviceId, count)
     else this.services.delete(serviceId)
-    if (this.places.has(node)) this.add(node)
+    if (this.positions.has(node)) this.add(node)
   }
 
   /** Adds a node that takes new tasks, or moves it to its place. */
   add(node: NodeInfo): void {
-    let place = this.places.get(node)
+    let place = this.positions.get(node)
     if (place?.level === node.taskCount) return
     if (place) this.leave(place)
-    else this.places.set(node, (place = { level: 0, at: 0 }))
+    else this.positions.set(node, (place = { level: 0, at: 0 }))
     while (this.levels.length <= node.taskCount) this.levels.push([])
     place.level = node.taskCount
     place.at = (this.levels[place.level] as NodeInfo[]).push(node) - 1
@@ -44,19 +44,19 @@ export class LoadIndex {
 
   /** The node takes no new tasks. */
   remove(node: NodeInfo): void {
-    const place = this.places.get(node)
+    const place = this.positions.get(node)
     if (!place) return
     this.leave(place)
-    this.places.delete(node)
+    this.positions.delete(node)
   }
 
   /** The last node of the level takes the place. */
-  private leave({ level, at }: Place): void {
+  private leave({ level, at }: Position): void {
     const nodes = this.levels[level] as NodeInfo[]
     const last = nodes.pop() as NodeInfo
     if (at === nodes.length) return
     nodes[at] = last
-    ;(this.places.get(last) as Place).at = at
+    ;(this.positions.get(last) as Position).at = at
   }
 
   /**

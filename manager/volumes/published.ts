@@ -23,7 +23,7 @@ function writesTo(task: Task, volumeId: string): boolean {
 /** How the nodes get a volume to which only one of them may write. */
 interface WritingPlan {
   /** Attachments that have to end before the writer's node gets the volume, although tasks use them. */
-  inTheWay: VolumePublish[]
+  blocking: VolumePublish[]
   /** The writer's node, while it has to wait for them. */
   waiting?: string
   isReadOnly(nodeId: string): boolean
@@ -34,7 +34,7 @@ interface WritingPlan {
  * node that a writer has left keeps its attachment for its readers until then.
  */
 function planWriting(tx: ReadTx, volume: Volume, users: readonly Task[]): WritingPlan {
-  if (!hasOneWritingNode(volume.spec.accessMode)) return { inTheWay: [], isReadOnly: () => false }
+  if (!hasOneWritingNode(volume.spec.accessMode)) return { blocking: [], isReadOnly: () => false }
   const writer = users.find((task) => writesTo(task, volume.id))?.nodeId
   const managersKnow = managersBefore(tx, readOnlySince).length === 0
   const isReadOnly = (nodeId: string): boolean => {
@@ -42,15 +42,15 @@ function planWriting(tx: ReadTx, volume: Volume, users: readonly Task[]): Writin
     return managersKnow && nodeId !== writer && node !== undefined && runsAtLeast(node, readOnlySince)
   }
   const own = volume.published.find(({ nodeId }) => nodeId === writer)
-  if (writer === undefined || (own && !own.readOnly)) return { inTheWay: [], isReadOnly }
+  if (writer === undefined || (own && !own.readOnly)) return { blocking: [], isReadOnly }
   // Readers on a node of an older release would get a writable attachment again.
   const canEnd = (nodeId: string): boolean => isReadOnly(nodeId) || !users.some((task) => task.nodeId === nodeId)
-  const inTheWay = volume.published.filter((entry) => entry === own || (!entry.readOnly && canEnd(entry.nodeId)))
-  return { inTheWay, ...(inTheWay.length > 0 && { waiting: writer }), isReadOnly }
+  const blocking = volume.published.filter((entry) => entry === own || (!entry.readOnly && canEnd(entry.nodeId)))
+  return { blocking, ...(blocking.length > 0 && { waiting: writer }), isReadOnly }
 }
 
 /** Where the volume has to be, given the tasks that use it. */
-function wantedPlaces(tx: ReadTx, volume: Volume, users: readonly Task[], plan: WritingPlan): VolumePublish[] {
+function wantedPublications(tx: ReadTx, volume: Volume, users: readonly Task[], plan: WritingPlan): VolumePublish[] {
   const needed = new Set(users.map(({ nodeId }) => nodeId))
   const present = volume.published.map((entry): VolumePublish => {
     const next = (state: PublishState): VolumePublish => ({ ...entry, state, message: '' })
@@ -58,7 +58,7 @@ function wantedPlaces(tx: ReadTx, volume: Volume, users: readonly Task[], plan: 
     // Nobody can unmount it on a node that is gone.
     if (!tx.get('node', nodeId))
       return state === PublishState.pendingUnpublish ? entry : next(PublishState.pendingUnpublish)
-    if (needed.has(nodeId) && !plan.inTheWay.includes(entry)) return entry
+    if (needed.has(nodeId) && !plan.blocking.includes(entry)) return entry
     if (state === PublishState.published) return next(PublishState.pendingNodeUnpublish)
     // The call may have had its effect before anyone recorded it.
     return state === PublishState.pendingPublish ? next(PublishState.pendingUnpublish) : entry
@@ -80,7 +80,7 @@ export function settle(tx: WriteTx, volumeId: string, nowMs: number): void {
   const users = usersOf(tx, volumeId)
   const plan = planWriting(tx, volume, users)
   const ending = new Set<string>(
-    plan.inTheWay.flatMap(({ nodeId, state }) => (state === PublishState.published ? nodeId : [])),
+    plan.blocking.flatMap(({ nodeId, state }) => (state === PublishState.published ? nodeId : [])),
   )
   for (const task of users) {
     const reject = (err: string): void =>
@@ -89,7 +89,7 @@ export function settle(tx: WriteTx, volumeId: string, nowMs: number): void {
     else if (ending.has(task.nodeId) && !writesTo(task, volumeId))
       reject(`cluster volume ${volume.spec.name} is attached again, because its writer moves`)
   }
-  const published = wantedPlaces(tx, volume, users, plan)
+  const published = wantedPublications(tx, volume, users, plan)
   if (deepEqual(published, volume.published)) return
   if (published.some(({ readOnly }) => readOnly) && managersBefore(tx, readOnlySince).length === 0)
     useRelease(tx, readOnlySince, 'a read-only attachment of a cluster volume')

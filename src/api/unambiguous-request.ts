@@ -56,8 +56,8 @@ const hasNeedlessEscape = (uri: string): boolean =>
 /** Checks `parsed`, which is the value of `json`. Also throws `invalid` for a key that is given twice, in any spelling. */
 export function checkReviewedJson<T>(json: string, parsed: unknown, check: Check<T>): T {
   checkUniqueKeys(json)
-  return checkUnambiguous(check, parsed, (place) => {
-    const key = JSON.stringify(place.slice(0, 200))
+  return checkUnambiguous(check, parsed, (path) => {
+    const key = JSON.stringify(path.slice(0, 200))
     throw invalid(`invalid JSON: the key ${key} is another spelling of a field, ${notWithPlugins}`)
   })
 }

@@ -70,9 +70,9 @@ export class PathPattern {
   }
 
   /** Adds the steps that follow those which can match nothing. A set's iterator visits what is added, each once. */
-  private withSkipped(places: Set<number>): Set<number> {
-    for (const index of places) if (this.steps[index]?.skippable) places.add(index + 1)
-    return places
+  private withSkipped(positions: Set<number>): Set<number> {
+    for (const index of positions) if (this.steps[index]?.skippable) positions.add(index + 1)
+    return positions
   }
 }
 

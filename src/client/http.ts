@@ -104,19 +104,19 @@ export class HttpClient {
     const { host, tls } = this
     if (host.kind === 'ssh') return this.ssh(host)
     const secured = tls && host.kind === 'tcp'
-    const place = {
+    const target = {
       ...(host.kind === 'unix' ? { path: host.path } : { host: host.hostname, port: host.port }),
       allowHalfOpen: true,
     }
     const socket: Socket = secured
       ? process.getBuiltinModule('node:tls').connect({
-          ...place,
+          ...target,
           ca: tls.ca,
           cert: tls.cert,
           key: tls.key,
           rejectUnauthorized: tls.verify,
         } as ConnectionOptions)
-      : connect(place as NetConnectOpts)
+      : connect(target as NetConnectOpts)
     await new Promise<void>((resolve, reject) => {
       socket.once(secured ? 'secureConnect' : 'connect', resolve)
       socket.once('error', (cause) => reject(this.connectionError(cause)))
@@ -151,11 +151,11 @@ export class HttpClient {
     }
     const local = { ...common, socketPath: host.kind === 'unix' ? host.path : '', host: 'localhost', servername: '' }
     if (host.kind === 'unix') return httpRequest(local)
-    const place = { ...common, host: host.hostname, port: host.port }
-    if (!this.tls) return httpRequest(place)
+    const remote = { ...common, host: host.hostname, port: host.port }
+    if (!this.tls) return httpRequest(remote)
     const { ca, cert, key, verify } = this.tls
     // Loaded on demand, because loading TLS takes longer than most calls without it.
-    return process.getBuiltinModule('node:https').request({ ...place, ca, cert, key, rejectUnauthorized: verify })
+    return process.getBuiltinModule('node:https').request({ ...remote, ca, cert, key, rejectUnauthorized: verify })
   }
 
   private writeBody(request: ClientRequest, options: CallOptions, reject: (error: Error) => void): void {

@@ -41,7 +41,7 @@ interface Surroundings {
 /** Reads Compose files with what they include and extend, and merges each into the ones before. */
 export class ComposeLoader {
   /** The last `file:line` of each key down to those of services: `services.web.ports`. */
-  readonly places = new Map<string, string>()
+  readonly locations = new Map<string, string>()
   private readonly mistakes: string[] = []
   private readonly missing = new Set<string>()
   /** The variables of the files that are included, for their secrets and configs. */
@@ -104,7 +104,7 @@ export class ComposeLoader {
   private recordLocations({ value }: YamlNode, path: string, depth: number): void {
     if (!(value instanceof Map) || depth === 0) return
     for (const [key, node] of value as ReadonlyMap<string, YamlNode>) {
-      this.places.set(`${path}${key}`, `${node.file}:${node.line}`)
+      this.locations.set(`${path}${key}`, `${node.file}:${node.line}`)
       this.recordLocations(node, `${path}${key}.`, depth - 1)
     }
   }

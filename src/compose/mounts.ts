@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import { invalid, messageOf } from '#base/errors.js'
 import { absolutePath } from './paths.js'
-import type { Place } from './reader.js'
+import type { KeyPath } from './reader.js'
 import {
   bytes,
   flag,
@@ -62,7 +62,7 @@ export const volumes = list<VolumeMount>(
   { keyOf: ({ target = '' }) => target },
 )
 
-function shortVolume(value: Scalar, at: Place, node: YamlNode): VolumeMount | undefined {
+function shortVolume(value: Scalar, at: KeyPath, node: YamlNode): VolumeMount | undefined {
   try {
     return parseVolume(String(value))
   } catch (thrown) {

@@ -1,9 +1,9 @@
 import { isAbsolute, join, resolve } from 'node:path'
-import type { Place } from './reader.js'
+import type { KeyPath } from './reader.js'
 import { text, type Shape } from './shapes.js'
 
 /** The absolute path of one in a Compose file. `~` is the user's home. */
-export function absolutePath(path: string, { reader: { options } }: Place): string {
+export function absolutePath(path: string, { reader: { options } }: KeyPath): string {
   if (options.folder === undefined || path === '') return path
   if (path.startsWith('~') && options.home !== undefined)
     return join(options.home, path.slice(1)).replace(/(?<=.)\/$/, '')
@@ -29,7 +29,7 @@ export const buildContext: Shape<string> = {
   },
 }
 
-export function contextPath(context: string, at: Place): string {
+export function contextPath(context: string, at: KeyPath): string {
   const isRemote = context.includes('://') || /^(service:|github\.com\/|git@)/.test(context)
   return isRemote ? context : absolutePath(context, at)
 }

@@ -2,7 +2,7 @@ import { invalid, messageOf } from '#base/errors.js'
 import { isAddress } from '#model/address-text.js'
 import { parsePublish, portRange } from '#model/publication.js'
 import { mapping, text, type Read, type Shape } from './shapes.js'
-import type { Place } from './reader.js'
+import type { KeyPath } from './reader.js'
 import type { YamlNode } from './yaml-nodes.js'
 
 const longPort = mapping({
@@ -49,7 +49,7 @@ function keyOf(port: PortMapping): string {
   return `${ip}:${published}:${target}/${protocol}`
 }
 
-function readPort(item: YamlNode, at: Place): PortMapping[] {
+function readPort(item: YamlNode, at: KeyPath): PortMapping[] {
   if (item.value instanceof Map) {
     const port = longPort.read(item, at)
     if (!port) return []
@@ -75,7 +75,7 @@ function readPort(item: YamlNode, at: Place): PortMapping[] {
 }
 
 /** A long form with ranges of equal length is one port after the other. */
-function eachTarget({ target = '', ...port }: Read<typeof longPort>, item: YamlNode, at: Place): PortMapping[] {
+function eachTarget({ target = '', ...port }: Read<typeof longPort>, item: YamlNode, at: KeyPath): PortMapping[] {
   if (!at.reader.options.interpolate && target.includes('$')) return [{ ...port, target: target as never }]
   try {
     const targets = portRange(target, `invalid target port: ${target}`)

@@ -26,8 +26,8 @@ export class Reader {
     this.lookup = limitedLookup(options.lookup)
   }
 
-  at(path: string): Place {
-    return new Place(this, path)
+  at(path: string): KeyPath {
+    return new KeyPath(this, path)
   }
 
   scalar({ value, file, line }: YamlNode, path: string): Scalar {
@@ -55,14 +55,14 @@ export class Reader {
 }
 
 /** Where a value is in the file, such as `services.web.image`. */
-export class Place {
+export class KeyPath {
   constructor(
     readonly reader: Reader,
     readonly path: string,
   ) {}
 
-  inside(key: string | number): Place {
-    return new Place(this.reader, this.path === '' ? String(key) : `${this.path}.${key}`)
+  inside(key: string | number): KeyPath {
+    return new KeyPath(this.reader, this.path === '' ? String(key) : `${this.path}.${key}`)
   }
 
   /** Notes a mistake. Returns undefined, as the value that could not be read. */

@@ -1,13 +1,13 @@
 import { goDuration } from '#base/human-duration.js'
 import { closest } from '#base/suggest.js'
 import { parseBytes, parseDuration } from '#base/values.js'
-import type { Place } from './reader.js'
+import type { KeyPath } from './reader.js'
 import type { Scalar, YamlNode } from './yaml-nodes.js'
 
 /** The form of a value in a Compose file: how it is read, merged with that of another file, and written. */
 export interface Shape<T> {
   /** The value in its long form. Undefined if it is absent, or wrong, which `at` has noted. */
-  read(node: YamlNode, at: Place): T | undefined
+  read(node: YamlNode, at: KeyPath): T | undefined
   /** A later file's value on top of an earlier one's. */
   merge(base: T | undefined, over: T): T
   /** The value as `config` prints it. */
@@ -27,7 +27,7 @@ class Replacement {
 }
 
 /** Reads a value whose shape may have marks inside. */
-function readMarked<T>(shape: Shape<T>, node: YamlNode, at: Place): T | undefined {
+function readMarked<T>(shape: Shape<T>, node: YamlNode, at: KeyPath): T | undefined {
   if (node.mark === 'reset') return new Replacement(undefined) as T
   const value = shape.read(node, at)
   return node.mark === 'override' ? (new Replacement(value) as T) : value
@@ -189,7 +189,7 @@ const free: Shape<unknown> = {
 type Entries = Record<string, unknown>
 type ShapeOf = (key: string) => Shape<unknown>
 
-function readEntries(mapping: ReadonlyMap<string, YamlNode>, at: Place, shapeOf: ShapeOf): Entries {
+function readEntries(mapping: ReadonlyMap<string, YamlNode>, at: KeyPath, shapeOf: ShapeOf): Entries {
   const entries: [string, unknown][] = []
   for (const [key, node] of mapping) {
     const value = readMarked(shapeOf(key), node, at.inside(key))
@@ -258,7 +258,7 @@ export type Values<F extends Fields> = { [K in keyof F]?: Read<F[K]> }
 export interface MappingOptions {
   required?: readonly string[]
   /** The short form: the long one for a single value. */
-  short?: (value: Scalar, at: Place, node: YamlNode) => Entries | undefined
+  short?: (value: Scalar, at: KeyPath, node: YamlNode) => Entries | undefined
 }
 
 /** The shape of a mapping, with those of its keys. */
@@ -307,7 +307,7 @@ export interface NamedOptions {
   /** Names that are allowed. */
   pattern?: RegExp
   /** The value of each name in a list of names. */
-  fromList?: (at: Place) => unknown
+  fromList?: (at: KeyPath) => unknown
 }
 
 /** A mapping whose keys users choose, such as the names of services. */

@@ -96,10 +96,10 @@ function* repeatedTargets(name: string, { tmpfs = [], volumes = [] }: Service): 
     ...volumes.map(({ target = '' }, index) => [`volumes[${index}]`, target] as const),
   ]
   for (const [key, target] of targets) {
-    const place = `services.${name}.${key}`
+    const keyPath = `services.${name}.${key}`
     const first = seen.get(target)
-    if (first !== undefined) yield `${place}: target ${target} already mounted as ${first}`
-    seen.set(target, place)
+    if (first !== undefined) yield `${keyPath}: target ${target} already mounted as ${first}`
+    seen.set(target, keyPath)
   }
 }
 

@@ -66,7 +66,7 @@ function jsonForm(file: unknown): unknown {
   return Object.fromEntries(ordered.sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-const placeOf = new Map(serviceKeys.map((key, index) => [key, index]))
+const rankByKey = new Map(serviceKeys.map((key, index) => [key, index]))
 
 function withServicesInOrder(file: unknown): unknown {
   const {
@@ -90,8 +90,8 @@ function keysInOrder(service: Written): Written {
     key,
     key === 'pre_start' ? (value as Written[]).map(keysInOrder) : value,
   ])
-  const place = (key: string): number => placeOf.get(key) ?? serviceKeys.length
-  return Object.fromEntries(entries.sort(([a], [b]) => place(a) - place(b)))
+  const rankOf = (key: string): number => rankByKey.get(key) ?? serviceKeys.length
+  return Object.fromEntries(entries.sort(([a], [b]) => rankOf(a) - rankOf(b)))
 }
 
 /** Without interpolation, docker compose prints all keys by name. */

@@ -51,7 +51,7 @@ export class BuildCommandError extends StatusError {
 
 /** The failed command, if that is why a build failed. */
 export function failedCommand(thrown: unknown): BuildCommandError | undefined {
-  const cause = withoutPlace(thrown)
+  const cause = withoutLocation(thrown)
   return cause instanceof BuildCommandError ? cause : undefined
 }
 
@@ -60,14 +60,14 @@ export function solveMessageOf(thrown: unknown): string {
   const failed = failedCommand(thrown)
   return failed
     ? `process ${JSON.stringify(failed.command)} did not complete successfully: exit code: ${failed.exitCode}${suffix(failed.reason)}`
-    : messageOf(withoutPlace(thrown))
+    : messageOf(withoutLocation(thrown))
 }
 
 function suffix(reason: string | undefined): string {
   return reason === undefined ? '' : `: ${reason}`
 }
 
-function withoutPlace(thrown: unknown): unknown {
+function withoutLocation(thrown: unknown): unknown {
   return thrown instanceof DockerfileError ? (thrown.cause ?? thrown) : thrown
 }
 

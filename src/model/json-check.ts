@@ -113,14 +113,14 @@ export function shape<T extends object>(fields: Fields<T>): Check<T> {
 }
 
 /** Set while `checkUnambiguous` runs. */
-let refuseSpelling: ((place: string) => never) | undefined
+let refuseSpelling: ((path: string) => never) | undefined
 
 /**
  * Runs a check, and calls `refuse` for a field that another decoder would read differently: one that is given in two
  * spellings, of which Go takes the last, or with a letter such as U+017F, which Go takes for an "s". Keys of maps,
  * such as labels, may differ in case.
  */
-export function checkUnambiguous<T>(check: Check<T>, value: unknown, refuse: (place: string) => never): T {
+export function checkUnambiguous<T>(check: Check<T>, value: unknown, refuse: (path: string) => never): T {
   refuseSpelling = refuse
   try {
     return check(value, '')

@@ -11,7 +11,7 @@ import type { Reporter } from '#agent/reporter.js'
 export type DataPathReport = Omit<ReportDataPathRequest, 'sessionId'>
 
 /** The services of a swarm for this host. */
-export interface SwarmPlace {
+export interface SwarmAccess {
   /** This host's address for packets of overlay networks. */
   dataPathAddress: string
   /** The address that other nodes send them to, if a router translates it. */
@@ -36,7 +36,7 @@ export interface AgentSide {
   /** Tells the tasks whether the node has a manager. */
   readonly contact?: ManagerContact
   /** Called when this host takes part in a swarm as this node. Known tasks continue. */
-  begin(nodeId: string, place: SwarmPlace): Promise<void>
+  begin(nodeId: string, swarm: SwarmAccess): Promise<void>
   /** Stops managing tasks. Their containers keep running. */
   end(): Promise<void>
   /** Removes every task with its container, because this host is in no swarm. */

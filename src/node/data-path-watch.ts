@@ -7,7 +7,7 @@ import type { ProcessIdentity } from '#engine/kernel/process.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { hasAddress } from '#engine/network/drivers/overlay/data-path.js'
 import type { HeldPort } from '#engine/network/ports/port-allocator.js'
-import type { SwarmPlace } from './agent-side.js'
+import type { SwarmAccess } from './agent-side.js'
 import { endStandIn, startStandIn } from './probe-stand-in.js'
 
 export interface DataPathWatchDeps {
@@ -31,7 +31,7 @@ export class DataPathWatch {
   private probe: DataPathProbe | undefined
   /** The probe's port on the host, for a daemon without root. */
   private exposed: HeldPort | undefined
-  private place: SwarmPlace | undefined
+  private swarm: SwarmAccess | undefined
   private nodeId = ''
   private retry: Timer | undefined
   private stopped = new AbortController()
@@ -43,10 +43,10 @@ export class DataPathWatch {
     return this.probe?.port
   }
 
-  async begin(nodeId: string, place: SwarmPlace): Promise<void> {
+  async begin(nodeId: string, swarm: SwarmAccess): Promise<void> {
     this.end()
     this.nodeId = nodeId
-    this.place = place
+    this.swarm = swarm
     this.stopped = new AbortController()
     // The next probe does not know the last one's results.
     if (this.deps.tables.lost.size > 0) this.deps.onLost(new Set())
@@ -56,10 +56,10 @@ export class DataPathWatch {
 
   /** Starts a process that goes on answering probes after this daemon, while one of these processes runs. */
   async handOver(processes: ProcessIdentity[]): Promise<void> {
-    const { probe, place, nodeId } = this
-    if (!probe || !place || processes.length === 0) return
+    const { probe, swarm, nodeId } = this
+    if (!probe || !swarm || processes.length === 0) return
     const { execRoot, clock } = this.deps
-    await startStandIn(execRoot, probe.descriptor, { nodeId, address: place.dataPathAddress, processes }, clock)
+    await startStandIn(execRoot, probe.descriptor, { nodeId, address: swarm.dataPathAddress, processes }, clock)
     // The port on the host stays open for it.
     this.exposed = undefined
   }
@@ -71,7 +71,7 @@ export class DataPathWatch {
     this.probe = undefined
     this.exposed?.close()
     this.exposed = undefined
-    this.place = undefined
+    this.swarm = undefined
   }
 
   /** A session has started: its manager needs the current report. */
@@ -81,42 +81,42 @@ export class DataPathWatch {
   }
 
   private async open(): Promise<void> {
-    const { place, nodeId } = this
+    const { swarm, nodeId } = this
     const { controller, tables, clock, rng, log } = this.deps
-    if (!place) return
+    if (!swarm) return
     try {
       const probe = await DataPathProbe.open({
         nodeId,
-        address: controller.kernel.localAddress(place.dataPathAddress),
+        address: controller.kernel.localAddress(swarm.dataPathAddress),
         onHost: (act) => controller.kernel.run(act),
         peers: () => tables.peers.values(),
         nodeCount: () => tables.nodeCount,
         isBusy: () => tables.hasServices,
         onResult: (result) => this.report(result),
         onLost: (nodeIds) => this.deps.onLost(nodeIds),
-        onManagerCall: (host, port) => place.suggestManager(host, port),
+        onManagerCall: (host, port) => swarm.suggestManager(host, port),
         clock,
         rng,
         log,
       })
-      if (this.place !== place || this.probe) return probe[Symbol.dispose]()
+      if (this.swarm !== swarm || this.probe) return probe[Symbol.dispose]()
       this.probe = probe
-      if (controller.kernel.isOutside(place.dataPathAddress))
+      if (controller.kernel.isOutside(swarm.dataPathAddress))
         this.exposed = controller.kernel.expose('udp', '0.0.0.0', probe.port)
     } catch (thrown) {
-      log.warn('cannot answer health checks of the data path', { err: thrown, address: place.dataPathAddress })
+      log.warn('cannot answer health checks of the data path', { err: thrown, address: swarm.dataPathAddress })
     }
   }
 
   private report({ silent, answering }: ProbeResult): void {
-    const { place } = this
-    if (!place) return
-    const report = { problem: this.problem(place.dataPathAddress), silent, answering }
+    const { swarm } = this
+    if (!swarm) return
+    const report = { problem: this.problem(swarm.dataPathAddress), silent, answering }
     this.deps.log.debug('data path reachability changed', report)
     this.retry?.cancel()
-    place.reportDataPath(report, this.stopped.signal).catch((thrown: unknown) => {
+    swarm.reportDataPath(report, this.stopped.signal).catch((thrown: unknown) => {
       this.deps.log.debug('cannot report the state of the data path', { err: thrown })
-      if (this.place === place)
+      if (this.swarm === swarm)
         this.retry = this.deps.clock.setTimer(retryMs, () => this.report(this.probe?.result ?? nothing))
     })
   }

@@ -4,7 +4,7 @@ import { deepEqual } from '#model/equality.js'
 import { hostSubnetsMax, type NodeDescription } from '#model/node.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import type { Subscription } from '#base/watch-queue.js'
-import type { SwarmPlace } from './agent-side.js'
+import type { SwarmAccess } from './agent-side.js'
 import type { HostOffers } from './host-offers.js'
 
 /** The changeable properties of a host that decide which tasks and networks of the swarm it can have. */
@@ -36,14 +36,14 @@ export class HostWatch {
   private described: HostFacts | undefined
   private timer: Timer | undefined
   private events: Subscription<EventMessage> | undefined
-  private place: Pick<SwarmPlace, 'describeAgain'> | undefined
+  private swarm: Pick<SwarmAccess, 'describeAgain'> | undefined
 
   constructor(private readonly deps: HostWatchDeps) {}
 
   /** Reports changes to the managers from now on. */
-  begin(place: Pick<SwarmPlace, 'describeAgain'>, events: Events): void {
+  begin(swarm: Pick<SwarmAccess, 'describeAgain'>, events: Events): void {
     this.end()
-    this.place = place
+    this.swarm = swarm
     this.scheduleCheck()
     this.events = events.subscribe(({ Type }) => Type === 'plugin')
     void this.followPlugins(this.events)
@@ -54,7 +54,7 @@ export class HostWatch {
     this.timer = undefined
     this.events?.close()
     this.events = undefined
-    this.place = undefined
+    this.swarm = undefined
   }
 
   /** The current state of the host, for the managers. */
@@ -71,9 +71,9 @@ export class HostWatch {
   }
 
   private async check(): Promise<void> {
-    const { described, place } = this
+    const { described, swarm } = this
     const facts = await this.facts(described)
-    if (place && this.place === place && !deepEqual(facts, described)) place.describeAgain()
+    if (swarm && this.swarm === swarm && !deepEqual(facts, described)) swarm.describeAgain()
   }
 
   private async followPlugins(events: Subscription<EventMessage>): Promise<void> {

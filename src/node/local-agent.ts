@@ -34,7 +34,7 @@ import { version } from '#sys/version.js'
 import type { Engine } from '#engine/containers/engine.js'
 import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
-import type { AgentSide, SwarmPlace } from './agent-side.js'
+import type { AgentSide, SwarmAccess } from './agent-side.js'
 import { DataPathWatch } from './data-path-watch.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
@@ -70,7 +70,7 @@ export class LocalAgent implements AgentSide {
   private readonly storage: DriverWatch
   private worker: Worker | undefined
   private readonly applying = new Sequencer()
-  private place: SwarmPlace | undefined
+  private swarm: SwarmAccess | undefined
   private nodeId = ''
 
   private readonly files: TmpfsFileKeeper
@@ -83,7 +83,7 @@ export class LocalAgent implements AgentSide {
       tables: deps.parts.networkTables,
       clock: deps.clock,
       log: deps.log.child({ part: 'network' }),
-      announce: () => this.place?.describeAgain(),
+      announce: () => this.swarm?.describeAgain(),
     })
     this.dataPath = new DataPathWatch({
       controller: deps.parts.networks,
@@ -98,7 +98,7 @@ export class LocalAgent implements AgentSide {
     this.host = new HostWatch({
       subnets: (max) => deps.parts.networks.networks.subnetsOfHost(max),
       encryptionProblem: async () =>
-        deps.parts.networks.kernel.isOutside(this.place?.dataPathAddress ?? '')
+        deps.parts.networks.kernel.isOutside(this.swarm?.dataPathAddress ?? '')
           ? 'skepd runs without root, so other nodes do not reach its tunnels'
           : encryption.problem(),
       offers: () => offersOf(deps.parts, deps.config),
@@ -125,17 +125,17 @@ export class LocalAgent implements AgentSide {
     deps.parts.attached.serve(attachedContainers(deps.parts.engine, (taskId) => this.worker?.has(taskId) ?? false))
   }
 
-  async begin(nodeId: string, place: SwarmPlace): Promise<void> {
+  async begin(nodeId: string, swarm: SwarmAccess): Promise<void> {
     this.nodeId = nodeId
-    this.place = place
-    await this.cluster.begin(nodeId, place.dataPathAddress, place.publicDataPathAddress)
-    await this.dataPath.begin(nodeId, place)
-    this.host.begin(place, this.deps.parts.events)
-    this.space.begin(() => place.describeAgain())
-    this.storage.begin(() => place.describeAgain())
+    this.swarm = swarm
+    await this.cluster.begin(nodeId, swarm.dataPathAddress, swarm.publicDataPathAddress)
+    await this.dataPath.begin(nodeId, swarm)
+    this.host.begin(swarm, this.deps.parts.events)
+    this.space.begin(() => swarm.describeAgain())
+    this.storage.begin(() => swarm.describeAgain())
     this.worker = this.createWorker()
     this.worker.start()
-    this.deps.parts.attached.follow(place.attachments)
+    this.deps.parts.attached.follow(swarm.attachments)
   }
 
   /** Leaves a process that shows the managers that this node's tasks run while the daemon is away. */
@@ -169,7 +169,7 @@ export class LocalAgent implements AgentSide {
     this.storage.end()
     await this.cluster.end()
     this.deps.parts.attached.follow('none')
-    this.place = undefined
+    this.swarm = undefined
     await this.files.destroy()
   }
 
@@ -201,7 +201,7 @@ export class LocalAgent implements AgentSide {
         ...storage.filter(({ nodeId }) => nodeId !== '').map(({ name }) => ({ type: 'csinode', name })),
       ],
       tls: { trustRootPem, issuerSubject: subject, issuerPublicKey: publicKey },
-      ...(this.place && { dataPathAddress: this.place.publicDataPathAddress ?? this.place.dataPathAddress }),
+      ...(this.swarm && { dataPathAddress: this.swarm.publicDataPathAddress ?? this.swarm.dataPathAddress }),
       ...(this.dataPath.port !== undefined && { dataPathProbePort: this.dataPath.port }),
       ...facts,
       ...(encryption && { encryption }),
@@ -258,12 +258,12 @@ export class LocalAgent implements AgentSide {
   }
 
   private async drain(taskId: string, signal: AbortSignal): Promise<void> {
-    const { place } = this
-    if (!place) return
+    const { swarm } = this
+    if (!swarm) return
     const { clock, log } = this.deps
     const managers = {
-      connected: place.attachments.connected.bind(place.attachments),
-      awaitDrain: place.awaitDrain.bind(place),
+      connected: swarm.attachments.connected.bind(swarm.attachments),
+      awaitDrain: swarm.awaitDrain.bind(swarm),
     }
     await drainTask({ managers, clock, log: log.child({ part: 'network' }) }, taskId, signal)
   }

@@ -19,7 +19,7 @@ import type { ManagerStart } from '#manager/open-raft.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
 import { hasMoved, listensAsAdvertised } from './address-changes.js'
 import { joinAddress, reachedLocallyAt, splitAddress } from './addresses.js'
-import type { AgentSide, SwarmPlace } from './agent-side.js'
+import type { AgentSide, SwarmAccess } from './agent-side.js'
 import { callAbsentNodes } from './manager-calls.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
@@ -159,7 +159,7 @@ export class SwarmMembership {
       const address = session.state.connected ? session.state.manager : managers.choose()
       return clientOf(caService, connections.to(address ?? state.advertiseAddress))
     }
-    await agent.begin(identity.nodeId, swarmPlace(session, managers, state))
+    await agent.begin(identity.nodeId, createSwarmAccess(session, managers, state))
     const background = [
       session.run(scope.signal),
       identity.keepRenewed(ca, scope.signal),
@@ -192,7 +192,7 @@ export class SwarmMembership {
 }
 
 /** The managers' services for this host, through the session with a manager. Callers limit the time by their signal. */
-function swarmPlace(session: Session, managers: ManagerList, state: SwarmState): SwarmPlace {
+function createSwarmAccess(session: Session, managers: ManagerList, state: SwarmState): SwarmAccess {
   const { dataPathAddress, publicDataPathAddress } = state
   return {
     dataPathAddress,

@@ -55,9 +55,9 @@ async function remove(path: string | Buffer, calls: Calls): Promise<void> {
 
 /** Removes the contents of a folder. True if some of it was moved up instead. */
 async function empty(fd: number, deep: number, lift: (folder: Buffer) => boolean, calls: Calls): Promise<boolean> {
-  const place = insideOf(fd)
-  const pathInside = ({ name }: Dirent<Buffer>): Buffer => Buffer.concat([place, name])
-  const entries = await list(place, calls)
+  const folderPath = insideOf(fd)
+  const pathInside = ({ name }: Dirent<Buffer>): Buffer => Buffer.concat([folderPath, name])
+  const entries = await list(folderPath, calls)
   const files = entries.filter((entry) => !entry.isDirectory())
   for (let at = 0; at < files.length; at += atOnce) {
     await Promise.all(files.slice(at, at + atOnce).map((entry) => tolerant(calls.unlink, pathInside(entry))))

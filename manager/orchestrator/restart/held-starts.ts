@@ -10,7 +10,7 @@ import { rolloutConfigOf, startsBesideOld } from '../update/order.js'
  * The predecessor that a rollout has to stop before the task may start. One that only waits for its own restart counts
  * too, because the new version may turn out to have no image.
  */
-export function taskInTheWay(tx: ReadTx, task: Task): Task | undefined {
+export function findBlockingTask(tx: ReadTx, task: Task): Task | undefined {
   const others = wantedBeside(tx, task)
   const service = others.length > 0 ? tx.get('service', task.serviceId) : undefined
   if (!service || startsBesideOld(task, rolloutConfigOf(service))) return undefined

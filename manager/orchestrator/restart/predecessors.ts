@@ -22,12 +22,12 @@ export function taskToAwait(tx: ReadTx, task: NewTask): Task | undefined {
   const service = tx.get('service', task.serviceId)
   if (!service) return undefined
   const stopsFirst = task.inPlace === true || rolloutConfigOf(service).order === UpdateOrder.stopFirst
-  const isInTheWay = (old: Task): boolean => {
+  const isBlocking = (old: Task): boolean => {
     if (!isAwaitable(tx, old)) return false
     if (old.serviceId !== service.id) return tx.get('service', old.serviceId) === undefined
     return !isWanted(old) && (stopsFirst || stopsOnDisconnect(old))
   }
-  return othersInSlot(tx, task).find(isInTheWay) ?? earlierWriters(tx, service, task).find(isInTheWay)
+  return othersInSlot(tx, task).find(isBlocking) ?? earlierWriters(tx, service, task).find(isBlocking)
 }
 
 const stopsOnDisconnect = ({ spec }: Pick<Task, 'spec'>): boolean => stopOnDisconnectMs(spec) !== undefined

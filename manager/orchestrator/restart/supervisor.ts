@@ -15,7 +15,7 @@ import type { StoreChange } from '../../store/store-loop.js'
 import { isGlobal, isInvalidNode, isJob, isWanted, runState, slotKey, type SlotKey } from '../slots.js'
 import { newTask, serviceForReplacement, serviceInVersionOf, type NewTask, type TaskFactory } from '../task-factory.js'
 import type { PastEnd, PastRestart } from '../init-tasks.js'
-import { HeldStarts, taskInTheWay } from './held-starts.js'
+import { HeldStarts, findBlockingTask } from './held-starts.js'
 import { RestartHistory } from './history.js'
 import { attemptsOfNode, attemptsUsed, hasWindow, shouldRestart } from './policy.js'
 import { isAwaitable, taskToAwait } from './predecessors.js'
@@ -206,7 +206,7 @@ export class RestartSupervisor {
         ended.push(taskId)
         continue
       }
-      const old = taskInTheWay(tx, task)
+      const old = findBlockingTask(tx, task)
       if (old) {
         this.held.hold(taskId, old.id)
         continue

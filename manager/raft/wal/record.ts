@@ -55,15 +55,15 @@ function sealContext(file: string, position: number, kind: RecordKind): Uint8Arr
 export function recordParts(
   kind: RecordKind,
   payload: Parts,
-  place: { file: string; position: number; synced: number },
+  location: { file: string; position: number; synced: number },
   key?: SealingKey,
 ): Uint8Array[] {
-  const sealed = key?.seal(joinShort(payload), sealContext(place.file, place.position, kind))
+  const sealed = key?.seal(joinShort(payload), sealContext(location.file, location.position, kind))
   const body = !key || !sealed ? payload : joinShort(key.id === 0 ? sealed : [keyName(key.id), ...sealed])
   const length = totalBytes(body)
   const header = Buffer.alloc(headerBytes)
   header.writeUInt32LE(length, 4)
-  header.writeUInt32LE(place.synced, 8)
+  header.writeUInt32LE(location.synced, 8)
   header.writeUInt16LE(magic, 12)
   header.writeUInt8(kind, 14)
   header.writeUInt8(!key ? Seal.none : key.id === 0 ? Seal.unnamed : Seal.named, 15)

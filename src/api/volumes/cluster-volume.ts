@@ -43,7 +43,7 @@ export function decodeVolume({
   Labels = {},
   ClusterVolumeSpec: spec = {},
 }: VolumeCreateOptions): VolumeSpec {
-  const { AccessMode: access, CapacityRange: range, AccessibilityRequirements: places } = spec
+  const { AccessMode: access, CapacityRange: range, AccessibilityRequirements: topology } = spec
   if (!access) throw invalid('AccessMode must not be nil')
   if ((access.MountVolume === undefined) === (access.BlockVolume === undefined))
     throw invalid('Volume AccessMode must specify either Mount or Block access type')
@@ -63,8 +63,8 @@ export function decodeVolume({
     requiredBytes: range?.RequiredBytes ?? 0,
     limitBytes: range?.LimitBytes ?? 0,
     availability: spec.Availability ?? 'active',
-    requisite: (places?.Requisite ?? []).map(decodeTopology),
-    preferred: (places?.Preferred ?? []).map(decodeTopology),
+    requisite: (topology?.Requisite ?? []).map(decodeTopology),
+    preferred: (topology?.Preferred ?? []).map(decodeTopology),
   }
 }
 

@@ -17,7 +17,15 @@ type Written = Record<string, unknown>
  * doubled if variables were replaced.
  */
 export async function configText(file: StackFile, interpolated: boolean): Promise<string> {
-  const { version = newestVersion, services, environment: _, folder: __, inactive: ___, places: ____, ...rest } = file
+  const {
+    version = newestVersion,
+    services,
+    environment: _,
+    folder: __,
+    inactive: ___,
+    locations: ____,
+    ...rest
+  } = file
   const written = composeFile.write({ services, ...rest }) as Record<string, Record<string, Written>>
   const form = Object.fromEntries(
     Object.entries(written).map(([key, things]) => {

@@ -23,13 +23,13 @@ type Deploy = NonNullable<Service['deploy']>
 export function deploySettings(key: string, service: Service, runsToEnd: boolean): DeploySettings {
   const { deploy = {} } = service
   const { placement = {} } = deploy
-  const place = `services.${key}.deploy`
+  const keyPath = `services.${key}.deploy`
   return {
     labels: deploy.labels ?? {},
-    mode: modeOf(place, deploy, service.scale),
-    endpointMode: oneOf(`${place}.endpoint_mode`, deploy.endpoint_mode, ['vip', 'dnsrr'] as const),
-    update: rollout(`${place}.update_config`, deploy.update_config),
-    rollback: rollout(`${place}.rollback_config`, deploy.rollback_config),
+    mode: modeOf(keyPath, deploy, service.scale),
+    endpointMode: oneOf(`${keyPath}.endpoint_mode`, deploy.endpoint_mode, ['vip', 'dnsrr'] as const),
+    update: rollout(`${keyPath}.update_config`, deploy.update_config),
+    rollback: rollout(`${keyPath}.rollback_config`, deploy.rollback_config),
     task: {
       Placement: defined({
         Constraints: nonEmpty([
@@ -42,27 +42,27 @@ export function deploySettings(key: string, service: Service, runsToEnd: boolean
         MaxReplicas: placement.max_replicas_per_node,
       }),
       Resources: resources(service),
-      ...defined({ RestartPolicy: restartPolicy(place, service, runsToEnd) }),
+      ...defined({ RestartPolicy: restartPolicy(keyPath, service, runsToEnd) }),
     },
   }
 }
 
-function oneOf<T extends string>(place: string, value: string | undefined, words: readonly T[]): T | undefined {
+function oneOf<T extends string>(keyPath: string, value: string | undefined, words: readonly T[]): T | undefined {
   const word = words.find((one) => one === value)
   if (value !== undefined && word === undefined)
-    throw invalid(`${place} must be one of the following: ${words.map((one) => JSON.stringify(one)).join(', ')}`)
+    throw invalid(`${keyPath} must be one of the following: ${words.map((one) => JSON.stringify(one)).join(', ')}`)
   return word
 }
 
-function modeOf(place: string, deploy: Deploy, scale: number | undefined): NonNullable<ServiceSpec['Mode']> {
+function modeOf(keyPath: string, deploy: Deploy, scale: number | undefined): NonNullable<ServiceSpec['Mode']> {
   const replicas = deploy.replicas ?? scale
   const mode =
-    oneOf(`${place}.mode`, deploy.mode, ['replicated', 'global', 'replicated-job', 'global-job'] as const) ??
+    oneOf(`${keyPath}.mode`, deploy.mode, ['replicated', 'global', 'replicated-job', 'global-job'] as const) ??
     'replicated'
-  if (replicas !== undefined && replicas < 0) throw invalid(`${place}.replicas must be an integer from 0`)
+  if (replicas !== undefined && replicas < 0) throw invalid(`${keyPath}.replicas must be an integer from 0`)
   if (replicas !== undefined && (mode === 'global' || mode === 'global-job'))
     throw invalid(
-      `${place}.replicas must be left out: replicas can only be used with replicated or replicated-job mode`,
+      `${keyPath}.replicas must be left out: replicas can only be used with replicated or replicated-job mode`,
     )
   switch (mode) {
     case 'replicated':
@@ -76,14 +76,14 @@ function modeOf(place: string, deploy: Deploy, scale: number | undefined): NonNu
   }
 }
 
-function rollout(place: string, config: Deploy['update_config']): ServiceSpec['UpdateConfig'] {
+function rollout(keyPath: string, config: Deploy['update_config']): ServiceSpec['UpdateConfig'] {
   if (!config) return undefined
   return {
     // One at a time by default. The API reads a missing number as all at once.
     Parallelism: config.parallelism ?? 1,
     ...defined({
       Delay: config.delay,
-      FailureAction: oneOf(`${place}.failure_action`, config.failure_action, [
+      FailureAction: oneOf(`${keyPath}.failure_action`, config.failure_action, [
         'continue',
         'pause',
         'rollback',
@@ -96,11 +96,11 @@ function rollout(place: string, config: Deploy['update_config']): ServiceSpec['U
 }
 
 /** `deploy.restart_policy`, or `restart`. Services restart always unless a file says otherwise. */
-function restartPolicy(place: string, { deploy, restart }: Service, runsToEnd: boolean): TaskSpec['RestartPolicy'] {
+function restartPolicy(keyPath: string, { deploy, restart }: Service, runsToEnd: boolean): TaskSpec['RestartPolicy'] {
   const policy = deploy?.restart_policy
   if (policy)
     return defined({
-      Condition: oneOf(`${place}.restart_policy.condition`, policy.condition, ['none', 'on-failure', 'any'] as const),
+      Condition: oneOf(`${keyPath}.restart_policy.condition`, policy.condition, ['none', 'on-failure', 'any'] as const),
       Delay: policy.delay,
       MaxAttempts: policy.max_attempts,
       Window: policy.window,

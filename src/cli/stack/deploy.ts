@@ -42,7 +42,7 @@ export async function deployStack(
 ): Promise<string[] | number> {
   const services = Object.entries(file.services)
   const networks = networksOf(file, stack)
-  const mistakes = new Mistakes(file.places)
+  const mistakes = new Mistakes(file.locations)
   const secrets = dataOf(file, 'secrets', stack, mistakes)
   const configs = dataOf(file, 'configs', stack, mistakes)
   const scope = {

@@ -35,7 +35,7 @@ const attachmentKeys: Readonly<Record<string, string>> = {
   link_local_ips: 'the managers choose the addresses: use ipv4_address or ipv6_address for a fixed one',
   priority: 'a task joins all of its networks before it starts: use gw_priority for the default gateway',
 }
-const apart = 'tasks of two services may be on different nodes'
+const onDifferentNodes = 'tasks of two services may be on different nodes'
 
 /** The keys of `pre_start` that a cluster knows. The job has the service's settings otherwise. */
 const hookKeys: ReadonlySet<string> = new Set<keyof PreStart>([
@@ -85,7 +85,9 @@ function unusedSettings(service: Service): Ignored[] {
   return [
     ...keys.flatMap((key): Ignored[] => (meaningless[key] === undefined ? [] : [[key, meaningless[key]]])),
     ...(['ipc', 'pid', 'uts'] as const).flatMap((key): Ignored[] =>
-      isShared(service[key]) ? [[`${key}: ${service[key] ?? ''}`, `${apart}: run both programs in one service`]] : [],
+      isShared(service[key])
+        ? [[`${key}: ${service[key] ?? ''}`, `${onDifferentNodes}: run both programs in one service`]]
+        : [],
     ),
     ...(mode === undefined || nodeNetworks.includes(mode) ? [] : [ignoredMode(mode)]),
     ...others.flatMap((from): Ignored[] =>
@@ -118,7 +120,7 @@ function ignoredMode(mode: string): Ignored {
   if (other === undefined) return [`network_mode: ${mode}`, 'name a network in networks']
   return [
     `network_mode: ${mode}`,
-    `${apart}, so the connections of this one do not go through ${other}: let them talk over a network, or run both programs in one service`,
+    `${onDifferentNodes}, so the connections of this one do not go through ${other}: let them talk over a network, or run both programs in one service`,
   ]
 }
 

@@ -13,7 +13,7 @@ export interface StackFile extends ComposeFile {
   services: Record<string, Service>
   environment: Environment
   /** The `file:line` of each key: `services.web.ports`. */
-  places: ReadonlyMap<string, string>
+  locations: ReadonlyMap<string, string>
   /** The folder to which the file's paths are relative. */
   folder: string
   /** Services that are left out, because their profiles are not active. */
@@ -47,7 +47,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
         .map(([name, service]) => [name, withServiceFiles(service, environment)]),
     ),
     environment,
-    places: loader.places,
+    locations: loader.locations,
     folder,
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
   }

@@ -6,7 +6,7 @@ export class Mistakes {
   private readonly found: string[] = []
 
   /** `places` has `file:line` for keys such as `services.web.ports`. */
-  constructor(private readonly places: ReadonlyMap<string, string>) {}
+  constructor(private readonly locations: ReadonlyMap<string, string>) {}
 
   /** The result of `work`, or undefined if it throws, which is noted for the key. */
   attempt<T>(key: string, work: () => T): T | undefined {
@@ -52,8 +52,8 @@ export class Mistakes {
   }
 
   private add(key: string, message: string): void {
-    const place = this.places.get(key) ?? this.places.get(key.split('.').slice(0, 2).join('.'))
+    const location = this.locations.get(key) ?? this.locations.get(key.split('.').slice(0, 2).join('.'))
     const named = message.startsWith(key) ? message : `${key}: ${message}`
-    this.found.push(place === undefined ? named : `${place}: ${named}`)
+    this.found.push(location === undefined ? named : `${location}: ${named}`)
   }
 }

@@ -115,13 +115,13 @@ export function dataOf(file: StackFile, kind: 'secrets' | 'configs', stack: stri
     nameOf.set(key, name)
     if (external !== undefined) continue
     const { driver, template_driver: template } = data
-    const place = `${kind}.${key}`
+    const keyPath = `${kind}.${key}`
     own.push({
       Name: name,
       Labels: stackLabels(stack, data.labels),
       ...(template !== undefined && { Templating: { Name: template } }),
       ...(driver === undefined
-        ? { Data: mistakes.attempt(place, () => content(place, data, file))?.toString('base64') ?? '' }
+        ? { Data: mistakes.attempt(keyPath, () => content(keyPath, data, file))?.toString('base64') ?? '' }
         : { Driver: { Name: driver, Options: data.driver_opts ?? {} } }),
     })
   }
@@ -129,20 +129,20 @@ export function dataOf(file: StackFile, kind: 'secrets' | 'configs', stack: stri
 }
 
 function content(
-  place: string,
+  keyPath: string,
   { file, environment: variable, content: text }: DataObject,
   { environment }: StackFile,
 ): Buffer {
   if (text !== undefined) return Buffer.from(text)
   if (variable !== undefined) {
     const value = environment.get(variable)
-    if (value === undefined) throw invalid(`${place}: environment variable ${JSON.stringify(variable)} is not set`)
+    if (value === undefined) throw invalid(`${keyPath}: environment variable ${JSON.stringify(variable)} is not set`)
     return Buffer.from(value)
   }
-  if (file === undefined) throw invalid(`${place}: give a file, or "external: true" for one that is there`)
+  if (file === undefined) throw invalid(`${keyPath}: give a file, or "external: true" for one that is there`)
   try {
     return readFileSync(file)
   } catch (thrown) {
-    throw invalid(`${place}: ${messageOf(thrown)}`, thrown)
+    throw invalid(`${keyPath}: ${messageOf(thrown)}`, thrown)
   }
 }

@@ -75,11 +75,11 @@ export async function removeStack(context: Context, stack: string, wait: boolean
     }
   }
   // Networks are removed with the last task. The services are gone, so their tasks are found by the label only.
-  while (wait && removed.size > 0 && (await api.tasks.list(ofStack(stack))).some(isOnItsWay))
+  while (wait && removed.size > 0 && (await api.tasks.list(ofStack(stack))).some(isUnfinished))
     await delay(clock, pollPeriodMs, signal)
 }
 
-function isOnItsWay({ Status: status }: { Status?: { State?: string } }): boolean {
+function isUnfinished({ Status: status }: { Status?: { State?: string } }): boolean {
   const number = stateNumber(status?.State)
   return number > 0 && number <= runningNumber
 }

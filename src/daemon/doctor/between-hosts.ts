@@ -69,14 +69,14 @@ function clockFinding(nodes: readonly Node[], answers: ReadonlyMap<string, NodeA
   clocks.sort((a, b) => a.aheadMs - b.aheadMs)
   const [first, last] = [clocks[0], clocks.at(-1)]
   if (!first || !last || first === last) return []
-  const apartMs = last.aheadMs - first.aheadMs
-  if (apartMs - first.errorMs - last.errorMs <= clockDifferenceMaxMs)
+  const differenceMs = last.aheadMs - first.aheadMs
+  if (differenceMs - first.errorMs - last.errorMs <= clockDifferenceMaxMs)
     return [{ Check: 'clocks', Level: 'ok', Message: 'show the same time' }]
   return [
     {
       Check: 'clocks',
       Level: 'problem',
-      Message: `the clock of ${last.name} is ${(apartMs / 1000).toFixed(1)} s ahead of that of ${first.name}: logs are out of order, and certificates can be refused`,
+      Message: `the clock of ${last.name} is ${(differenceMs / 1000).toFixed(1)} s ahead of that of ${first.name}: logs are out of order, and certificates can be refused`,
       Remedy: 'let all hosts follow a time server, with chrony or systemd-timesyncd',
     },
   ]

@@ -29,9 +29,9 @@ export class MessageReader extends protobuf.BufferReader {
     // It is not ASCII.
     if (bits > 127) return super.stringVerify()
     this.pos = end
-    const place = (hash ^ (hash >>> 15)) & (recentCount - 1)
-    const known = recent[place] as string
-    return spells(buf, start, length, known) ? known : (recent[place] = buf.toString('latin1', start, end))
+    const index = (hash ^ (hash >>> 15)) & (recentCount - 1)
+    const known = recent[index] as string
+    return spells(buf, start, length, known) ? known : (recent[index] = buf.toString('latin1', start, end))
   }
 }
 

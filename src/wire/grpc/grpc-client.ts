@@ -53,7 +53,7 @@ export class GrpcConnection implements Transport, Disposable {
   private channel: GrpcChannel
   private connecting: Timer | undefined
   private disposed = false
-  private underWay = 0
+  private inFlight = 0
   private whenIdle: (() => void) | undefined
   private whenClosed: (() => void) | undefined
   private readonly channelCredentials: BoundedCredentials
@@ -146,7 +146,7 @@ export class GrpcConnection implements Transport, Disposable {
     const sending = new Sending(stream)
     void sending.run(requests)
     let complete = false
-    this.underWay++
+    this.inFlight++
     try {
       for await (const bytes of stream) yield bytes as Uint8Array
       complete = true
@@ -158,7 +158,7 @@ export class GrpcConnection implements Transport, Disposable {
       sending.stop()
       // A reader that stops early cancels the call.
       if (!complete) stream.cancel()
-      if (--this.underWay === 0) this.whenIdle?.()
+      if (--this.inFlight === 0) this.whenIdle?.()
     }
   }
 
@@ -171,7 +171,7 @@ export class GrpcConnection implements Transport, Disposable {
     this.whenClosed = whenClosed
     this.batches.end()
     this.multiplexer.end()
-    if (this.underWay === 0 || this.disposed || stateOf(channel) !== connectivityState.READY)
+    if (this.inFlight === 0 || this.disposed || stateOf(channel) !== connectivityState.READY)
       return this[Symbol.dispose]()
     this.whenIdle = () => this[Symbol.dispose]()
     // A waiting call would open another connection with an outdated identity.
@@ -193,8 +193,8 @@ export class GrpcConnection implements Transport, Disposable {
   private openShared(path: string): Stream {
     const stream: Stream = this.channel.makeBidiStreamRequest(path, frameContent, asBuffer, new Metadata(), {})
     this.boundConnecting()
-    this.underWay++
-    stream.once('status', () => --this.underWay === 0 && this.whenIdle?.())
+    this.inFlight++
+    stream.once('status', () => --this.inFlight === 0 && this.whenIdle?.())
     return stream
   }
 

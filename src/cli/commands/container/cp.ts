@@ -84,15 +84,15 @@ async function fromContainer(
   const { extractFiles } = await import('../../archive/extract.js')
   const base = posix.basename(path)
   const asked = posix.basename(sourcePath)
-  const place = localDestination(destination, {
+  const local = localDestination(destination, {
     isFolder: isFolder(stat),
     name: base === '/' || base === '' ? '.' : base,
     ...(followed && { newName: asked }),
   })
   const counted = countedStream(archive)
-  await extractFiles(counted.stream, place.folder, {
+  await extractFiles(counted.stream, local.folder, {
     keepOwners: choice.archive,
-    ...(place.rename && { rename: place.rename }),
+    ...(local.rename && { rename: local.rename }),
   })
   printSuccess(context, choice, counted.bytes(), destination)
 }
@@ -154,10 +154,10 @@ async function toContainer(
     return
   }
   const local = localSource(source, choice.followLink)
-  const place = remoteDestination(path, stat, local)
+  const remote = remoteDestination(path, stat, local)
   const { packFiles } = await import('../../archive/pack.js')
-  const counted = countedStream(packFiles({ path: local.path, name: place.name }))
-  await containers.writeArchive(container, place.folder, counted.stream, options)
+  const counted = countedStream(packFiles({ path: local.path, name: remote.name }))
+  await containers.writeArchive(container, remote.folder, counted.stream, options)
   printSuccess(context, choice, counted.bytes(), `${container}:${destination}`)
 }
 

@@ -84,19 +84,22 @@ export const importVerb = verb({
 })
 
 /** Opens a file, standard input for `-`, or a URL, which is fetched here, so that the daemon gets only the archive. */
-async function archiveAt(place: string, { stdin, stdout, signal }: Context): Promise<Readable> {
-  if (place === '-') return stdin
-  if (!/^https?:\/\//.test(place)) return fileStream(place)
-  stdout.write(`Downloading from ${place}\n`)
-  const answer = await fetch(place, { signal }).catch((thrown: unknown) => {
+async function archiveAt(location: string, { stdin, stdout, signal }: Context): Promise<Readable> {
+  if (location === '-') return stdin
+  if (!/^https?:\/\//.test(location)) return fileStream(location)
+  stdout.write(`Downloading from ${location}\n`)
+  const answer = await fetch(location, { signal }).catch((thrown: unknown) => {
     throw new StatusError(
       ErrorKind.unavailable,
-      `${place}: ${messageOf(thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown)}`,
+      `${location}: ${messageOf(thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown)}`,
       { cause: thrown },
     )
   })
   if (!answer.ok || !answer.body)
-    throw new StatusError(ErrorKind.unavailable, `${place}: the server answered ${answer.status} ${answer.statusText}`)
+    throw new StatusError(
+      ErrorKind.unavailable,
+      `${location}: the server answered ${answer.status} ${answer.statusText}`,
+    )
   return Readable.fromWeb(answer.body)
 }
 
