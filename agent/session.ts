@@ -70,8 +70,8 @@ const beginTimeoutMs = 15_000
 const assignmentRetryMs = 500
 const reportTimeoutMs = 5_000
 /** Long enough for an election. A daemon that reaches no manager stops later by this time. */
-const goodbyeTimeoutMs = 3_000
-const goodbyeRetryMs = 100
+const shutdownNoticeTimeoutMs = 3_000
+const shutdownNoticeRetryMs = 100
 
 /** The state of the session, for `info`. */
 export type SessionState = { connected: true; manager: string } | { connected: false; error: string }
@@ -160,7 +160,11 @@ export class Session {
    */
   async announceShutdown(): Promise<void> {
     const { clock } = this.deps
-    using limit = new TimeLimit(clock, goodbyeTimeoutMs, () => new StatusError('deadline', 'no manager answered'))
+    using limit = new TimeLimit(
+      clock,
+      shutdownNoticeTimeoutMs,
+      () => new StatusError('deadline', 'no manager answered'),
+    )
     const { signal } = limit
     for (;;) {
       await this.connected(signal)
@@ -169,7 +173,7 @@ export class Session {
         return
       } catch {
         // The leader may be changing.
-        await delay(clock, goodbyeRetryMs, signal)
+        await delay(clock, shutdownNoticeRetryMs, signal)
       }
     }
   }

@@ -22,7 +22,7 @@ const drainTimeoutMs = 20_000
 const connectTimeoutMs = 5_000
 const retryMs = 100
 /** The time for connections that were being opened when the last node removed the task. */
-const settleMs = 200
+const openingConnectionsGraceMs = 200
 /** If this host's timers are late, its packets are probably late too, by a multiple of this. */
 const lateFactor = 5
 const settleMaxMs = 2_000
@@ -41,8 +41,8 @@ export async function drainTask(deps: DrainDeps, taskId: string, signal: AbortSi
     log.info(`task ${taskId} ends without waiting for the other nodes`, { err: thrown })
   }
   const fromMs = clock.monotonicMs()
-  await delay(clock, settleMs, signal)
-  const lateMs = clock.monotonicMs() - fromMs - settleMs
+  await delay(clock, openingConnectionsGraceMs, signal)
+  const lateMs = clock.monotonicMs() - fromMs - openingConnectionsGraceMs
   if (lateMs >= 1) await delay(clock, Math.min(lateMs * lateFactor, settleMaxMs), signal)
 }
 

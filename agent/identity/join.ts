@@ -24,8 +24,8 @@ export interface JoinOptions {
 }
 
 /** Managers limit the number of requests, so many joining nodes take turns for up to this time. */
-const crowdPatienceMs = 60_000
-const crowdRetryMs = 1_000
+const rateLimitedTimeoutMs = 60_000
+const rateLimitedRetryMs = 1_000
 /** The time limit for each step of joining. */
 const stepTimeoutMs = 10_000
 const issueTimeoutMs = 60_000
@@ -78,13 +78,13 @@ async function inTurn<T>(
   attempt: () => Promise<T>,
   { clock, signal }: Pick<JoinOptions, 'clock' | 'signal'>,
 ): Promise<T> {
-  const untilMs = clock.monotonicMs() + crowdPatienceMs
+  const untilMs = clock.monotonicMs() + rateLimitedTimeoutMs
   for (;;) {
     try {
       return await attempt()
     } catch (thrown) {
       if (kindOf(thrown) !== 'exhausted' || clock.monotonicMs() >= untilMs) throw thrown
-      await delay(clock, crowdRetryMs, signal)
+      await delay(clock, rateLimitedRetryMs, signal)
     }
   }
 }

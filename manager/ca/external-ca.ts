@@ -24,7 +24,7 @@ export type SignExternally = (
 ) => Promise<string> | undefined
 
 /** How long an authority may take to answer. */
-const answerMs = 10_000
+const answerTimeoutMs = 10_000
 /** Larger than a certificate with its issuers, which has a few KiB. */
 const answerBytesMax = 256 * 1024
 
@@ -105,8 +105,8 @@ async function postRequest(
   }
   try {
     return certificateOf(
-      await withTimeout(clock, answerMs, post(url, options, body), () =>
-        unavailable(`no answer within ${answerMs / 1000} s`),
+      await withTimeout(clock, answerTimeoutMs, post(url, options, body), () =>
+        unavailable(`no answer within ${answerTimeoutMs / 1000} s`),
       ),
     )
   } finally {

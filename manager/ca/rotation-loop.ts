@@ -10,7 +10,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import type { ReadTx } from '../store/store.js'
 
 /** A node that was issued a certificate of the new root is asked again if it does not use it within this time. */
-const takeUpMs = 30_000
+const reissueAfterMs = 30_000
 
 /**
  * Moves all nodes to a new root. Each is asked to renew its certificate. Once all use certificates of the new root, the
@@ -80,8 +80,8 @@ class Rotation implements LoopHandler {
     const nowMs = this.deps.clock.monotonicMs()
     const sinceMs = this.waitingSinceMs.get(id) ?? nowMs
     this.waitingSinceMs.set(id, sinceMs)
-    if (nowMs - sinceMs >= takeUpMs) return this.waitingSinceMs.delete(id)
-    this.timer ??= this.deps.clock.setTimer(takeUpMs, () => {
+    if (nowMs - sinceMs >= reissueAfterMs) return this.waitingSinceMs.delete(id)
+    this.timer ??= this.deps.clock.setTimer(reissueAfterMs, () => {
       this.timer = undefined
       this.wake()
     })

@@ -5,7 +5,7 @@ import type { Session, Sessions } from './sessions.js'
 /** How long the daemon that has a node's session may take to show that it still runs. */
 const answerWaitMs = 5_000
 /** For this long, a daemon that has just started gives way to one that was in the swarm before it. */
-const newcomerMs = 60_000
+const yieldAfterStartMs = 60_000
 
 interface CopyCheckDeps {
   sessions: Sessions
@@ -56,7 +56,7 @@ export class CopyCheck {
     if (!current || current.id === lastId || !sessions.streamOf(nodeId, 'session')) return undefined
     // A copy may have got in while the original looked for a new leader, or answered too late.
     const ageMs = clock.monotonicMs() - (this.newcomers.get(current) ?? -Infinity)
-    return lastId !== '' && ageMs < newcomerMs ? undefined : current
+    return lastId !== '' && ageMs < yieldAfterStartMs ? undefined : current
   }
 
   private async answers(nodeId: string, signal: AbortSignal): Promise<boolean> {

@@ -4,7 +4,7 @@ import { jittered, type Rng } from '#base/rng.js'
 /** Heartbeat periods vary a little, so that nodes do not report all at once. */
 const jitterFraction = 0.1
 /** In a large swarm, heartbeats arrive together at this interval, so that a manager wakes once for many. */
-const roundMs = 250
+const heartbeatAlignmentMs = 250
 /** A shorter spacing is ignored, so that a small swarm keeps even a very short period. */
 const spacingMsMin = 500
 const sweepMsMin = 50
@@ -92,7 +92,7 @@ export class Heartbeats {
     if (spacingMs <= Math.max(spacingMsMin, this.options.periodMs())) return 0
     const nowMs = this.clock.monotonicMs()
     const dueMs = nowMs + jittered(this.rng, spacingMs, jitterFraction)
-    return Math.round(Math.ceil(dueMs / roundMs) * roundMs - nowMs)
+    return Math.round(Math.ceil(dueMs / heartbeatAlignmentMs) * heartbeatAlignmentMs - nowMs)
   }
 
   private arm(): void {

@@ -15,7 +15,7 @@ export interface NetworkDispatchDeps {
 }
 
 /** A task that still exists this long after its stop grace period was not stopped: its node has restarted. */
-const staysAfterMs = 60_000
+const cancelLeavingAfterMs = 60_000
 
 /**
  * News of other nodes are sent to this many nodes per second in a large swarm, because each node that joins is news for
@@ -148,7 +148,7 @@ export class NetworkDispatch {
     this.leaving.get(taskId)?.cancel()
     this.leaving.set(
       taskId,
-      clock.setTimer(graceMs + staysAfterMs, () => {
+      clock.setTimer(graceMs + cancelLeavingAfterMs, () => {
         this.leaving.delete(taskId)
         this.publishChanges(this.tables.cancelLeaving(store.view(), taskId))
         this.notify()

@@ -4,7 +4,7 @@ import type { Clock } from '#base/clock.js'
 const floodTasks = 500
 const periodMs = 1_000
 /** With 50 nodes in a turn of `WakeQueue`, 250 hear of their tasks each second. */
-const floodRestMs = 200
+const floodPauseMs = 200
 
 /**
  * Notices when tasks are placed by the thousand. A message to a node and the node's report cost five times as much as
@@ -19,7 +19,7 @@ export class PlacementFlood {
 
   /** How long assignments wait after a turn. */
   get restMs(): number {
-    return this.clock.monotonicMs() < this.untilMs ? floodRestMs : 0
+    return this.clock.monotonicMs() < this.untilMs ? floodPauseMs : 0
   }
 
   /** So many tasks got their nodes just now. */

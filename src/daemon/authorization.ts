@@ -6,7 +6,7 @@ import type { Plugins } from '#engine/plugin-protocol/plugins.js'
 
 const interfaceName = 'authz'
 /** The time for a decision. No request can go on without it. */
-const decisionMs = 30_000
+const decisionTimeoutMs = 30_000
 /** At boot, plugins start beside the daemon. Docker waits as long. */
 const startMs = 30_000
 const startRetryMs = 500
@@ -55,7 +55,7 @@ export class AuthorizationPlugins implements Reviewer {
       let decision: Record<string, unknown>
       try {
         const { client } = await this.deps.plugins.find(name, interfaceName)
-        decision = await client.call(method, question, decisionMs)
+        decision = await client.call(method, question, decisionTimeoutMs)
       } catch (thrown) {
         // It may have been disabled by this request or another.
         if (!this.chosen.includes(name)) continue

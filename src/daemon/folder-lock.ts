@@ -17,7 +17,7 @@ export interface OwnFolder {
 }
 
 /** How long to wait for a daemon that was just killed to close its files. */
-const endingMs = 2_000
+const exitTimeoutMs = 2_000
 const retryMs = 20
 
 /**
@@ -44,7 +44,7 @@ export async function lockFolder(folder: OwnFolder, clock: Clock, log: Logger): 
 
 async function take(file: FileHandle, { path, role, flag }: OwnFolder, clock: Clock): Promise<void> {
   for (let waitedMs = 0; !tryLock(file.fd); waitedMs += retryMs) {
-    if (waitedMs >= endingMs) {
+    if (waitedMs >= exitTimeoutMs) {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(16), 0, 16, 0)
       const [pid = ''] = /^\d+/.exec(buffer.toString('latin1', 0, bytesRead)) ?? []
       throw conflict(

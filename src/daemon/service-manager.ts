@@ -4,7 +4,7 @@ import { UnixDatagrams } from '#engine/kernel/unix-datagram.js'
 import { exec } from '#sys/exec.js'
 
 /** How long systemd may take to answer. */
-const answerMs = 10_000
+const notifyTimeoutMs = 10_000
 
 /**
  * Reports the daemon's state to the service manager, by systemd's sd_notify(3), so that `systemctl start` returns when
@@ -50,7 +50,9 @@ export class ServiceManager implements Disposable {
   async isHostStopping(): Promise<boolean> {
     if (!this.socketPath) return false
     try {
-      const { stdout } = await exec('systemctl', ['is-system-running'], { signal: AbortSignal.timeout(answerMs) })
+      const { stdout } = await exec('systemctl', ['is-system-running'], {
+        signal: AbortSignal.timeout(notifyTimeoutMs),
+      })
       return stdout.trim() === 'stopping'
     } catch (thrown) {
       this.log.warn('cannot ask systemd whether the host shuts down: containers keep running', { err: thrown })

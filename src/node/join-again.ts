@@ -12,7 +12,7 @@ import { managerAt } from './manager-at.js'
 import type { SwarmState } from './state-file.js'
 import type { SwarmMembership } from './swarm-membership.js'
 
-const answerMs = 5_000
+const answerTimeoutMs = 5_000
 
 /**
  * The state of a member that `swarm join` tells what it cannot find out: where the managers are, or its own public
@@ -45,7 +45,8 @@ export async function stateAfterJoiningAgain(
     const address = joinAddress(host, port)
     const nodeId = await managerAt(address, identity.current(), clock)
     // Managers refuse the calls of a node that was removed.
-    const check = () => clientOf(healthService, connections.to(address)).check({ service: '' }, { timeoutMs: answerMs })
+    const check = () =>
+      clientOf(healthService, connections.to(address)).check({ service: '' }, { timeoutMs: answerTimeoutMs })
     if (nodeId !== undefined && (await check().catch(() => undefined))) managers.push({ nodeId, address, weight: 1 })
   }
   // Until its first session, a node knows only the addresses of the managers.

@@ -7,7 +7,7 @@ import { identityOfSubject } from '#pki/node-certificate.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
 import { splitAddress } from './addresses.js'
 
-const answerMs = 3_000
+const answerTimeoutMs = 3_000
 
 /** The node id in the certificate of the manager at host:port. Undefined if no manager of this swarm answers there. */
 export async function managerAt(address: string, own: TlsIdentity, clock: Clock): Promise<string | undefined> {
@@ -18,7 +18,7 @@ export async function managerAt(address: string, own: TlsIdentity, clock: Clock)
     // The certificate names a node, not a host. It is checked below.
     checkServerIdentity: () => undefined,
   }).on('error', () => undefined)
-  using limit = new TimeLimit(clock, answerMs, () => unavailable(`no answer from ${address}`))
+  using limit = new TimeLimit(clock, answerTimeoutMs, () => unavailable(`no answer from ${address}`))
   try {
     await once(socket, 'secureConnect', { signal: limit.signal })
     const other = identityOfSubject(socket.getPeerCertificate().subject)

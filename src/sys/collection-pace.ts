@@ -3,7 +3,7 @@ import type { Clock, Timer } from '#base/clock.js'
 
 /** Shorter buffers are too small to matter. */
 const longBufferBytes = 64 * 1024
-const quietMs = 30_000
+const idleAfterMs = 30_000
 /**
  * Without it, V8 also collects the whole heap after every 64 MB of buffers, which takes seconds with a million tasks.
  * Node.js 24 has the flag, and those before do not (`node --v8-options`).
@@ -47,7 +47,7 @@ export class CollectionPace implements Disposable {
     if (length < longBufferBytes) return
     this.lastMs = this.clock.monotonicMs()
     this.allow(growthPercentOf(this.engine.heapBytes()))
-    if (!this.timer) this.endAfter(quietMs)
+    if (!this.timer) this.endAfter(idleAfterMs)
   }
 
   /** Returns to V8's own pace. */
@@ -68,7 +68,7 @@ export class CollectionPace implements Disposable {
 
   private endAfter(delayMs: number): void {
     this.timer = this.clock.setTimer(delayMs, () => {
-      const leftMs = this.lastMs + quietMs - this.clock.monotonicMs()
+      const leftMs = this.lastMs + idleAfterMs - this.clock.monotonicMs()
       if (leftMs > 0) this.endAfter(leftMs)
       else this[Symbol.dispose]()
     })

@@ -18,7 +18,7 @@ const script = `trap '' HUP INT QUIT; read -r _
 const shell = '/bin/sh'
 const notHeld = 'the sockets of the API would end with this daemon: holding them is tried again'
 /** How long to wait before an ended holder is replaced, or a failed start retried. */
-const replaceMs = 1_000
+const restartDelayMs = 1_000
 
 export interface SocketHolderOptions {
   sockets: readonly number[]
@@ -98,6 +98,6 @@ export class SocketHolder implements Disposable {
 
   private replace(): void {
     if (this.disposed) return
-    this.replacement = this.options.clock.setTimer(replaceMs, () => void this.trySpawn())
+    this.replacement = this.options.clock.setTimer(restartDelayMs, () => void this.trySpawn())
   }
 }

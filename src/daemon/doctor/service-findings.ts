@@ -5,9 +5,9 @@ import { waitsForStartOrder, type Task } from '#model/task.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 
 /** A task that has run this long has left its crash loop. A service may take as long to start before it is a problem. */
-const settleMs = 60_000
+const stableAfterMs = 60_000
 /** Older failures do not count against a task that runs. */
-const recentMs = 600_000
+const failureWindowMs = 600_000
 
 /** What is wrong with one slot. */
 interface Trouble {
@@ -80,7 +80,7 @@ function troubleOf(deps: FindingDeps, slot: Slot): Trouble | undefined {
     return { kind: 'ended', reason, remedy, isPassing: false }
   }
   const { state, err, message, timestampMs } = current.status
-  const isNew = nowMs - current.meta.createdAtMs < settleMs
+  const isNew = nowMs - current.meta.createdAtMs < stableAfterMs
   if (state < TaskState.running && err !== '') {
     const forTurn = message === waitsForStartOrder
     const remedy = forTurn
@@ -93,9 +93,9 @@ function troubleOf(deps: FindingDeps, slot: Slot): Trouble | undefined {
   }
   const isRunning = runs(deps, current)
   const failures = slot.filter((task) => hasFailed(task) && task.specVersion === current.specVersion)
-  const recent = failures.filter(({ status }) => nowMs - status.timestampMs < recentMs)
+  const recent = failures.filter(({ status }) => nowMs - status.timestampMs < failureWindowMs)
   const [last] = failures
-  const isLoop = recent.length > 1 && !(isRunning && nowMs - timestampMs >= settleMs)
+  const isLoop = recent.length > 1 && !(isRunning && nowMs - timestampMs >= stableAfterMs)
   if (last && (isLoop || (!isRunning && slot.indexOf(last) <= slot.indexOf(current) + 1))) {
     const reason = `${describe(deps, last)} ${isLoop ? 'keeps failing' : 'failed'}: ${endOf(last)}`
     return { kind: 'crashing', reason, remedy: logs, isPassing: !isLoop && isNew }

@@ -6,7 +6,7 @@ import { requestAtOnce } from '#engine/kernel/unix-request.js'
 import { PublishedPorts } from './published-ports.js'
 
 /** It answers in less than a millisecond, and a start of a container waits for it. */
-const answerMs = 1_000
+const answerTimeoutMs = 1_000
 const retryMs = 1_000
 
 interface RouterWatchDeps {
@@ -26,7 +26,7 @@ export class RouterWatch implements Disposable {
 
   constructor(private readonly deps: RouterWatchDeps) {
     const { socket, firstPort } = deps
-    this.ports = new PublishedPorts((command) => requestAtOnce(socket, command, answerMs), firstPort)
+    this.ports = new PublishedPorts((command) => requestAtOnce(socket, command, answerTimeoutMs), firstPort)
     this.watcher = watch(dirname(socket), { persistent: false }, (event, name) => {
       if (event === 'rename' && name === basename(socket)) this.restore()
     })

@@ -3,7 +3,7 @@ import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import {
-  aloneMs,
+  retryBatchingAfterMs,
   answerBatchCodec,
   batchCallsMax,
   callBatchCodec,
@@ -38,7 +38,7 @@ interface OpenCall {
 /** A caller with more calls per second is busy, as a manager is that forwards those of many nodes. */
 const busyCallsPerSecond = 100
 /** How long a busy caller collects calls. */
-const collectMs = 25
+const batchDelayMs = 25
 const batchBytesAim = 1024 * 1024
 
 /**
@@ -111,7 +111,7 @@ export class BatchClient {
       this.isScheduled = false
       this.send()
     }
-    if (this.rate.isBusy) this.collecting = this.deps.clock.setTimer(collectMs, send)
+    if (this.rate.isBusy) this.collecting = this.deps.clock.setTimer(batchDelayMs, send)
     else setImmediate(send)
   }
 
@@ -174,7 +174,7 @@ export class BatchClient {
   private failAll(why: StatusError): void {
     const { clock, callAlone } = this.deps
     const unknown = why.kind === 'unsupported'
-    if (unknown) this.aloneUntilMs = clock.monotonicMs() + aloneMs
+    if (unknown) this.aloneUntilMs = clock.monotonicMs() + retryBatchingAfterMs
     this.stream = undefined
     this.isFull = false
     this.unsent = []

@@ -3,7 +3,7 @@ import { waitForDrain, onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { messageOf, unavailable, type StatusError } from '#base/errors.js'
 import { answerBatchCodec, callBatchCodec, noBytes } from '../batch/batch-messages.js'
-import { FrameReader, signOfLifeMs, writeEndMark, writeFrame } from './direct-frames.js'
+import { FrameReader, keepalivePeriodMs, writeEndMark, writeFrame } from './direct-frames.js'
 import type { EncodedMessage } from '../encoding/encoded-message.js'
 import { abortError, fromFailure, NotAppliedError } from '../grpc/error-status.js'
 import type { IdentitySource, TlsIdentity } from '../grpc/tls-identity.js'
@@ -157,7 +157,7 @@ class DirectCall {
     this.timer.cancel()
     if (this.ended.signal.aborted) return
     if (this.missingSigns++ >= missingSignsMax) this.end(this.lostError('it shows no sign of life'))
-    else this.timer = this.clock.setTimer(signOfLifeMs, () => this.watchSigns())
+    else this.timer = this.clock.setTimer(keepalivePeriodMs, () => this.watchSigns())
   }
 
   private lostError(why: string): StatusError {

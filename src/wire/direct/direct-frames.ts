@@ -14,7 +14,7 @@ const shortBytes = 16 * 1024
 const unreadBytesMax = 1024 * 1024
 
 /** How often a manager shows its caller that it is alive. */
-export const signOfLifeMs = 4_000
+export const keepalivePeriodMs = 4_000
 
 /** False if the writer should wait for `drain`. */
 export function writeFrame(socket: Duplex, message: EncodedMessage): boolean {

@@ -7,7 +7,7 @@ import { StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { identityOfSubject } from '#pki/node-certificate.js'
 import { answerBatchCodec, callBatchCodec, noBytes, type BatchedAnswer } from '../batch/batch-messages.js'
-import { FrameReader, signOfLifeMs, writeFrame } from './direct-frames.js'
+import { FrameReader, keepalivePeriodMs, writeFrame } from './direct-frames.js'
 import { toFailure } from '../grpc/error-status.js'
 import { CallKind, type CallContext, type Caller } from '../service-table.js'
 import type { IdentitySource } from '../grpc/tls-identity.js'
@@ -23,7 +23,7 @@ export interface DirectServerDeps {
 }
 
 /** How long a caller may take to name its method, and to close the connection after the answer. */
-const patienceMs = 10_000
+const handshakeTimeoutMs = 10_000
 
 /**
  * Serves the calls of `DirectClient` on the port of a gRPC server: they are the connections that do not ask for HTTP/2.
@@ -55,7 +55,7 @@ export class DirectServer implements Disposable {
     if (!identity || this.isClosed) return void socket.destroy()
     const gone = new AbortController()
     const cancelledError = (): StatusError => new StatusError('cancelled', 'the caller went away')
-    let timer: Timer = clock.setTimer(patienceMs, () => socket.destroy())
+    let timer: Timer = clock.setTimer(handshakeTimeoutMs, () => socket.destroy())
     this.sockets.add(socket.setNoDelay())
     socket.once('close', () => {
       timer.cancel()
@@ -70,14 +70,14 @@ export class DirectServer implements Disposable {
     const context = contextOf(served, { identity, address, signal: gone.signal })
     const showLife = (): void => {
       timer.cancel()
-      timer = clock.setTimer(signOfLifeMs, showLife)
+      timer = clock.setTimer(keepalivePeriodMs, showLife)
       if (socket.writable && !socket.writableNeedDrain) writeFrame(socket, noBytes)
     }
     showLife()
     const answer = await this.answer(served, frames, context)
     timer.cancel()
     if (!socket.writable) return void socket.destroy()
-    timer = clock.setTimer(patienceMs, () => socket.destroy())
+    timer = clock.setTimer(handshakeTimeoutMs, () => socket.destroy())
     frames.discard()
     writeFrame(socket, answerBatchCodec.encode({ answers: [answer] }))
     socket.end()

@@ -47,13 +47,13 @@ export interface LeaderRouterOptions {
   clock: Clock
   rng: Rng
   /** How long a call waits for a leader. */
-  patienceMs?: number
+  leaderTimeoutMs?: number
 }
 
 type Answer = NonNullable<ServedMethod['answer']>
 
 /** How long a call waits for an election. */
-const leaderPatienceMs = 10_000
+const defaultLeaderTimeoutMs = 10_000
 
 /**
  * Routes calls to the leader. Without a leader, or if it does not answer, a call waits and is retried for a limited
@@ -150,8 +150,8 @@ export class LeaderRouter {
     attempt: (leader: Leader, requests: AsyncIterable<In>, signal: AbortSignal) => AsyncIterable<Out>,
     timeoutMs?: number,
   ): AsyncGenerator<Out> {
-    const { leadership, clock, rng, patienceMs = leaderPatienceMs } = this.options
-    const untilMs = clock.monotonicMs() + Math.min(patienceMs, timeoutMs ?? Infinity)
+    const { leadership, clock, rng, leaderTimeoutMs = defaultLeaderTimeoutMs } = this.options
+    const untilMs = clock.monotonicMs() + Math.min(leaderTimeoutMs, timeoutMs ?? Infinity)
     const backoff = new Backoff(rng, 50, 500)
     const again = takesMany(method) ? undefined : await only(requests)
     let last = 'the swarm does not have a leader'

@@ -3,7 +3,7 @@ import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, StatusError } from '#base/errors.js'
 import { WakeQueue } from '#base/wake-queue.js'
-import { aloneMs, noBytes, type BatchedCall } from '../batch/batch-messages.js'
+import { retryBatchingAfterMs, noBytes, type BatchedCall } from '../batch/batch-messages.js'
 import type { EncodedMessage } from '../encoding/encoded-message.js'
 import { abortError, fromFailure, fromStatus, NotAppliedError } from '../grpc/error-status.js'
 import {
@@ -198,7 +198,7 @@ export class MultiplexClient {
   /** The carrier has ended. The next stream starts another. */
   private failAll(why: StatusError): void {
     const isUnknown = why.kind === 'unsupported'
-    if (isUnknown) this.aloneUntilMs = this.deps.clock.monotonicMs() + aloneMs
+    if (isUnknown) this.aloneUntilMs = this.deps.clock.monotonicMs() + retryBatchingAfterMs
     this.disconnect()
     for (const stream of this.streams.values()) {
       stream.outcome = isUnknown ? 'alone' : why

@@ -18,7 +18,7 @@ describe('reads from a leader', () => {
     const handlers = confirmReads(controlService, controlHandlers(served as never), barrier, clock)
     const leadership = { current: () => ({ self: true }) as const, onChange: () => () => undefined }
     const connections = { to: () => assert.fail('this manager leads') }
-    const router = new LeaderRouter({ leadership, connections, clock, rng: seededRng(1), patienceMs: 5_000 })
+    const router = new LeaderRouter({ leadership, connections, clock, rng: seededRng(1), leaderTimeoutMs: 5_000 })
     return controlClient(
       router.client(controlService, handlers, () => ({ nodeId: 'n1', role: 'manager', clusterId: '' })),
     )

@@ -6,7 +6,7 @@ import { delay, type Clock } from '#base/clock.js'
 import { conflict } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { systemClock } from '#sys/system-clock.js'
-import { FrameReader, signOfLifeMs, writeEndMark, writeFrame } from '#wire/direct/direct-frames.js'
+import { FrameReader, keepalivePeriodMs, writeEndMark, writeFrame } from '#wire/direct/direct-frames.js'
 import { asBuffer } from '#wire/encoding/encoded-message.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import { ConnectionPool } from '#wire/grpc/grpc-client.js'
@@ -208,7 +208,7 @@ describe('a direct call', () => {
     const server = await listen(silent, { clock: new ManualClock() })
     const failed = assert.rejects(call(server, endless(), { clock }), /shows no sign of life/)
     await eventually('the call begins', () => hasBegun)
-    await clock.advance(4 * signOfLifeMs)
+    await clock.advance(4 * keepalivePeriodMs)
     await failed
   })
 
@@ -216,10 +216,10 @@ describe('a direct call', () => {
     // A hundred times as fast as the real one.
     const clock: Clock = {
       ...systemClock,
-      setTimer: (ms, callback) => systemClock.setTimer(ms === signOfLifeMs ? ms / 100 : ms, callback),
+      setTimer: (ms, callback) => systemClock.setTimer(ms === keepalivePeriodMs ? ms / 100 : ms, callback),
     }
     const slow = async function* (): Requests {
-      await delay(systemClock, (10 * signOfLifeMs) / 100)
+      await delay(systemClock, (10 * keepalivePeriodMs) / 100)
       yield Buffer.from('late')
     }
     assert.equal(await call(await listen(joined, { clock }), slow(), { clock }), 'late')

@@ -54,7 +54,13 @@ describe('calls to the leader', () => {
     const identity = await cluster.identity(nodeId, 'manager')
     const leadership = new FakeLeadership()
     const connections = scope.use(new ConnectionPool(identity, systemClock))
-    const router = new LeaderRouter({ leadership, connections, clock: systemClock, rng: seededRng(1), patienceMs })
+    const router = new LeaderRouter({
+      leadership,
+      connections,
+      clock: systemClock,
+      rng: seededRng(1),
+      leaderTimeoutMs: patienceMs,
+    })
     const handlers = controlHandlers(control as Control)
     const server = scope.use(
       await GrpcServer.listen(

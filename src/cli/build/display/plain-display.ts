@@ -8,7 +8,7 @@ import { plainLine } from '../../terminal-text.js'
 /** After so long, other steps get their turn. */
 const turnMs = 5000
 /** News are gathered for so long, so that the output does not jump between short steps. */
-const gatherMs = 100
+const batchDelayMs = 100
 /** A transfer is reported again after so long, or so much of it. */
 const transferMs = 5000
 const transferPart = 0.05
@@ -40,7 +40,7 @@ export class PlainDisplay implements BuildDisplay {
 
   update(status: SolveStatus): void {
     for (const step of this.steps.update(status)) this.waiting.add(step)
-    if (this.clock.monotonicMs() - this.refreshedMs >= gatherMs) this.refresh()
+    if (this.clock.monotonicMs() - this.refreshedMs >= batchDelayMs) this.refresh()
   }
 
   refresh(): void {
