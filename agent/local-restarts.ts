@@ -19,7 +19,7 @@ const delayMsMin = 1_000
 export class LocalRestarts extends ForwardingController {
   /** How long the container has run. As for the managers, only that time counts for the policy's window. */
   private ranMs = 0
-  /** The restarts that count, at their values of `ranMs`. Those of an earlier daemon have just happened. */
+  /** The restarts that count, at their values of `ranMs`. The restarts of an earlier daemon have just happened. */
   private restartsAtMs: number[]
   private hasRestarted: boolean
 

@@ -1,11 +1,11 @@
 import { Backoff } from '#base/backoff.js'
 import type { Rng } from '#base/rng.js'
 
-/** A manager that is gone refuses sooner than this. One that fails later may be overloaded. */
+/** A manager that is gone refuses sooner than this. A manager that fails later may be overloaded. */
 const slowRefusalMs = 2_000
 /**
  * The first such failure may only mean a long election. With each further one the spread doubles, up to this many times
- * that of the managers, who wait that long.
+ * the spread of the managers, who wait that long.
  */
 const spreadFactorMax = 4
 

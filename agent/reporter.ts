@@ -45,7 +45,7 @@ export class Reporter {
     this.holding = delayMs > 0 ? { delayMs, clock } : undefined
   }
 
-  /** These are the tasks as the managers have them. Those that were restored from a backup may lack reports. */
+  /** These are the tasks as the managers have them. Managers that were restored from a backup may lack reports. */
   compareWith(tasks: readonly Pick<Task, 'id' | 'status'>[]): void {
     for (const { id, status } of tasks) {
       const latest = this.latest.get(id)

@@ -42,7 +42,7 @@ export class StartGate {
     }
   }
 
-  /** What the task waits for. Undefined if it may start. */
+  /** The reason why the task has to wait. Undefined if it may start. */
   obstacle(taskId: string): string | undefined {
     const holder = this.holders.get(taskId)
     if (!holder) return undefined

@@ -21,7 +21,7 @@ export interface TaskManagerDeps {
   log: Logger
   /** Called with each new status, in order. */
   report: (taskId: string, status: TaskStatus) => void
-  /** What the task has to wait for before it starts, if anything. It is asked again after `nudge`. */
+  /** The reason why the task has to wait before it starts, if any. It is asked again after `retryNow`. */
   obstacle: (taskId: string) => string | undefined
 }
 

@@ -88,7 +88,7 @@ export class Worker implements AssignmentConsumer {
       assignments.kind === 'complete'
         ? [...this.managers.keys()].filter((id) => !assigned.has(id))
         : assignments.removedTasks
-    // What has to stop is recorded first: after a crash in between, no new task may start beside it.
+    // Tasks that have to stop are recorded first: after a crash in between, no new task may start beside them.
     for (const id of gone) this.takeAway(id)
     const tasks = assignments.tasks.toSorted((a, b) => b.desiredState - a.desiredState)
     const recorded = await Promise.all(tasks.map((task) => this.record(task)))
@@ -121,8 +121,8 @@ export class Worker implements AssignmentConsumer {
   }
 
   /**
-   * Stores a task. If the disk refuses, a new task is rejected, so that the managers replace it. One that has begun here
-   * goes on, because it may have to stop.
+   * Stores a task. If the disk refuses, a new task is rejected, so that the managers replace it. A task that has begun
+   * here goes on, because it may have to stop.
    */
   private async record(task: Task): Promise<Task> {
     const { db, clock, log } = this.deps

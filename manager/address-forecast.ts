@@ -45,7 +45,7 @@ export class AddressForecast {
     return [...new Set([...networks].flatMap((id) => before.tasksUsing('network', id)))]
   }
 
-  /** Frees the addresses and ports of a removed service. Those of its tasks are freed with `removeTask`. */
+  /** Frees the addresses and ports of a removed service. The addresses of its tasks are freed with `removeTask`. */
   removeService(service: Service): void {
     this.allocations.releaseService(service, this.nowMs - addressRestMs)
   }

@@ -81,8 +81,8 @@ export class Manager implements AsyncDisposable {
   private static async assemble(scope: Scope, options: ManagerOptions): Promise<Manager> {
     const { identity, clock, rng, ids, log, network = grpcNetwork, networkPlugins } = options
     const ofRaft = scope.use(network.connections(identity, clock))
-    // Raft's messages must not wait behind those of a thousand nodes, nor lose their connection with them: HTTP/2 closes
-    // one on which very many calls are cancelled at once.
+    // Raft's messages must not wait behind the messages of a thousand nodes, nor lose their connection with them:
+    // HTTP/2 closes one on which very many calls are cancelled at once.
     const forwarding = scope.use(network.connections(identity, clock))
     const connections = {
       to: (address: string) => ofRaft.to(address),

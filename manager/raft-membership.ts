@@ -14,8 +14,8 @@ const reachabilityCheckPeriodMs = 500
 const startWaitMs = 5_000
 
 /**
- * The status of a member. One that has not caught up has no vote yet. It does not count as reachable, because readers
- * of the status rely on it for the quorum.
+ * The status of a member. A member that has not caught up has no vote yet. It does not count as reachable, because
+ * readers of the status rely on it for the quorum.
  */
 export function reachabilityOf({ learner, reachable }: Pick<MemberStatus, 'learner' | 'reachable'>): Reachability {
   if (!reachable) return Reachability.unreachable

@@ -12,7 +12,7 @@ import { isTaskDirty, type Place } from './orchestrator/task-factory.js'
 import type { ReadTx } from './store/store.js'
 import { ownLocation } from './store/volume-homes.js'
 
-/** What the orchestrator does to the tasks of a service. */
+/** The changes that the orchestrator makes to the tasks of a service. */
 export interface TaskChanges {
   /** The service as it is rolled out. */
   service: Service

@@ -15,14 +15,17 @@ export interface FoundDriver {
   /** Whether it is there for creating volumes, and for mounting them here. */
   controller: boolean
   node: boolean
-  /** Set if this daemon runs it. Its paths are not those of the host. */
+  /** Set if this daemon runs it. Its paths are not the paths of the host. */
   managed?: ManagedPlugin
 }
 
 /** Questions about a driver itself are answered at once, or it is in trouble. */
 export const shortCallMs = 5_000
 
-/** Drivers without a plugin register in the folder `csi` of the folders for plugins, and in that of `execRoot`. */
+/**
+ * Drivers without a plugin register in `csi` below the directories for plugins, and in `csi` below
+ * `execRoot`.
+ */
 export function csiFolders(execRoot: string): PluginFolders {
   const csiFoldersIn = (folders: readonly string[]): string[] => folders.map((folder) => join(folder, 'csi'))
   return {
@@ -32,7 +35,7 @@ export function csiFolders(execRoot: string): PluginFolders {
 }
 
 export interface CsiDriversDeps {
-  /** Those that this daemon runs. */
+  /** The plugins that this daemon runs. */
   managed: ManagedPlugins
   folders: PluginFolders
   clock: Clock

@@ -157,7 +157,7 @@ export class AttachedNetworks implements NetworkProvider {
   }
 
   createSandbox(containerId: string, mode?: SandboxMode, made?: string): Promise<SandboxInfo> {
-    // The state of the container's earlier run would be taken for that of this one.
+    // The state of the container's earlier run would be taken for the state of this one.
     for (const held of this.heldBy(containerId)) void this.giveBack(held)
     return this.deps.controller.createSandbox(containerId, mode, made)
   }

@@ -53,7 +53,7 @@ export interface TaskImages {
   has(ref: string): boolean
 }
 
-/** What tasks need to know of the node's signature policies. */
+/** The part of the node's signature policies that tasks need. */
 export interface TaskGate {
   /** Whether the image is on this node, and is refused only until a pull has verified its signature. */
   lacksProof(ref: string): boolean

@@ -30,7 +30,7 @@ const rateLimitedRetryMs = 1_000
 const stepTimeoutMs = 10_000
 const issueTimeoutMs = 60_000
 const statusRetryMs = 500
-/** A manager holds a request for a certificate for up to 20 s. One that is silent for longer has failed. */
+/** A manager holds a request for a certificate for up to 20 s. A manager that is silent for longer has failed. */
 const statusTimeoutMs = 25_000
 
 /** A certificate with its key and content. */

@@ -86,8 +86,8 @@ export class Allocations {
   }
 
   /**
-   * Allocates subnets for a network, and a VXLAN identifier if it is an overlay. The subnets avoid those of the hosts
-   * of `nodes`. Throws with the reason if the network cannot have them.
+   * Allocates subnets for a network, and a VXLAN identifier if it is an overlay. They avoid the subnets of the
+   * hosts of `nodes`. Throws with the reason if the network cannot have them.
    */
   allocateNetwork(network: Network, nodes: readonly Node[]): Network {
     const { spec } = network

@@ -151,7 +151,7 @@ export class Ipam {
    * Completes a network's configuration and reserves it: without a subnet, the network gets one from the pools for
    * IPv4, and one from the unique local addresses for IPv6. So does a subnet that only names a size.
    * Chosen subnets avoid `hosts`, the networks that nodes are
-   * connected to; those of nodes that are down only while others are free. Throws `conflict` for an overlap,
+   * connected to; the networks of nodes that are down only while others are free. Throws `conflict` for an overlap,
    * `exhausted` when the pools are used up, and `invalid` for a contradiction.
    */
   addNetwork(

@@ -115,8 +115,8 @@ export class LeaseBook {
 
   /**
    * Asks again for all that the network has, as Docker Swarm does after each election: the plugin of this host may not
-   * know of it. One that does may refuse. `used` are the addresses in use. They and the network's subnets are entered
-   * here if they are missing, because managers of older releases do not keep the leases.
+   * know of it. A plugin that does may refuse. `used` are the addresses in use. They and the network's subnets are
+   * entered here if they are missing, because managers of older releases do not keep the leases.
    */
   async replay(network: Network, used: Iterable<string>): Promise<void> {
     const configs = askedIpam(network)?.configs ?? []

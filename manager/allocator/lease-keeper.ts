@@ -205,7 +205,10 @@ export class LeaseKeeper implements Disposable {
     return networks.some((network) => network.id === networkId)
   }
 
-  /** Addresses rest first, as those of the built-in allocator do, because the plugin may give them out again at once. */
+  /**
+   * Addresses rest first, as the addresses of the built-in allocator do, because the plugin may give them out again at
+   * once.
+   */
   private async returnUnused(used: ReadonlySet<string>, isEnding: boolean): Promise<void> {
     const { book } = this
     for (const address of this.unused.keys()) if (used.has(address)) this.unused.delete(address)

@@ -44,7 +44,7 @@ export function externalSigner(identity: () => TlsIdentity, clock: Clock): SignE
   }
 }
 
-/** The CAs for the current root. One that names no root serves any. */
+/** The CAs for the current root. A CA that names no root serves any. */
 function externalCasOf({ spec, rootCa }: Cluster): Cluster['spec']['ca']['externalCas'] {
   const root = parseCertificate(signerOf(rootCa).certPem)
   return spec.ca.externalCas.filter(

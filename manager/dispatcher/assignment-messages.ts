@@ -17,7 +17,7 @@ export interface SetMessage<Change> {
 export class AssignmentSequence<Change = AssignmentChange> {
   private sequence = 0
 
-  /** `stream` distinguishes the numbers of one stream from those of another. */
+  /** `stream` distinguishes the numbers of one stream from the numbers of another. */
   constructor(private readonly stream = '') {}
 
   /** The number of the last set that was sent. 0 before the first. */

@@ -67,7 +67,10 @@ const reconnectGraceMsMax = 5_000
 /** The time that a new node has for its first session. It needs its certificate first, perhaps from an external CA. */
 const firstSessionMs = 120_000
 
-/** Less than the loops get of each turn: nodes that come back keep running their tasks while they wait for the list. */
+/**
+ * Milliseconds per turn of the event loop for building complete assignment sets. The leader's loops get more, because
+ * nodes that reconnect keep running their tasks while they wait for their set.
+ */
 const completeSetsBudgetMs = 8
 
 /** The names of the fields that a session message may update. */
@@ -112,7 +115,8 @@ export class Dispatcher {
       periodMs: () => this.periodMs,
       onExpired: (id) => this.expire(id),
       missedMax: defaults.heartbeatsMissedMax,
-      // A node waits a quarter of the spread longer for the answer to a heartbeat, and then up to all of it.
+      // A node's heartbeat times out a quarter of the reconnect spread late. The node then waits up to the whole spread
+      // before it reconnects, so 1.25 spreads in all.
       reconnectMs: () => 1.25 * reconnectSpreadMsOf(store.view()),
       spacingMs: () => heartbeatSpacingMsOf(store.view()),
     })

@@ -131,7 +131,7 @@ export class NetworkDispatch {
       while (this.tables.isServing(taskId) && !ended.aborted)
         await delay(this.deps.clock, 5, ended).catch(() => undefined)
       const nodeIds = this.tables.nodesBeside(taskId)
-      // What these nodes have to acknowledge includes what waits for later.
+      // These nodes also have to acknowledge the changes that were held back for later.
       for (const id of nodeIds) this.notifyOf(id)
       return nodeIds
     }, signal)

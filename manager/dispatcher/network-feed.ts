@@ -38,8 +38,8 @@ export class NetworkFollowers {
 }
 
 /**
- * The network tables that one node gets: those of its tasks' networks, of the ingress networks, and other nodes. The
- * newest change of each row is kept until it is sent. Acknowledgements tell which state the node's kernel has.
+ * The network tables that one node gets: the tables of its tasks' networks, of the ingress networks, and other nodes.
+ * The newest change of each row is kept until it is sent. Acknowledgements tell which state the node's kernel has.
  *
  * To tell each of 5,000 nodes of all others would take 25 million rows. So in a large swarm a node gets only the nodes
  * that have endpoints in its tables. It needs all if it is on an encrypted network, or has a task on an ingress network,

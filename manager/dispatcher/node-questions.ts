@@ -80,7 +80,7 @@ export class NodeQuestions {
     return questions
   }
 
-  /** Handles an answer. One that nobody waits for, or from another node, is dropped. */
+  /** Handles an answer. An answer that nobody waits for, or from another node, is dropped. */
   answer(nodeId: string, { id, body, errorKind, error }: Omit<AnswerQuestionRequest, 'sessionId'>): void {
     const open = this.open.get(id)
     if (open?.nodeId !== nodeId) return

@@ -108,7 +108,7 @@ function sanitizeDescription({
 const driverBytesMax = 8 * 1024
 const isSmall = (driver: CsiDriver): boolean => JSON.stringify(driver).length <= driverBytesMax
 
-/** Nodes do not report wider networks. One that did would leave no subnet for new networks. */
+/** Nodes do not report wider networks. A node that did would leave no subnet for new networks. */
 const shortestPrefix = { 4: 8, 6: 16 } as const
 
 function isHostSubnet(text: string): boolean {

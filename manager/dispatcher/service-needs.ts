@@ -10,7 +10,7 @@ import type { ReadTx } from '../store/store.js'
 const slotsMax = 1_000
 
 /**
- * The images of all services, and those of a node's volumes that a service mounts, whether it has a task there or not:
+ * The images of all services, and the volumes of a node that a service mounts, whether it has a task there or not:
  * it may be scaled to 0, or wait for the node. A volume is also needed for a rollback.
  */
 export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[]): ServiceNeeds {

@@ -27,7 +27,7 @@ export class Sessions {
   constructor(
     private readonly ids: IdSource,
     clock: Clock,
-    /** How long assignments wait after those of some dozen nodes. */
+    /** How long assignments wait after the assignments of some dozen nodes. */
     assignmentRestMs: () => number,
   ) {
     this.wakeQueues = {

@@ -13,8 +13,8 @@ export interface TaskReport {
 }
 
 /**
- * Reports have to be written faster than the scheduler places tasks, which it does with one transaction at a time. Those
- * that waited for half a minute would end their sessions.
+ * Reports have to be written faster than the scheduler places tasks, which it does with one transaction at a time.
+ * Reports that waited for half a minute would end their sessions.
  */
 const writersMax = 3
 

@@ -24,7 +24,7 @@ const announcementsMax = 4 * subscriptionsMax
 const lineBytesMax = 1024 * 1024
 /** How long a ready node may take to listen: it may be connecting to a new leader. */
 const listenGraceMs = 5_000
-/** How long a node may take to listen again. One that takes longer is probably dead. */
+/** How long a node may take to listen again. A node that takes longer is probably dead. */
 const reconnectGraceMs = 2_000
 
 export interface LogBrokerDeps {

@@ -78,14 +78,16 @@ function pastRestarts(tasks: readonly Task[], latestMs: number): Omit<PastRestar
     // A restart created every task of the version but the first.
     if (at > 0 || task.attempts) restarts.push({ replacement: task, agoMs })
     if (task === counted) restarts = withCount(restarts, task.attempts ?? 0)
-    // Those of a task that is still wanted are counted when it is replaced.
+    // The restarts of a task that is still wanted are counted when it is replaced.
     for (let left = isWanted(task) ? 0 : attemptsOfNode(task); left > 0; left--)
       restarts.push({ replacement: task, agoMs: latestMs - statusTimeMs(task) })
   }
   return restarts
 }
 
-/** The last `count` restarts. Those that have left the task history are taken to have come at the pace of the others. */
+/**
+ * The last `count` restarts. Restarts that have left the task history are taken to have come at the pace of the others.
+ */
 function withCount<T extends { agoMs: number }>(known: readonly T[], count: number): T[] {
   const [oldest] = known
   if (!oldest || count <= known.length) return known.slice(known.length - count)

@@ -47,7 +47,8 @@ function annotationsOf({ spec }: Service): Annotations {
 
 /**
  * A task of the service's current spec in state `new`, or `pending` if the allocator has nothing to give it. Its desired
- * state is that of the service's tasks, unless given: `ready` for one that has to wait for its predecessor or a delay.
+ * state is the usual one for the service's tasks, unless given: `ready` for a task that has to wait for its predecessor
+ * or a delay.
  */
 export function newTask(
   factory: TaskFactory,

@@ -58,7 +58,7 @@ class TaskReaper implements LoopHandler {
   private dirty = new Map<string, DirtySlot>()
   /** The slots that were dirty when the present check began, and that it has not reached. */
   private checking: Iterator<[string, DirtySlot]> | undefined
-  /** Tasks to delete if they have stopped. One that has not comes back with its next change. */
+  /** Tasks to delete if they have stopped. A task that has not comes back with its next change. */
   private readonly leaving = new Set<string>()
   private readonly orphanedServices = new Set<string>()
   /** Tasks that should stop on nodes that no longer exist, so nobody will report it. */

@@ -1,7 +1,10 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { Raft } from './core/raft.js'
 
-/** How long news wait for more to travel with. So a write is late by twice this at most if a follower fails. */
+/**
+ * How long an append waits, so that later entries can share its message. If a follower fails, a write is late by at
+ * most twice this time.
+ */
 const waitMs = 5
 /** While entries are being committed, the wait is repeated this often. */
 const waitsMax = 5

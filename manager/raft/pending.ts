@@ -66,7 +66,7 @@ export class Reads {
     this.ask(this.context)
   }
 
-  /** Repeats barriers without an answer for `patienceTicks`: the message or the leader may be gone. */
+  /** Repeats barriers without an answer for `timeoutTicks`: the message or the leader may be gone. */
   tick(nowTick: number, timeoutTicks: number): void {
     const { current } = this
     if (!current || nowTick - current.askedAtTick < timeoutTicks) return

@@ -7,7 +7,7 @@ export class Reachability {
   private readonly lastContactTick = new Map<PeerId, number>()
 
   /**
-   * A member that is silent for more than `patienceTicks` is unreachable. `channelBroken` tells whether a connection
+   * A member that is silent for more than `timeoutTicks` is unreachable. `channelBroken` tells whether a connection
    * failed.
    */
   constructor(

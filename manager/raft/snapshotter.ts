@@ -52,7 +52,7 @@ export class Snapshotter {
   }
 
   /**
-   * Starts a snapshot if enough entries were applied. Called between two turns, when the state is that of
+   * Starts a snapshot if enough entries were applied. Called between two turns, when the state matches
    * `raft.applied`.
    */
   maybeStart(machine: StateMachine): void {

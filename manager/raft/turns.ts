@@ -14,7 +14,7 @@ export class Turns {
     wakeLoop?.()
   }
 
-  /** Resolves at the next `passed`. */
+  /** Resolves at the next `onTurnEnded`. */
   next(): Promise<void> {
     return new Promise((resolve) => this.waiters.push(resolve))
   }

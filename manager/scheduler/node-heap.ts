@@ -15,7 +15,7 @@ interface Entry {
 export class NodeHeap {
   private readonly entries: Entry[]
 
-  /** Of nodes with the same rank, the first one is better. */
+  /** If two nodes have the same rank, the first one is better. */
   constructor(
     nodes: readonly NodeInfo[],
     private readonly rankOf: (node: NodeInfo) => number,

@@ -159,7 +159,7 @@ class GroupPlacer {
   }
 }
 
-/** Checks a task that is bound to its node, as those of global services. */
+/** Checks a task that is bound to its node, as the tasks of global services are. */
 export function confirm(
   task: Task,
   node: NodeInfo | undefined,

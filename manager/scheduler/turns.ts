@@ -6,7 +6,7 @@ const singleTurnsMax = 1_000
 const longTurns = 100
 
 /**
- * The tasks in the order in which to place them: first those of services with the fewest tasks on all nodes, which
+ * The tasks in the order in which to place them: first the tasks of services with the fewest tasks on all nodes, which
  * `countOf` returns. If nodes come back one by one, all waiting services share the room on each, and the first service
  * does not fill it with all of its replicas.
  */

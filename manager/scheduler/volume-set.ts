@@ -17,7 +17,7 @@ export type VolumeChoice = { attachments: VolumeAttachment[] } | { refusal: stri
 /** The cluster volumes and the tasks that use them, updated like `NodeSet`. */
 export class VolumeSet {
   private readonly volumes = new Map<string, Volume>()
-  /** How tasks use each volume, by the id of the volume and that of the task. */
+  /** How tasks use each volume, by the id of the volume and the id of the task. */
   private readonly users = new Map<string, Map<string, Usage>>()
   /** The ids of the cluster volumes that a task uses, by the id of the task. */
   private readonly volumesOfTasks = new Map<string, readonly string[]>()

@@ -10,7 +10,7 @@ import { View } from './view.js'
  * until the change is applied. The store then sets the index.
  */
 export class Transaction extends View implements WriteTx {
-  /** The writes in order. Those that a later one has replaced are missing. */
+  /** The writes in order. Writes that a later one has replaced are missing. */
   private readonly writes: (StoreAction | undefined)[] = []
   /** The position of each object's write, by table and id. */
   private readonly positions: Partial<Record<TableName, Map<string, number>>> = {}

@@ -29,7 +29,7 @@ export class View implements ReadTx {
   }
 
   nodesWithKey(publicKey: string): string[] {
-    // A node can make up a key that has the index's separator, and begins with that of another node.
+    // A node can make up a key that has the index's separator, and begins with the key of another node.
     const hasIt = (id: string): boolean =>
       this.get('node', id)?.description?.encryption?.keys.some((key) => key.publicKey === publicKey) === true
     return idsIn(this.state, 'node', 'keys', publicKey).filter(hasIt)

@@ -43,7 +43,7 @@ export const holdersMax = 200
 export class VolumeHomes {
   /** Decisions that are not in the view yet, by the name of the volume. */
   private readonly placed = new Map<string, Holder[]>()
-  /** What `holdersAmong` found, by the name of the volume. Many services may ask for the same one. */
+  /** The holders that `holdersAmong` found, by the name of the volume. Many services may ask for the same one. */
   private readonly byTasks = new Map<string, Holder[]>()
 
   constructor(private readonly view: ReadTx) {}
@@ -180,8 +180,8 @@ export function ownLocation(tx: ReadTx, service: Service, volume: string): Volum
 }
 
 /**
- * The task's volumes that have one place in the swarm: those of a service with one replica, and those of a slot. If the
- * service was scaled up from one replica, that replica's slot keeps its volume.
+ * The task's volumes that have one place in the swarm: the volumes of a service with one replica, and the volumes of a
+ * slot. If the service was scaled up from one replica, that replica's slot keeps its volume.
  */
 export function boundVolumes(tx: ReadTx, service: Service, task: VolumeUser): LocalVolume[] {
   const slots = slotCountOf(service.spec)
@@ -191,7 +191,7 @@ export function boundVolumes(tx: ReadTx, service: Service, task: VolumeUser): Lo
   )
 }
 
-/** Of tasks with one volume, the one whose node has the current data. */
+/** Among tasks with one volume, the one whose node has the current data. */
 export function lastStarted(tasks: readonly Task[]): Task | undefined {
   const newestFirst = [...tasks].sort(byNewest)
   return (

@@ -53,7 +53,7 @@ async function connectionFor(
 }
 
 /**
- * The same for a session that starts with the connection. The headers are sent before `open` starts anything, because
+ * Serves a session that starts with the connection. The headers are sent before `open` starts anything, because
  * some clients lose output that arrives with the headers. Errors of `open` are sent as output, as in Docker, and
  * clients inspect the exit code.
  */
@@ -76,7 +76,7 @@ export async function serveStarting(
   await connectSession(exchange, connection, session)
 }
 
-/** The same with a WebSocket: the streams' bytes, unframed, in binary messages. */
+/** Serves a session over a WebSocket: the streams' bytes, unframed, in binary messages. */
 export async function serveWebSocket(exchange: Exchange, session: AttachSession): Promise<void> {
   const unframed: AttachSession = {
     tty: true,

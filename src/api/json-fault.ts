@@ -5,7 +5,7 @@ const literals = ['true', 'false', 'null']
 
 /**
  * Explains why `JSON.parse` refused a text, with the text of Docker's API: `invalid JSON: invalid character 'x' looking
- * for beginning of value`. `message` is that of `JSON.parse`.
+ * for beginning of value`. `message` is the error message of `JSON.parse`.
  */
 export function jsonFault(text: string, message: string): string {
   try {

@@ -8,7 +8,7 @@ export type ListenAddress =
   /** A socket from the service manager. */
   | { kind: 'fd'; fd: number }
 
-/** The same with what is needed to serve it. Unix sockets are listening already. */
+/** An address with what is needed to serve it. Unix sockets are listening already. */
 export type ServedAddress = Exclude<ListenAddress, { kind: 'unix' }> | { kind: 'unix'; path: string; fd: number }
 
 /** The variables that systemd passes to a process with sockets. See sd_listen_fds(3). */

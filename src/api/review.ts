@@ -61,7 +61,7 @@ export class Review {
     request: IncomingMessage,
     transport: Transport,
   ): Promise<{ review: Review; transport: Transport }> {
-    // Of a repeated header, the reviewer gets the value that handlers read.
+    // If a header is repeated, the reviewer gets the value that handlers read.
     const headers = publicHeaders(request.headers)
     const { url: uri = '/', method = 'GET' } = request
     checkUri(uri)

@@ -10,10 +10,10 @@ import { parseBool, parseBytes, parseDuration } from './values.js'
 interface FlagBase {
   readonly short?: string
   readonly help: string
-  /** The name of the value in the help. By default, that of the kind. */
+  /** The name of the value in the help. By default, the name of the kind. */
   readonly valueName?: string
   readonly hidden?: boolean
-  /** Throws for an invalid value. Its message becomes that of the `UsageError`. */
+  /** Throws for an invalid value. Its message becomes the message of the `UsageError`. */
   readonly check?: (text: string) => unknown
 }
 /**

@@ -32,7 +32,7 @@ export function goDuration(ns: number): string {
   return `${sign}${hours > 0 ? `${hours}h` : ''}${hours > 0 || minutes > 0 ? `${minutes}m` : ''}${String(seconds)}s`
 }
 
-/** The same as people write it: `12h`, not `12h0m0s`. */
+/** A duration as people write it: `12h`, not `12h0m0s`. */
 export function shortDuration(ns: number): string {
   return goDuration(ns)
     .replace(/(?<=[hm])0s$/, '')

@@ -16,7 +16,7 @@ export function decodeText(bytes: Buffer, name: string): string {
   return text
 }
 
-/** A byte-order mark, or zero bytes where those of ASCII letters are in UTF-16. */
+/** A byte-order mark, or zero bytes where UTF-16 has them for ASCII letters. */
 function utf16Variant(bytes: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second, third, fourth] = bytes
   if (first === 0xff && second === 0xfe) return 'utf-16le'

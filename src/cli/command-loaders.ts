@@ -39,7 +39,7 @@ const nounsOfVerbs: Readonly<Record<string, readonly string[]>> = {
   system: ['doctor', 'events', 'info'],
 }
 
-/** The same command as the tree of all has under this name. Undefined for others, which need the tree. */
+/** Loads one command by its name, without the tree of all commands. Undefined for commands that need the tree. */
 export async function loadCommand(name: string): Promise<Verb | Noun | undefined> {
   if (Object.hasOwn(nouns, name)) return nouns[name]?.()
   if (Object.hasOwn(verbs, name)) return verbs[name]?.()

@@ -157,7 +157,7 @@ export function topLevelVerbs(nouns: readonly Noun[]): Verb[] {
 const atTopLevel = (command: Verb | Noun): Verb[] =>
   command.kind === 'verb' && command.topLevel !== undefined ? [{ ...command, name: command.topLevel, aliases: [] }] : []
 
-/** The same verb as `topLevelVerbs` has it, from its own module. */
+/** A verb as `topLevelVerbs` lists it, taken from its own module. */
 export const topLevelVerb = (noun: string, verb: Verb): Verb | undefined => atTopLevel(withSpellings(noun, verb))[0]
 
 /** The command of that name or alias. */

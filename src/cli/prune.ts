@@ -14,7 +14,7 @@ export function pruneFlags(example: string) {
   } as const
 }
 
-/** The filters of a `prune`, with those of `config.json`. A flag for a label replaces its opposite there. */
+/** The filters of a `prune`, with the filters of `config.json`. A flag for a label replaces its opposite there. */
 export function pruneFilters(context: Context, options: readonly string[]): Record<string, string[]> {
   const opposite = (filter: string): string => filter.replace(/^label(!?)=/, (_, not) => (not ? 'label=' : 'label!='))
   const configured = configuredDefaults(context)?.pruneFilters ?? []

@@ -66,7 +66,7 @@ export class Client {
   }
 
   private async versionedPath(path: string): Promise<string> {
-    // Without a name, the path would be that of another call, for all objects or none.
+    // Without a name, the path would be the path of another call, for all objects or none.
     const unnamed = /^\/(container|network|volume|service|task|node|secret|config|exec|plugin)s?\/(?:\/|$|\?)/.exec(
       path,
     )

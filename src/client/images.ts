@@ -149,7 +149,7 @@ export class ImagesClient {
     })
   }
 
-  /** What a registry has under a name, to be signed. */
+  /** The manifests that a registry has under a name, to be signed. */
   manifests(image: string, auth?: string): Promise<SignableImage> {
     return this.client.json('GET', `/skep/v1${at(image)}/manifests`, { headers: authHeader(auth) })
   }

@@ -21,7 +21,7 @@ export class VolumesClient {
     return this.client.json('POST', '/volumes/create', { body: options })
   }
 
-  /** Changes a cluster volume. `version` is that of the spec's origin. */
+  /** Changes a cluster volume. `version` is the version of the spec's origin. */
   update(name: string, version: number, spec: ClusterVolumeSpec): Promise<void> {
     return this.client.json('PUT', `/volumes/${encodeURIComponent(name)}`, { query: { version }, body: { Spec: spec } })
   }

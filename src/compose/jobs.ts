@@ -5,7 +5,7 @@ import type { Job, Service } from './specification.js'
 
 type Jobs = Pick<Project, 'jobs' | 'disabledJobs'>
 
-/** Throws `invalid` if one of the names is that of a job, for commands that only know services. */
+/** Throws `invalid` if one of the names belongs to a job, for commands that only know services. */
 export function refuseJobs({ jobs, disabledJobs }: Jobs, names: readonly string[]): void {
   for (const name of names)
     if (own(jobs, name) ?? own(disabledJobs, name))

@@ -40,7 +40,7 @@ interface Surroundings {
 
 /** Reads Compose files with what they include and extend, and merges each into the ones before. */
 export class ComposeLoader {
-  /** The last `file:line` of each key down to those of services: `services.web.ports`. */
+  /** The last `file:line` of each key down to the keys of services: `services.web.ports`. */
   readonly locations = new Map<string, string>()
   private readonly mistakes: string[] = []
   private readonly missing = new Set<string>()
@@ -233,7 +233,7 @@ export function defaultEnvFile(folder: string): string[] {
   return statSync(file, { throwIfNoEntry: false })?.isFile() === true ? [file] : []
 }
 
-/** The environment with the variables of files. Those that are set already have priority. */
+/** The environment with the variables of files. Variables that are set already have priority. */
 export function withEnvFiles(environment: Environment, files: readonly string[]): Environment {
   const found = new Map<string, string>()
   const lookup: Lookup = (name) => environment.get(name)

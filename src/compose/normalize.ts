@@ -64,7 +64,7 @@ export function forOneHost(service: Service): Service {
   }
 }
 
-/** Names without a value get that of the environment. Without one there, they are kept or left out. */
+/** Names without a value get the value of the environment. Without one there, they are kept or left out. */
 function valuesFrom(
   environment: Environment,
   pairs: Readonly<Record<string, string | null>>,
@@ -100,7 +100,7 @@ function impliedDependencies(service: Service): Dependencies {
   ])
 }
 
-/** Resources with their names in the engine: those of the project have its name before theirs. */
+/** Resources with their names in the engine: the project's own resources get its name as a prefix. */
 export function nameResources<T extends { name?: string; external?: boolean | { name?: string } }>(
   project: string,
   resources: Readonly<Record<string, T | null>>,

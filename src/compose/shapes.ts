@@ -4,7 +4,7 @@ import { parseBytes, parseDuration } from '#base/values.js'
 import type { KeyPath } from './reader.js'
 import type { Scalar, YamlNode } from './yaml-nodes.js'
 
-/** The form of a value in a Compose file: how it is read, merged with that of another file, and written. */
+/** The form of a value in a Compose file: how it is read, merged with the value of another file, and written. */
 export interface Shape<T> {
   /** The value in its long form. Undefined if it is absent, or wrong, which `at` has noted. */
   read(node: YamlNode, at: KeyPath): T | undefined
@@ -21,7 +21,7 @@ export interface Shape<T> {
 }
 export type Read<S> = S extends Shape<infer T> ? T : never
 
-/** A value marked `!override`, or `!reset` if there is none. It takes the place of that of earlier files. */
+/** A value marked `!override`, or `!reset` if there is none. It replaces the value of earlier files. */
 class Replacement {
   constructor(readonly value: unknown) {}
 }
@@ -261,7 +261,7 @@ export interface MappingOptions {
   short?: (value: Scalar, at: KeyPath, node: YamlNode) => Entries | undefined
 }
 
-/** The shape of a mapping, with those of its keys. */
+/** The shape of a mapping, with the shapes of its keys. */
 export interface MappingShape<F extends Fields> extends Shape<Values<F>> {
   readonly fields: F
 }
@@ -368,7 +368,7 @@ export const pairs: Shape<Record<string, string | null>> = {
   write: (values) => writeSorted(values, keep),
 }
 
-/** The same, with an empty text for a key without a value. */
+/** Labels: a key without a value gets an empty text. */
 export const labels: Shape<Record<string, string>> = {
   ...(pairs as Shape<Record<string, string>>),
   read(node, at) {

@@ -161,7 +161,7 @@ const serviceKeys = {
   cap_drop: texts,
   cgroup_parent: text,
   cgroup: oneOf('host', 'private'),
-  /** The same in older files. */
+  /** The name of `cgroup` in older files. */
   cgroupns_mode: text,
   cpu_count: whole,
   cpu_percent: decimal,

@@ -45,7 +45,7 @@ export async function projectText(project: Partial<Project>, { format, interpola
   return yamlText(interpolated ? doubleDollars(withServicesInOrder(file)) : sortedKeys(file))
 }
 
-/** Go writes some keys to JSON also if they have no value, and those of the file by name. */
+/** Go writes some keys to JSON also if they have no value, and the keys of the file by name. */
 function jsonForm(file: unknown): unknown {
   const { services = {}, jobs, networks, ...others } = file as Record<string, Record<string, Written>>
   const withCommands = (one: Written): Written => ({

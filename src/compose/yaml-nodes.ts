@@ -137,7 +137,7 @@ class Converter {
     return extent
   }
 
-  /** The keys of a mapping. Those that `<<` brings in come first and have the lowest priority. */
+  /** The keys of a mapping. Keys that `<<` brings in come first and have the lowest priority. */
   private readMapping(node: Yaml.YAMLMap): Map<string, YamlNode> {
     const own = new Map<string, YamlNode>()
     const merged = new Map<string, YamlNode>()

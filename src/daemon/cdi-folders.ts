@@ -13,7 +13,7 @@ export function cdiFolders(config: Pick<DaemonFlags, 'cdi-spec-dir' | 'feature'>
   return features(config.feature).get('cdi') === false ? [] : config['cdi-spec-dir'].filter((folder) => folder !== '')
 }
 
-/** `--feature name` and `--feature name=false`. Those that only dockerd has are taken without effect. */
+/** `--feature name` and `--feature name=false`. Features that only dockerd has are taken without effect. */
 function features(list: readonly string[]): ReadonlyMap<string, boolean> {
   return new Map(
     list.map((text) => {

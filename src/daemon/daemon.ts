@@ -242,7 +242,7 @@ async function announceShutdown({ membership }: SwarmNode, agent: LocalAgent, lo
   await membership.session.announceShutdown().catch(warn('cannot say goodbye'))
 }
 
-/** Moves processes out of the daemon's systemd unit: now those of an earlier daemon, and at the end its own. */
+/** Moves processes out of the daemon's systemd unit: now the processes of an earlier daemon, and at the end its own. */
 async function openUnitGroup(scope: Scope, { cgroupParent }: EnginePaths, log: AdjustableLogger): Promise<UnitGroup> {
   const group = UnitGroup.open(`${cgroupParent}/supervisors`, log)
   await group.releaseAll()

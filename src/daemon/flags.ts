@@ -1,6 +1,6 @@
 import { flag, type FlagValues } from '#base/flags.js'
 
-/** skepd's flags: those of dockerd that apply here. Lists may be given several times. */
+/** skepd's flags, which are dockerd's as far as they apply here. Lists may be given several times. */
 export const daemonFlags = {
   'add-runtime': flag.list('Register an additional OCI compatible runtime', { valueName: 'name=path' }),
   'allow-direct-routing': flag.bool('Allow remote access to published ports on container IP addresses'),

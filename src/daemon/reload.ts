@@ -19,7 +19,7 @@ const reloadable = [
 ] as const satisfies readonly (keyof DaemonConfig)[]
 
 interface ReloadDeps {
-  /** The current settings. Those that can change are updated. */
+  /** The current settings. The settings that can change are updated. */
   config: DaemonConfig
   /** Reads flags and file again. Throws if the file is wrong. */
   load: () => DaemonConfig

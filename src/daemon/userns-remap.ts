@@ -73,8 +73,8 @@ function rangesIn(path: string, names: readonly string[], otherwise: readonly st
 }
 
 /**
- * The ids for containers with users of their own: those of the user `skep`, who needs no account. If there are none yet,
- * takes ids for 4,096 containers, where neither useradd(8) nor systemd gives any away. Throws `invalid`.
+ * The ids for containers with users of their own: the ids of the user `skep`, who needs no account. If there are none
+ * yet, takes ids for 4,096 containers, where neither useradd(8) nor systemd gives any away. Throws `invalid`.
  */
 export function ownIds(files: UserFilePaths = systemFiles): { uids: SubordinateIds[]; gids: SubordinateIds[] } {
   const idsIn = (path: string): SubordinateIds[] => {

@@ -38,7 +38,7 @@ export interface ConnectOptions {
 }
 
 /**
- * The API of one daemon. Names of fields are those of Docker's Engine API. Each call makes its own connection, so there
+ * The API of one daemon. Fields are named as in Docker's Engine API. Each call makes its own connection, so there
  * is nothing to close. Calls reject with a `StatusError`.
  */
 export interface Skep {

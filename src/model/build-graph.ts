@@ -24,7 +24,7 @@ export interface GraphClient {
 }
 
 export interface GraphStep {
-  /** Of the operation with all its inputs. */
+  /** The digest of the operation with all its inputs. */
   digest: string
   /** For the progress. */
   name: string
@@ -100,7 +100,7 @@ export interface FileOwner {
   input: number
 }
 
-/** An action on a file system. Inputs with an index after those of the step are results of earlier actions. */
+/** An action on a file system. Inputs with an index after the inputs of the step are results of earlier actions. */
 export interface FileAction {
   input: number
   secondaryInput: number

@@ -17,9 +17,9 @@ export interface ChangeRequest {
   rolledBackServices?: string[]
 }
 
-/** What a change would do to the cluster now. */
+/** The effects that a change would have on the cluster now. */
 export interface ChangePlan {
-  /** The same for the same changes of the same objects. It differs once somebody else has changed one of them. */
+  /** Equal for the same changes of the same objects. It differs once somebody else has changed one of the objects. */
   id: string
   changes: PlannedChange[]
   /** Why the managers would refuse the changes. */
@@ -30,9 +30,9 @@ export interface PlannedChange {
   kind: 'secret' | 'config' | 'network' | 'service'
   name: string
   action: 'create' | 'update' | 'remove'
-  /** What differs: `image web:1 → web:2`. */
+  /** The differences, such as `image web:1 → web:2`. */
   differences: string[]
-  /** Numbers of tasks. Those that are replaced count neither as started nor as stopped. */
+  /** Numbers of tasks. Tasks that are replaced count neither as started nor as stopped. */
   replaced: number
   started: number
   stopped: number
@@ -45,7 +45,7 @@ export interface PlannedChange {
   problem: string
   /** The condition for the start of the new tasks, such as `waits until db is healthy`. Empty if there is none. */
   waitsFor: string
-  /** What a user should know before agreeing, such as a task that would start with an empty volume. */
+  /** Warnings that a user should read before agreeing, such as a task that would start with an empty volume. */
   warnings: string[]
 }
 

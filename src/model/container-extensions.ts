@@ -1,7 +1,7 @@
 import { flag, int64, listOf, options, text, texts, type Kind } from './schema/kinds.js'
 import { field, message, type ModelOf } from './schema/message.js'
 
-/** Parts of a service's container that Docker's services lack. In JSON they look like those of a container. */
+/** Parts of a service's container that Docker's services lack. In JSON they look like the settings of a container. */
 
 /** In the model, `gpu,nvidia` is one of several sets of capabilities that would do. */
 const capabilitySets: Kind<string[], string[][]> = {

@@ -50,7 +50,7 @@ export interface Control {
   getTask(ref: string): Promise<Task>
   removeTask(ref: string): Promise<void>
 
-  /** What changes would do to the cluster now. Changes nothing. */
+  /** Reports the effects that changes would have on the cluster now. Changes nothing. */
   plan(changes: ChangeRequest): Promise<ChangePlan>
 
   listNetworks(): Promise<Network[]>

@@ -64,7 +64,7 @@ export interface CsiDriver {
 /** The most drivers that a node reports. */
 export const csiDriversMax = 64
 
-/** Whether two names mean one driver: those of plugins may end with a tag. */
+/** Whether two names mean one driver: the names of plugins may end with a tag. */
 export function isSameDriver(a: string, b: string): boolean {
   return withoutLatest(a) === withoutLatest(b)
 }

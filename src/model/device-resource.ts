@@ -1,7 +1,7 @@
 import { parseCdiDeviceName } from './cdi-device-name.js'
 import { gpuResource, type GenericResource } from './resources.js'
 
-/** The kinds of GPUs. Nodes report those of all vendors as one resource. */
+/** The kinds of GPUs. Nodes report the GPUs of all vendors as one resource. */
 export const gpuDeviceKinds = ['nvidia.com/gpu', 'amd.com/gpu'] as const
 
 /** A device as the generic resource that nodes report and tasks reserve. */

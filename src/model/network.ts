@@ -97,7 +97,7 @@ export function askedIpam({ spec, ipam }: Pick<Network, 'spec' | 'ipam'>): Netwo
 /** The network drivers that every node has. All others are plugins. */
 const builtInDrivers: readonly string[] = ['overlay', 'bridge', 'macvlan', 'ipvlan', 'host', 'none', 'null']
 
-/** Whether a driver's name, which may be empty for the default, is that of a plugin. */
+/** Whether a driver's name, which may be empty for the default, belongs to a plugin. */
 export function isPluginDriver(name: string): boolean {
   return name !== '' && !builtInDrivers.includes(name)
 }

@@ -57,7 +57,7 @@ export function namedArchitecture(name: string, given?: string): { architecture:
   return { architecture, ...(variant !== undefined && !(architecture === 'amd64' && variant === 'v1') && { variant }) }
 }
 
-/** The names that nodes report for their architecture, by those of images. */
+/** The names that nodes report for their architecture, by the names that images use. */
 const machineNames: Readonly<Record<string, string>> = {
   amd64: 'x86_64',
   arm64: 'aarch64',

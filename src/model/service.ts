@@ -296,7 +296,7 @@ export const serviceSpec = message('ServiceSpec', {
   /** Older clients put networks here instead of into the task. */
   networks: field(7, 'Networks', listOf(networkAttachmentConfig)),
   endpoint: optional(8, 'EndpointSpec', endpointSpec),
-  /** What has to happen before the tasks of this spec start. A change of it replaces no task. */
+  /** The conditions and steps that come before the tasks of this spec start. A change of them replaces no task. */
   before: part(9, 'Skep', startSettings),
   /** The client sent `Privileges` with nothing in it. Only answers depend on this, so older managers may lose it. */
   hasEmptyPrivileges: stored(10, flag),
@@ -329,7 +329,10 @@ export interface Service {
 export interface StartOrder {
   /** Tasks of this version of the spec and of those before may start. */
   readyVersion?: number
-  /** What the tasks of a newer version wait for: `waits until db is healthy`. Empty if it is not known yet. */
+  /**
+   * The condition that the tasks of a newer version wait for: `waits until db is healthy`. Empty if it is not known
+   * yet.
+   */
   waitsFor: string
   /** The versions of dependencies, by service id, after whose update the tasks were last replaced. */
   followed: Record<string, number>

@@ -4,7 +4,7 @@ import type { ServiceSpec, TaskSpec } from './service.js'
 
 /**
  * A label of a service's containers, with a duration. A node that has had no manager for so long stops the task, and the
- * managers do not replace it sooner. The idea is that of Nomad's `disconnect.stop_on_client_after`. As a label it
+ * managers do not replace it sooner. The idea comes from Nomad's `disconnect.stop_on_client_after`. As a label it
  * survives clients that drop unknown fields, and as a part of the task's spec its change replaces the tasks.
  */
 export const stopOnDisconnectLabel = 'skep.stop-on-disconnect'

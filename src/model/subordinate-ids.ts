@@ -27,7 +27,7 @@ export function parseSubordinateIds(text: string, path: string): SubordinateIds[
 }
 
 /**
- * The ids of one user as those of a user namespace: its ranges one after another, the lowest first, as in Docker.
+ * The ids of one user as the ids of a user namespace: its ranges one after another, the lowest first, as in Docker.
  * `owners` are the names and numbers that count. Throws `invalid` if there are none, or too many.
  */
 export function idRangesOf(all: readonly SubordinateIds[], owners: readonly string[], path: string): IdRange[] {

@@ -18,7 +18,7 @@ export interface VolumeLocation {
   /** For messages after the node was removed. */
   nodeName: string
   /**
-   * What the node said about the volume. It is `mounted` if it was created there as a share or by a plugin, which the
+   * The node's report on the volume. It is `mounted` if it was created there as a share or by a plugin, which the
    * service's spec need not show. Its data is then not bound to the node.
    */
   kind: 'unchecked' | 'local' | 'mounted'

@@ -5,7 +5,7 @@ import type { FollowedAddress, SwarmState } from './state-file.js'
 
 const hostOf = (address: string): string => splitAddress(address, defaults.remoteApiPort).host
 
-/** The host's own addresses among those of a node, with what is needed to recognise their successors. */
+/** The host's own addresses among the addresses of a node, with what is needed to recognise their successors. */
 export function addressesToFollow(state: SwarmState, interfaces: Interfaces): FollowedAddress[] {
   const advertised = hostOf(state.advertiseAddress)
   const own = new Set([state.dataPathAddress, hostOf(state.listenAddress)])

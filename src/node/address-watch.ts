@@ -25,7 +25,7 @@ export class CopyOfManagerError extends Error {}
 /** A moved node should be back before the managers count it as down. */
 const checkPeriodMs = 2_000
 
-/** Keeps a node's addresses in step with those of its host. Other nodes know it by its certificate. */
+/** Keeps a node's addresses in step with the addresses of its host. Other nodes know it by its certificate. */
 export class AddressWatch implements Disposable {
   private timer: Timer | undefined
 

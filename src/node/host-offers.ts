@@ -6,7 +6,10 @@ import type { AgentHost, AgentSettings } from './agent-host.js'
 import { gpuDevices, otherDevices } from '#engine/containers/cdi/requests.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'
 
-/** What a host offers to tasks, besides processors and memory. Users install plugins and devices at any time. */
+/**
+ * The resources that a host offers to tasks, besides processors and memory. Users install plugins and devices at any
+ * time.
+ */
 export interface HostOffers {
   plugins: NodeDescription['plugins']
   generic: GenericResource[]
@@ -36,7 +39,7 @@ export async function offersOf(
   }
 }
 
-/** Those that the host's administrator names, and devices of other kinds that the host's files describe. */
+/** The resources that the host's administrator names, and devices of other kinds that the host's files describe. */
 async function genericResources(
   { engine }: Pick<AgentHost, 'engine'>,
   config: Pick<AgentSettings, 'node-generic-resource'>,

@@ -26,7 +26,7 @@ export interface HostWatchDeps {
  */
 const hostCheckPeriodMs = 30_000
 
-/** The engine's events. Those of plugins are reported at once. */
+/** The engine's events. The events of plugins are reported at once. */
 interface Events {
   subscribe(accept: (event: EventMessage) => boolean): Subscription<EventMessage>
 }

@@ -16,7 +16,9 @@ import { HiddenCommand, ownCommand } from '#sys/own-command.js'
  * last task, so its answers show the managers that tasks run, and not only that the host does.
  */
 
-/** What the stand-in reads from its record. It may be of a newer release than the daemon that writes this. */
+/**
+ * The request that the stand-in reads from its record. It may be of a newer release than the daemon that writes this.
+ */
 export interface StandInRequest {
   nodeId: string
   /** The address of the probe's socket. */

@@ -13,7 +13,7 @@ export interface SwarmState {
   dataPathAddress: string
   /** The data path address for other nodes, if a router translates it. */
   publicDataPathAddress?: string
-  /** Those of the addresses above that change with the host's. Absent in release 0.1.0. */
+  /** The addresses above that change with the host's addresses. Absent in release 0.1.0. */
   followed?: FollowedAddress[]
   /** The daemon that chose the addresses. Another one has restored this file. Absent in release 0.1.0. */
   engineId?: string

@@ -37,7 +37,7 @@ interface SwarmMembershipDeps {
   /** The managers refuse this host, because another one has its identity. */
   onCopy: (reason: string) => void
   networkPlugins?: NetworkPluginCalls
-  /** Set if this node's addresses are those of a host on which the daemon runs without root. */
+  /** Set if this node's addresses belong to a host on which the daemon runs without root. */
   outside?: OutsideNetwork
   clock: Clock
   rng: Rng

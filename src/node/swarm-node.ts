@@ -186,7 +186,7 @@ export class SwarmNode implements AsyncDisposable {
         nowMs: this.deps.clock.nowMs(),
         ids: this.deps.ids,
       })
-      // The first networks have to avoid those of this host.
+      // The first networks have to avoid the networks of this host.
       founded.node.description = await this.deps.agent.describe(founded.identity.certPem, founded.identity.rootsPem)
       await this.begin(async () => {
         await this.disk.lock.begin(unlockKey, 0)

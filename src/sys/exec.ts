@@ -68,7 +68,7 @@ export async function execOk(program: string, args: readonly string[], options: 
   return result.stdout
 }
 
-/** A program that `filtered` runs: from standard input to standard output. */
+/** A program that `filterThrough` runs: from standard input to standard output. */
 export interface Filter {
   program: string
   args: readonly string[]

@@ -24,7 +24,7 @@ export function removeTree(path: string | Buffer): Promise<void> {
 }
 
 /**
- * The same with synchronous calls, which take a fraction of the processor time. For threads that do nothing else
+ * Removes a tree with synchronous calls, which take a fraction of the processor time. For threads that do nothing else
  * meanwhile.
  */
 export function removeTreeHere(path: string | Buffer): Promise<void> {
@@ -81,7 +81,7 @@ async function empty(fd: number, deep: number, lift: (folder: Buffer) => boolean
   return lifted
 }
 
-/** False if folders cannot be moved, as those of an overlay's lower layers. */
+/** False if folders cannot be moved, as the directories of an overlay's lower layers. */
 function movedTo(target: Buffer, folder: Buffer): boolean {
   try {
     renameSync(folder, target)

@@ -74,7 +74,7 @@ export interface Caller {
 export interface CallContext {
   /** Undefined only for methods that are open to anyone, if the caller has no certificate. */
   readonly caller: Caller | undefined
-  /** The caller's host address without port. For a forwarded call, that of the node that started it. */
+  /** The caller's host address without port. For a forwarded call, the address of the node that started it. */
   readonly remoteAddress: string
   /** Aborted when the caller cancels or disconnects, or its deadline passes. */
   readonly signal: AbortSignal

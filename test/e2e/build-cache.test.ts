@@ -49,7 +49,7 @@ describe('a build with a cache', function () {
     assertSameImage(cached, await trials.buildFromNothing(after, builder, 'local'), `${builder}, ${cache} cache`)
   }
 
-  /** The same variant of each part in a stage of its own, so that no change hides another one. */
+  /** One variant of each part in a stage of its own, so that no change hides another one. */
   function allFileParts(index: number): Project {
     const staged = (variants: Variant[]): Variant => {
       const { stages = [], lines = [], ...variant } = must(variants[index], 'each part has two variants')

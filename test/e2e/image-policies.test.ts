@@ -23,7 +23,7 @@ const otherPlatform = 'linux/riscv64'
 interface Subject {
   /** Its directory in the registry. */
   name: string
-  /** Who signed it, and under which tag. It is always used under the tag `prod`. */
+  /** The image's signer and the tag under which it was signed. It is always used under the tag `prod`. */
   signature?: { key: 'team' | 'next' | 'stranger'; tag: string }
   isVulnerable?: true
   /** Undefined if it is accepted. */

@@ -129,7 +129,7 @@ describe('joining a swarm', function () {
       /was removed from the swarm/.test(await worker.docker('info', '--format', '{{.Swarm.Error}}')),
     )
     assert.equal((await nodes(manager)).length, 2)
-    // The same must hold after a restart, which opens a new connection.
+    // The node must stay refused after a restart, which opens a new connection.
     await worker.restart()
     await eventually('the node knows that it was removed', async () =>
       /was removed from the swarm|not part of this swarm/.test(

@@ -184,7 +184,7 @@ describe('services on networks of every kind', function () {
         ['www', 1],
       ],
     )
-    // The same trace, from another node.
+    // Repeats the trace from another node.
     const elsewhere = await trace(manager, 'remote', '--node', worker.name)
     assert.equal(elsewhere.From.Hostname, worker.name)
     assert.equal(elsewhere.Networks[0]?.Backends[0]?.Path.Kind, 'local')

@@ -15,9 +15,9 @@ interface CoreMember {
   readonly id: PeerId
   /** Undefined while it is down. */
   raft: Raft | undefined
-  /** What a crash leaves. */
+  /** The data that a crash leaves. */
   synced: CoreDisk
-  /** What the member has written. */
+  /** The data that the member has written. */
   written: CoreDisk
   /** The turn whose work is not done yet. */
   turn: Ready | undefined
@@ -122,7 +122,7 @@ export class CoreGroup {
     )
   }
 
-  /** What was written and not synced is lost. */
+  /** Data that was written and not synced is lost. */
   private crash(member: CoreMember): void {
     member.raft = undefined
     member.turn = undefined

@@ -102,7 +102,7 @@ async function live(seed: number, turns: number): Promise<void> {
   assert.ok(group.writes.some((w) => w.index !== undefined))
 }
 
-/** All values that a member finds on its disk: those of a snapshot, then those of the log. */
+/** All values that a member finds on its disk: the values of a snapshot, then the values of the log. */
 async function storedValues(
   options: Omit<LogStorageOptions, 'dir' | 'log' | 'entriesBehindSnapshot'>,
 ): Promise<string[]> {

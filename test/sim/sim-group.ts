@@ -86,7 +86,7 @@ export class SimGroup {
   /** Called before each change of a disk. A crash during the call prevents the change, and so does an error. */
   onDisk: (host: string, operation: string, path: string) => void = () => undefined
 
-  /** Encrypts the disks of the group in the same way as those of managers. `rotate` changes the unlock key. */
+  /** Encrypts the disks of the group in the same way as the disks of managers. `rotate` changes the unlock key. */
   constructor(
     readonly seed: number,
     private readonly sealed = false,
@@ -242,7 +242,7 @@ export class SimGroup {
     return this.live.every(({ lock }) => lock?.dataKeys?.length === 1 && lock.version === this.unlockKeys[0]?.version)
   }
 
-  /** Operations of a disk take time. Those of a dead host never finish. */
+  /** Operations of a disk take time. The operations of a dead host never finish. */
   private slow(life: Life, operation: string): Promise<void> | void {
     if (life.dead) return new Promise(() => undefined)
     const ms = operation === 'sync' ? 1 + this.rng.below(this.rng.below(20) === 0 ? 300 : 8) : this.rng.below(2)

@@ -18,7 +18,7 @@ export type BuilderKind = 'buildkit' | 'classic'
 /** Where a build finds steps: on the host, in an exported directory, or in the history of a loaded image. */
 export type CacheKind = 'local' | 'directory' | 'image'
 
-/** What a build printed, and its image: a line for each file, and the configuration. */
+/** The output of a build, and its image: a line for each file, and the configuration. */
 export interface BuildResult {
   log: string
   files: string[]
@@ -135,7 +135,7 @@ export function dockerfileOf(project: Project): string {
   ].join('\n')
 }
 
-/** The steps with files that a build carried out: those of the last stage, or of all. */
+/** The steps with files that a build carried out: the steps of the last stage, or of all. */
 export function repeatedSteps({ log }: BuildResult, allStages: boolean): string[] {
   const last = allStages ? log : log.slice(Math.max(0, log.search(/^Step \S+ : FROM .* AS result$/m)))
   const classic = last.split(/^(?=Step \d+\/)/m).filter((step) => /^Step \S+ : (RUN|COPY|ADD|WORKDIR) /.test(step))

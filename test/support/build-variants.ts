@@ -24,7 +24,7 @@ export interface Variant {
   files?: Record<string, ContextEntry>
   /** Lines of the `.dockerignore`. */
   ignore?: string[]
-  /** Of `skep build`. */
+  /** The flags of `skep build`. */
   flags?: string[]
 }
 

@@ -40,7 +40,7 @@ export class CsiDriverServer implements AsyncDisposable {
   readonly calls: string[] = []
   /** The paths that the calls named. */
   readonly targets: string[] = []
-  /** What a call does instead of its work, by its name. With `nothing` it claims success. */
+  /** The fault that replaces a call's work, by the call's name. With `nothing` it claims success. */
   readonly faults = new Map<string, { code: number; details: string } | 'silence' | 'nonsense' | 'nothing'>()
   private server = new Server()
 

@@ -86,7 +86,7 @@ export class RegistryHost implements AsyncDisposable {
     this.signatures = new ImageSignatures(this.registries, signing)
   }
 
-  /** With `diskBytes`, the folder is a file system of that size. `root` and `kv` are those of an earlier host. */
+  /** With `diskBytes`, the folder is a file system of that size. `root` and `kv` come from an earlier host. */
   static async open(
     clock: Clock,
     options: RegistryHostOptions & { diskBytes?: number; root?: string; kv?: MemoryKeyValue } = {},

@@ -5,7 +5,7 @@ import type { ImageTrust, Proof } from '#engine/image/trust/image-trust.js'
 import type { FakeRegistry } from './fake-registry.js'
 import { TestRegistryClient } from './registry-client.js'
 
-/** Where the signing tools wrote their signatures. Those in cosign's old format name it. */
+/** Where the signing tools wrote their signatures. Signatures in cosign's old format name it. */
 export const signedAt = '127.0.0.1:5077'
 
 export const signatureFile = (name: string): string => new URL(`../data/signatures/${name}`, import.meta.url).pathname
@@ -30,7 +30,7 @@ export function addSignedImage(registry: FakeRegistry, ...signatures: string[]):
   return digest
 }
 
-/** Pulls `team/web:1` as far as its signatures are concerned. `digest` is that of its manifest. */
+/** Pulls `team/web:1` as far as its signatures are concerned. `digest` is the digest of its manifest. */
 export async function checkImage(
   trust: ImageTrust,
   registry: FakeRegistry,

@@ -6,7 +6,7 @@ import { exclusionReason } from '../global/reconcile.js'
 import type { Plan, ServiceView } from '../plan.js'
 import { isWanted } from '../slots.js'
 
-/** The tasks of a job's current run. Those of earlier runs are removed. */
+/** The tasks of a job's current run. The tasks of earlier runs are removed. */
 function splitByIteration(view: ServiceView, plan: Plan): Task[] {
   const iteration = view.service.jobStatus?.jobIteration ?? 0
   const current: Task[] = []

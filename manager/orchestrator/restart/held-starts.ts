@@ -7,8 +7,8 @@ import { isWanted } from '../slots.js'
 import { rolloutConfigOf, startsBesideOld } from '../update/order.js'
 
 /**
- * The predecessor that a rollout has to stop before the task may start. One that only waits for its own restart counts
- * too, because the new version may turn out to have no image.
+ * The predecessor that a rollout has to stop before the task may start. A predecessor that only waits for its own
+ * restart counts too, because the new version may turn out to have no image.
  */
 export function findBlockingTask(tx: ReadTx, task: Task): Task | undefined {
   const others = wantedBeside(tx, task)

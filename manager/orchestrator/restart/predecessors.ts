@@ -33,8 +33,8 @@ export function taskToAwait(tx: ReadTx, task: NewTask): Task | undefined {
 const stopsOnDisconnect = ({ spec }: Pick<Task, 'spec'>): boolean => stopOnDisconnectMs(spec) !== undefined
 
 /**
- * Tasks that may have the task's data open on other nodes, because it is on a share: those in its slot of a service that
- * had its name, and for an only replica those of any slot.
+ * Tasks that may have the task's data open on other nodes, because it is on a share: the tasks in its slot of a service
+ * that had its name, and for an only replica the tasks of any slot.
  */
 function earlierWriters(tx: ReadTx, { spec }: Service, task: NewTask): Task[] {
   const sources = writtenSources(task)

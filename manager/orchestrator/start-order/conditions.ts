@@ -36,7 +36,7 @@ export function unmetDependencies(service: Service, view: DependencyView): strin
 }
 
 /**
- * How far the tasks that should run are of the service's spec already. Those in the history do not count: a return to
+ * How far the tasks that should run are of the service's spec already. Tasks in the history do not count: a return to
  * an earlier spec is an update like any other.
  */
 export function rolloutProgress(service: Service, view: DependencyView): 'none' | 'part' | 'whole' {

@@ -84,8 +84,8 @@ export class Rollout {
   private unfinished = false
 
   /**
-   * `slots` are those to work on, in this order. Those that are also in `retried` have nothing to replace: their task has
-   * to run before the rollout goes on.
+   * `slots` are the slots to work on, in this order. Slots that are also in `retried` have nothing to replace: their
+   * task has to run before the rollout goes on.
    */
   constructor(
     readonly service: Service,
@@ -95,8 +95,8 @@ export class Rollout {
     const state = service.updateStatus?.state
     this.rollingBack = state === UpdateState.rollbackStarted
     const config = rolloutConfigOf(service)
-    // After an update has ended, it only remains to replace what it left: tasks that it tolerated to fail, or those of a
-    // node that was paused. Their failures must not undo the update.
+    // After an update has ended, it only remains to replace what it left: tasks that it tolerated to fail, or the tasks
+    // of a node that was paused. Their failures must not undo the update.
     this.isOver = state === UpdateState.completed || state === UpdateState.rollbackCompleted
     this.config = this.isOver ? { ...config, failureAction: FailureAction.continue } : config
     this.waiting = new Set(slots)
@@ -362,7 +362,7 @@ export class Rollout {
     this.watch({ taskId, slot: key, ...(existing && isUnplaced(existing) && { unplacedSinceMs: nowMs }) })
     this.active.set(key, { phase: 'starting', taskId })
 
-    // A task that does not run has nothing to lose, and those of earlier attempts must not pile up.
+    // A task that does not run has nothing to lose, and the tasks of earlier attempts must not pile up.
     const others = wanted.filter(({ id }) => id !== taskId)
     const mayRunOn = this.config.order === UpdateOrder.startFirst || !view.hasOldManager()
     const olds = others.filter((task) => mayRunOn && task.status.state === TaskState.running)

@@ -159,7 +159,7 @@ export class UpdateSupervisor {
     return isTaskDirty(service, task, task.nodeId === '' ? undefined : tx.get('node', task.nodeId))
   }
 
-  /** `lookedAt` is called with the number of tasks that the rollout has read. */
+  /** `countChecked` is called with the number of tasks that the rollout has read. */
   private view(
     tx: WriteTx,
     cluster: Cluster | undefined,

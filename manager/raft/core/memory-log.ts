@@ -5,7 +5,7 @@ import type { Entry } from './message.js'
 export class MemoryLog {
   private entries: Entry[]
 
-  /** `index` and `term` are those of the last compacted entry. `entries` follow it without a gap. */
+  /** `index` and `term` belong to the last compacted entry. `entries` follow it without a gap. */
   constructor(
     private index: number,
     private term: number,

@@ -161,7 +161,8 @@ export function handleAppendReply(r: RaftState, m: AppendReply): void {
     progress.becomeReplicate()
   } else if (progress.state === 'replicate') progress.inflights.freeTo(m.index)
 
-  // Most commits travel with the next entries: see `Raft.sendHeldBack`. Elections depend on those of membership changes.
+  // Most commits travel with the next entries: see `Raft.sendHeldBack`. Elections depend on the commits of membership
+  // changes.
   const isUrgent = r.pendingConfIndex > r.log.committed || !committedInTerm(r)
   if (maybeCommit(r) && isUrgent) broadcastAppend(r)
   if (m.from === r.id) return

@@ -38,7 +38,7 @@ export interface DiskFile {
 }
 
 class RealFile implements DiskFile {
-  /** The same file, whose writes are synced. Opened for the first of them. */
+  /** A second handle of the file, whose writes are synced. It is opened for the first synced write. */
   private synced: FileHandle | undefined
 
   constructor(

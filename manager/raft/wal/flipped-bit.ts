@@ -18,7 +18,7 @@ const lastByteBits = new Map(Array.from({ length: 8 }, (_, bit) => [table[1 << b
  * positions within 512 MiB are. It is wrong for other damage with a probability of `length * 8 / 2^32`.
  *
  * A flipped bit changes the CRC by the remainder of that bit followed by zeros. So this removes one byte of zeros after
- * another until the remainder is that of a bit in the last byte.
+ * another until the remainder matches a bit in the last byte.
  */
 export function findFlippedBit(difference: number, length: number): { at: number; mask: number } | undefined {
   let rest = difference >>> 0

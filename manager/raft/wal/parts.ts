@@ -8,7 +8,7 @@ export function totalBytes(parts: Parts): number {
   return parts.reduce((sum, { length }) => sum + length, 0)
 }
 
-/** The same data in as few parts as possible without copying the long ones. None is empty. */
+/** Joins the data into as few parts as possible without copying the long ones. No part is empty. */
 export function joinShort(parts: Parts): Uint8Array[] {
   const joined: Uint8Array[] = []
   let short: Uint8Array[] = []

@@ -250,8 +250,8 @@ function readOptions(exchange: Exchange): BuildRequest {
 }
 
 /**
- * The parameters `attestations` (attributes by kind), `annotations` (by level: `manifest` or `index`), and those of
- * `readCompression`.
+ * The parameters `attestations` (attributes by kind), `annotations` (by level: `manifest` or `index`), and the
+ * parameters of `readCompression`.
  */
 function additionsOf(query: Query): Pick<BuildRequest, 'additions'> {
   const attestations = query.json('attestations', mapOf(mapOf(text)))

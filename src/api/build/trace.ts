@@ -26,7 +26,7 @@ export class BuildTrace {
     return this.progress.translate(message).map(line)
   }
 
-  /** The build has ended. `error` is that of the last step. */
+  /** The build has ended. `error` is the error of the last step. */
   end(error?: string): TraceMessage[] {
     return this.progress.end(error).map(line)
   }

@@ -66,7 +66,7 @@ const hostDefaults: Record<string, unknown> = {
   IOMaximumBandwidth: 0,
 }
 
-/** The same for an image's settings. */
+/** The defaults of an image's settings. */
 export const imageConfigDefaults: Record<string, unknown> = {
   User: '',
   Env: [],
@@ -78,7 +78,7 @@ export const imageConfigDefaults: Record<string, unknown> = {
   Labels: {},
 }
 
-/** The same for a container's own settings. */
+/** The defaults of a container's own settings. */
 export const configDefaults: Record<string, unknown> = {
   Hostname: '',
   Domainname: '',
@@ -118,7 +118,10 @@ export function encodeInspect(
   return { ...whole, NetworkSettings: { ...settings, Networks: withShortId(settings.Networks, Id) } }
 }
 
-/** The settings without those of the default network, which are in `Networks` too, and fields that were never set. */
+/**
+ * The settings without the default network's values, which are in `Networks` too, and fields that were never
+ * set.
+ */
 function currentSettings(settings: NetworkSettings | undefined): NetworkSettings | undefined {
   if (!settings) return undefined
   const { SandboxID, SandboxKey, Ports, Networks } = settings

@@ -11,7 +11,7 @@ export function platformParameter(query: Query, name = 'platform'): string | und
   return text === undefined ? undefined : platformText(text)
 }
 
-/** The same for a parameter that may be repeated. */
+/** The platforms in a query parameter that may be repeated. */
 export function platformParameters(query: Query, name: string): string[] {
   return query.all(name).map(platformText)
 }

@@ -26,7 +26,7 @@ export interface NetworkCreateBody
 
 /** Needs of the network endpoints: this host's own networks. `ref` is a name, an id or a unique prefix of an id. */
 export interface NetworksBackend {
-  /** Local networks, and those of the cluster that this host uses, with their containers. */
+  /** Local networks, and the networks of the cluster that this host uses, with their containers. */
   list(): Promise<Network[]>
   /** Throws `notFound`: "network x not found". */
   inspect(ref: string): Promise<Network>

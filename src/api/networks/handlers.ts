@@ -33,7 +33,7 @@ interface CreateAnswer {
   Warning: string
 }
 
-/** The engine has the host's networks, and the manager those of the cluster. Clients see one list. */
+/** The engine has the host's networks, and the manager the networks of the cluster. Clients see one list. */
 function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 'swarm' | 'clock'>) {
   const creations = new KeyedSequencer()
 
@@ -67,7 +67,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     }
   }
 
-  /** The addresses in use on a network. Only managers know those of a cluster network: otherwise undefined. */
+  /** The addresses in use on a network. Only managers know the addresses of a cluster network: otherwise undefined. */
   const addressesOf = async ({ Id: id = '', Scope, Containers }: Network): Promise<string[] | undefined> => {
     if (Scope !== 'swarm')
       return Object.values(Containers ?? {}).flatMap(({ IPv4Address = '', IPv6Address = '' }) => [
@@ -129,7 +129,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     if ((await networks.list()).some((network) => network.Name === name && network.Scope !== 'swarm'))
       throw conflict(`network with name ${name} already exists`)
     await networks.checkConfiguration(body)
-    // Its containers could not reach this host's own networks. The managers know those of the other hosts.
+    // Its containers could not reach this host's own networks. The managers know the networks of the other hosts.
     if (!nodeLocalDrivers.includes(spec.driver.name))
       await networks.checkSubnets((spec.ipam?.configs ?? []).flatMap(({ subnet }) => subnet || []))
     return { Id: (await control.createNetwork(spec)).id, Warning: '' }
@@ -277,7 +277,7 @@ function isForServices(network: Network): boolean {
   return network.Labels?.[predefinedLabel] === 'true'
 }
 
-/** The reference to a network for the engine: a name for those of the swarm, as in its messages. */
+/** The reference to a network for the engine: a name if it is a swarm network, as in the engine's messages. */
 function nameFor(network: Network | undefined, ref: string): string {
   return (network?.Scope === 'swarm' ? network.Name : network?.Id) ?? ref
 }

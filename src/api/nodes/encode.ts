@@ -22,7 +22,7 @@ export function encodeNode(node: Node): NodeJson {
   }
 }
 
-/** What a node last said about its disk counts only while it has a session. */
+/** A node's last report about its disk counts only while it has a session. */
 function statusMessage({ status, description }: Node): string {
   const space = status.state === 'ready' ? description?.spaceProblem : undefined
   return [space, status.message].filter(Boolean).join('; ')

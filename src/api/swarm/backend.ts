@@ -35,7 +35,9 @@ export interface SwarmBackend {
   leave(force: boolean): Promise<void>
   unlock(key: string): Promise<void>
   unlockKey(): Promise<string>
-  /** What a prune has to leave for services. `volumes` are the names of those that it would remove. */
+  /**
+   * The images and volumes that a prune has to leave for services. `volumes` names the volumes that it would remove.
+   */
   needs(volumes: string[]): Promise<PruneLimits>
   /** For `GET /info`. */
   info(): Promise<SwarmInfo>

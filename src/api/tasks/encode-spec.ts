@@ -8,7 +8,9 @@ export function isOfStack(labels: Record<string, string>): boolean {
   return 'com.docker.stack.image' in labels
 }
 
-/** The spec of tasks as the Engine API has it (moby, daemon/cluster/convert). `labels` are those of the service. */
+/**
+ * The spec of tasks as the Engine API has it (moby, daemon/cluster/convert). `labels` are the labels of the service.
+ */
 export function encodeTaskSpec(
   spec: TaskSpec,
   labels: Record<string, string>,

@@ -65,7 +65,7 @@ export interface RawHeader {
   linkName: string
   /** The type flag in the header. */
   flag: string
-  /** Undefined if the flag is not that of an entry, but of a PAX header, for example. */
+  /** Undefined if the flag marks no entry, but a PAX header, for example. */
   type: TarType | undefined
   mode: number
   uid: number

@@ -12,7 +12,7 @@ export interface TemplateOptions {
    * left out.
    */
   strictFields: boolean
-  /** Functions besides those of Go and Docker. */
+  /** Functions in addition to Go's and Docker's. */
   functions?: Readonly<Record<string, TemplateFunction>>
   /** For a field that an object does not have, the name of another field to take. */
   fieldAliases?: ReadonlyMap<string, string>

@@ -17,7 +17,7 @@ export interface BuildOutput {
   type: 'local' | 'tar' | 'docker' | 'oci' | 'image'
   /** A path, or `-` for standard output. '' for an image. */
   dest: string
-  /** For images: additional tags besides those of `--tag`. */
+  /** For images: additional tags besides the tags of `--tag`. */
   names: readonly string[]
   /** For `docker` and `oci`: write an archive, not a folder with its content. */
   archive: boolean

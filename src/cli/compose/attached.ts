@@ -152,7 +152,7 @@ export class AttachedSession {
     this.stopAll()
   }
 
-  /** Shows the output of a container's run after that of the runs before. */
+  /** Shows the output of a container's run after the output of the runs before. */
   private follow(id: string, name: string, query: LogsQuery): void {
     const { lines, timestamps } = this.options
     lines.add(name)

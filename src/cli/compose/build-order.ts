@@ -1,7 +1,7 @@
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 
-/** Images may build on those of services that are not started. */
+/** Images may build on the images of services that are not started. */
 export function allServices({ services, disabled }: Project): Record<string, Service> {
   return { ...disabled, ...services }
 }

@@ -78,7 +78,7 @@ function pairs(values: Readonly<Record<string, string | null>> = {}): string[] {
   return Object.entries(values).map(([key, value]) => (value === null ? key : `${key}=${value}`))
 }
 
-/** The keys of `build` that say which files are built, and those of `keysWithoutEffect`. */
+/** The keys of `build` that say which files are built, and the keys of `keysWithoutEffect`. */
 type OtherKeys = 'context' | 'dockerfile' | 'dockerfile_inline' | 'privileged' | 'entitlements'
 
 /** The flags of `skep build` for a `build` section. A key that is missing here does not compile. */

@@ -62,7 +62,7 @@ export class Converger {
     private readonly images: ReadonlyMap<string, string>,
   ) {}
 
-  /** Creates, replaces and removes. Takes the containers that are there. Returns those of each service. */
+  /** Creates, replaces and removes. Takes the containers that are there. Returns the containers of each service. */
   async create(containers: readonly ProjectContainer[]): Promise<ReadonlyMap<string, Wanted[]>> {
     const { context, project, report, options } = this
     const resources = new Resources(context, project, report, options)
@@ -129,7 +129,7 @@ export class Converger {
     const recreate = isNamed ? options.recreate : (options.recreateDependencies ?? 'changed')
     const mustReplace = (one: ProjectContainer): boolean =>
       recreate === 'always' || (recreate === 'changed' && !isCurrent(one))
-    // Those that can stay are kept first, so that fewer are replaced when there are too many.
+    // Containers that can stay are kept first, so that fewer are replaced when there are too many.
     const sorted = [...present].sort((a, b) => Number(mustReplace(a)) - Number(mustReplace(b)) || a.number - b.number)
     await Promise.all(sorted.slice(count).map((one) => this.remove(one)))
     const kept = await Promise.all(

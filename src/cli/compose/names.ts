@@ -29,12 +29,12 @@ export function containerName(project: Naming, name: string, service: Service, n
   return service.container_name ?? joined(project, name, String(number))
 }
 
-/** Parts of a name, after that of the project. */
+/** Parts of a name, after the name of the project. */
 export function joined({ name, separator }: Naming, ...parts: readonly string[]): string {
   return [name, ...parts].join(separator ?? '-')
 }
 
-/** The image of a service. One that is only built has the names of the project and the service. */
+/** The image of a service. An image that is only built has the names of the project and the service. */
 export function imageName(project: Naming, name: string, { image }: Service): string {
   return image ?? joined(project, name)
 }
@@ -59,7 +59,7 @@ export function serviceLabels(project: Project, name: string, service: Service):
   }
 }
 
-/** A container's name in logs, where that of the project says nothing: `web-1`. */
+/** A container's name in logs, where the name of the project says nothing: `web-1`. */
 export function shortName(project: string, name: string): string {
   return name.startsWith(`${project}-`) || name.startsWith(`${project}_`) ? name.slice(project.length + 1) : name
 }

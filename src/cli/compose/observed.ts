@@ -18,7 +18,7 @@ export interface ProjectContainer {
   summary: ContainerSummary
 }
 
-/** The containers of a project by service and number, those of `run` only if they are asked for. */
+/** The containers of a project by service and number, the containers of `run` only if they are asked for. */
 export async function containersOf(
   api: EngineApi,
   project: string,

@@ -3,7 +3,7 @@ import type { Service } from '#compose/specification.js'
 /** Things by name, each with the names of those it depends on. */
 export type Dependencies = ReadonlyMap<string, readonly string[]>
 
-/** What `depends_on` says of each service. */
+/** The dependencies of each service, from `depends_on`. */
 export function dependenciesOf(services: Readonly<Record<string, Service>>): Dependencies {
   return new Map(Object.entries(services).map(([name, service]) => [name, Object.keys(service.depends_on ?? {})]))
 }
@@ -34,7 +34,7 @@ export async function inOrder(dependencies: Dependencies, act: (name: string) =>
   if (failure) throw failure.reason
 }
 
-/** The same with each thing after those that depend on it. */
+/** Reverses the dependencies, so that each item comes after the items that depend on it. */
 export function reversed(dependencies: Dependencies): Dependencies {
   const turned = new Map<string, string[]>([...dependencies.keys()].map((name) => [name, []]))
   for (const [name, others] of dependencies) for (const other of others) turned.get(other)?.push(name)

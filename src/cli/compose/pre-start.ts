@@ -34,7 +34,7 @@ interface Hook {
   service: Service
   hook: PreStart
   index: number
-  /** That of the service: the hook has its volumes. */
+  /** The container of the service: the hook has its volumes. */
   container: string
 }
 

@@ -26,7 +26,7 @@ export function secretsIn(key: string, text: string): Finding[] {
   })
 }
 
-/** The same for a file: in one of variables, each line has its own name. */
+/** Finds secrets in a file. In a file of variables, each line has its own name. */
 export function secretsInFile(text: string): Finding[] {
   const whole = secretsIn('', text)
   return whole.map((one) => {

@@ -18,7 +18,7 @@ export interface StopOptions {
   lines?: LogLines | undefined
   /** Also those that do not run: they are reported as stopped. */
   all?: boolean
-  /** Called for each container that no longer runs. Those that it depends on are stopped afterwards. */
+  /** Called for each container that no longer runs. The containers that it depends on are stopped afterwards. */
   stopped?: (container: ProjectContainer) => Promise<void>
 }
 

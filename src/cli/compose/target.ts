@@ -73,7 +73,7 @@ export async function projectOrName(
 }
 
 export interface TargetOptions {
-  /** Those of `run` too. */
+  /** Includes the containers of `run`. */
   oneOff?: boolean
   /** Without named services, also containers that the files do not declare. */
   undeclared?: boolean

@@ -22,7 +22,7 @@ export interface ManualOption {
   defaultValue: string
 }
 
-/** The verbs of a noun, those of nouns below it included, by name. */
+/** The verbs of a noun, the verbs of nouns below it included, by name. */
 export function verbsOf(command: Noun | Verb, parent = 'skep'): ManualEntry[] {
   const path = `${parent} ${command.name}`
   if (command.kind === 'verb') return command.hidden ? [] : [entryOf(command, path)]

@@ -87,8 +87,8 @@ export function deviceRequests(devices: readonly string[], gpus: string | undefi
 }
 
 /**
- * What the tasks of a service reserve for their requests, so that the managers choose nodes where it is free: devices
- * by the names that nodes report, and a number of other GPUs. A request for all GPUs reserves one.
+ * The resources that the tasks of a service reserve for their requests, so that the managers choose nodes where they
+ * are free: devices by the names that nodes report, and a number of other GPUs. A request for all GPUs reserves one.
  */
 export function reservedDevices(requests: readonly DeviceRequest[] = []): GenericResources {
   const named = new Map<string, DeviceResource>()

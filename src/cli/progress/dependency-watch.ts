@@ -48,7 +48,7 @@ export class DependencyWatch {
 
 const waitsForTurn = (task: SwarmTask): boolean => isWaiting(task) && task.Status?.Message === waitsForStartOrder
 
-/** The dependencies that a waiting task names in its error, where those of a stack lack the stack's name. */
+/** The dependencies that a waiting task names in its error, where the services of a stack lack the stack's name. */
 function awaitedBy({ service, tasks }: Snapshot): string[] {
   const words = tasks.find(waitsForTurn)?.Status?.Err?.split(' ') ?? []
   return (service.Spec?.Skep?.DependsOn ?? [])

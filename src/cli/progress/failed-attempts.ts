@@ -34,8 +34,8 @@ export class FailedAttempts {
   private firstCheckMs: number | undefined
 
   /**
-   * What the first check finds counts as having lasted since `beganMs`, when the command began to wait. Otherwise a
-   * command that follows several services would wait the whole time for each.
+   * A problem that the first check finds counts as having lasted since `beganMs`, when the command began to wait.
+   * Otherwise a command that follows several services would wait the whole time for each.
    */
   constructor(private readonly beganMs: number) {}
 
@@ -95,7 +95,10 @@ export class FailedAttempts {
 
 const isGlobal = ({ Spec: spec }: SwarmService): boolean => Boolean(spec?.Mode?.Global ?? spec?.Mode?.GlobalJob)
 
-/** The tasks of each slot, or of each node for a global service, with their history. Of a job, those of its last run. */
+/**
+ * The tasks of each slot, or of each node for a global service, with their history. For a job, the tasks of its last
+ * run.
+ */
 function slotsOf({ service, tasks, activeNodes }: Snapshot): Map<string, SwarmTask[]> {
   const global = isGlobal(service)
   const iteration = service.JobStatus?.JobIteration?.Index ?? 0

@@ -41,7 +41,7 @@ interface EncryptedKey {
   ciphertext: string
 }
 
-/** The format is that of github.com/secure-systems-lab/go-securesystemslib, package `encrypted`. */
+/** The format is defined by github.com/secure-systems-lab/go-securesystemslib, package `encrypted`. */
 function openCosignKey(content: Buffer, password: string): KeyObject {
   const { kdf, cipher, ciphertext } = JSON.parse(content.toString('utf8')) as EncryptedKey
   if (kdf.name !== 'scrypt' || cipher.name !== 'nacl/secretbox')

@@ -121,7 +121,7 @@ function referById(
   for (const config of task?.ContainerSpec?.Configs ?? []) config.ConfigID = configs.get(config.ConfigName ?? '') ?? ''
 }
 
-/** Checks that external networks exist. Those of the hosts (`host`, `none`, `bridge`) always do. */
+/** Checks that external networks exist. The networks of the hosts (`host`, `none`, `bridge`) always do. */
 async function refuseMissingNetworks({ api }: Context, { external }: StackNetworks): Promise<void> {
   for (const name of external) {
     if (['host', 'none', 'bridge', 'default'].includes(name)) continue

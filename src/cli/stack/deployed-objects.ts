@@ -3,8 +3,8 @@ import type { Context } from '../context.js'
 import { objectsOf, removeObject, type StackObject } from './remove.js'
 
 /**
- * What a deployment has made, to notice that the stack was removed meanwhile. `stack rm` goes on until it finds nothing
- * more, so if the first object is gone, nobody but the deployment itself removes what it made later.
+ * The objects that a deployment has made, to notice that the stack was removed meanwhile. `stack rm` goes on until it
+ * finds nothing more, so if the first object is gone, nobody but the deployment itself removes what it made later.
  */
 export class DeployedObjects {
   private first: Pick<StackObject, 'kind' | 'name'> | undefined
@@ -51,7 +51,7 @@ export class DeployedObjects {
     )
   }
 
-  /** What a failed deployment did and did not do, of everything that it wanted (`service shop_web`). */
+  /** Reports which of the wanted objects (`service shop_web`) a failed deployment did and did not deploy. */
   report(wanted: readonly string[]): string {
     const left = wanted.filter((one) => !this.done.has(one))
     if (this.done.size === 0 || left.length === 0) return ''

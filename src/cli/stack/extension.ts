@@ -7,7 +7,7 @@ import { scopedName } from './names.js'
 
 type Extension = NonNullable<ContainerSpec['Skep']>
 
-/** The settings of a service's container that Docker's services lack. `folder` is that of the file. */
+/** The settings of a service's container that Docker's services lack. `folder` is the directory of the file. */
 export function containerExtension(service: Service, folder: string): Extension | undefined {
   const limits = defined(blockLimitsOf(service.blkio_config))
   const extension = defined({
@@ -67,7 +67,7 @@ function hookOf({ command, user, privileged, working_dir: dir, environment }: Ho
   })
 }
 
-/** What has to happen before the tasks of a service start. */
+/** The conditions and steps that come before the tasks of a service start. */
 export function startSettings(service: Service, stack: string, inactive: readonly string[]): ServiceSpec['Skep'] {
   const dependencies = Object.entries(service.depends_on ?? {}).filter(([name]) => !inactive.includes(name))
   const settings = defined({

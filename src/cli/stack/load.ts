@@ -22,7 +22,7 @@ export interface StackFile extends ComposeFile {
 
 export interface StackOptions extends LoadSettings {
   environment: Readonly<Record<string, string | undefined>>
-  /** The name of the stack, if it is known before the files are read. They see it as that of a project. */
+  /** The name of the stack, if it is known before the files are read. They see it as the name of a project. */
   stack?: string | undefined
 }
 

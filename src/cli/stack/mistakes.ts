@@ -5,7 +5,7 @@ import type { Service } from '#compose/specification.js'
 export class Mistakes {
   private readonly found: string[] = []
 
-  /** `places` has `file:line` for keys such as `services.web.ports`. */
+  /** `locations` has `file:line` for keys such as `services.web.ports`. */
   constructor(private readonly locations: ReadonlyMap<string, string>) {}
 
   /** The result of `work`, or undefined if it throws, which is noted for the key. */

@@ -20,7 +20,7 @@ export interface StackNetworks {
   nameOf: ReadonlyMap<string, string>
 }
 
-/** The networks that services use: those of the file, and `default` if a service names none. */
+/** The networks that services use: the networks of the file, and `default` if a service names none. */
 export function networksOf({ services, networks = {} }: StackFile, stack: string): StackNetworks {
   const own: NetworkCreate[] = []
   const external: string[] = []

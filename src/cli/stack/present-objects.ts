@@ -7,7 +7,7 @@ import { stackLabel } from './names.js'
 
 /**
  * Throws `conflict` if somebody else has networks or services with the names of the stack's own, which a deployment would
- * notice only half-way. Returns a warning for each network that is there with other settings than those of the file.
+ * notice only half-way. Returns a warning for each network that is there with other settings than in the file.
  */
 export async function checkPresentObjects(
   { api }: Context,

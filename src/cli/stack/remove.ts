@@ -36,7 +36,7 @@ export async function objectsOf(api: EngineApi, stack: string): Promise<StackObj
   ]
 }
 
-/** Removes an object, and prints it. One that is gone already is fine. */
+/** Removes an object, and prints it. An object that is gone already is fine. */
 export async function removeObject({ api, stderr }: Context, { kind, id, name }: StackObject): Promise<void> {
   stderr.write(`Removing ${kind} ${name}\n`)
   try {

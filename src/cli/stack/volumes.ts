@@ -26,8 +26,8 @@ export function mountsOf(key: string, service: Service, scope: VolumeScope): Mou
 }
 
 /**
- * The volumes of a service with those of the services in `volumes_from`, as if the file named them in both. Throws
- * `invalid` for a volume without a name, which is that of one task.
+ * The volumes of a service with the volumes of the services in `volumes_from`, as if the file named them in both.
+ * Throws `invalid` for a volume without a name, which belongs to one task.
  */
 function volumesOf(
   key: string,

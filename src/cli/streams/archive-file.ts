@@ -15,8 +15,8 @@ export function refuseIrregular(path: string, what: string): void {
 }
 
 /**
- * Writes an archive to a file, completely or not at all, because a part would look like an archive. `mode` is that of
- * the new file.
+ * Writes an archive to a file, completely or not at all, because a part would look like an archive. `mode` is the mode
+ * of the new file.
  */
 export async function writeArchiveFile(path: string, archive: Readable, mode = 0o600): Promise<void> {
   const partial = `${path}.part-${randomBytes(8).toString('hex')}`

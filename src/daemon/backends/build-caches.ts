@@ -59,7 +59,7 @@ export async function importCaches(
       await emit({ id: what, status: 'transfer complete', progressDetail: {} })
     } catch (thrown) {
       signal.throwIfAborted()
-      // The name may be that of a local image, which was never pushed.
+      // The name may belong to a local image, which was never pushed.
       const local = one.kind === 'registry' ? localImage(store, one.ref) : undefined
       if (local !== undefined) found.images.push(local)
       else await emit({ stream: `[Warning] ${what} failed: ${messageOf(thrown)}\n` })

@@ -100,7 +100,7 @@ export function buildBackend(
   }
 }
 
-/** The same for clients that use BuildKit's protocol. */
+/** The build backend for clients that use BuildKit's protocol. */
 export function buildKitBackend(builder: Builder, images: Images, registries: Registries): BuildKitBackend {
   return {
     platform: hostPlatform(),

@@ -26,7 +26,8 @@ export interface ClusterViewDeps {
 }
 
 /**
- * The members of cluster networks. This node knows those of its own networks, and a manager can be asked about others.
+ * The members of cluster networks. This node knows the members of its own networks, and a manager can be asked about
+ * others.
  */
 export class ClusterView {
   constructor(private readonly deps: ClusterViewDeps) {}

@@ -10,7 +10,7 @@ const askTimeoutMs = 10_000
 
 /**
  * Asks the managers what a prune has to leave. Without an answer, every volume stays, because its data cannot be
- * fetched again. Of the images, those of this node's tasks stay: a full disk may be why no manager answers.
+ * fetched again. The images of this node's tasks stay: a full disk may be why no manager answers.
  */
 export async function askServiceNeeds(
   { swarm, db, log }: { swarm: Pick<SwarmNode, 'membership' | 'isInSwarm'>; db: KeyValueStore; log: Logger },

@@ -21,7 +21,7 @@ export function missingPart(text: string): Finding {
   return { Check: part, Level: 'problem', Message: problem, ...(remedy !== undefined && { Remedy: remedy }) }
 }
 
-/** `text` is that of /proc/cgroups. Without these controllers, containers have no limits. */
+/** `text` is the content of /proc/cgroups. Without these controllers, containers have no limits. */
 export function controllerFinding(text: string): Finding {
   const enabled = new Set(
     text
@@ -39,7 +39,7 @@ export function controllerFinding(text: string): Finding {
   }
 }
 
-/** The same for a daemon without root, which has only what the host gives to its user. */
+/** Checks the cgroup controllers of a daemon without root, which has only what the host delegates to its user. */
 export function delegatedFinding({ cpu, memory, pids }: Pick<CgroupSupport, 'cpu' | 'memory' | 'pids'>): Finding {
   const missing = Object.entries({ cpu, memory, pids }).flatMap(([name, isThere]) => (isThere ? [] : [name]))
   if (missing.length === 0) return ok('limits', 'of processors, memory and processes work')

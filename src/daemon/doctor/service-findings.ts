@@ -9,7 +9,7 @@ const stableAfterMs = 60_000
 /** Older failures do not count against a task that runs. */
 const failureWindowMs = 600_000
 
-/** What is wrong with one slot. */
+/** The problem of one slot. */
 interface Trouble {
   /** In the order of how much they tell. */
   kind: (typeof kinds)[number]
@@ -29,7 +29,7 @@ interface FindingDeps {
   nowMs: number
 }
 
-/** What is wrong with a service, whose tasks are given with their history. Empty if it runs as it should. */
+/** The problems of a service, whose tasks are given with their history. Empty if it runs as it should. */
 export function serviceFindings(deps: FindingDeps, tasks: readonly Task[]): Finding[] {
   const { service } = deps
   if (service.pendingDelete) return []

@@ -81,7 +81,7 @@ function addContainer(
 
   const usage = memory?.usage ?? 0
   const details = memory?.stats ?? {}
-  /** The key of version 1 of control groups, or that of version 2. */
+  /** Reads the key of cgroup v1, or else the key of cgroup v2. */
   const detail = (first: string, second: string): number => details[first] ?? details[second] ?? 0
   const inactive = detail('total_inactive_file', 'inactive_file')
   writer.add('container_memory_usage_bytes', labels, usage)

@@ -23,7 +23,7 @@ const loopPeriodMs = 100
 
 /**
  * This daemon's metrics for Prometheus, with dockerd's and SwarmKit's names if they have them (docs.docker.com,
- * "Collect Docker metrics with Prometheus"), those of the process and event loop, and those of containers.
+ * "Collect Docker metrics with Prometheus"), the metrics of the process and event loop, and the metrics of containers.
  */
 export class DaemonMetrics {
   private readonly registry = new Registry()

@@ -1,6 +1,6 @@
 export type Labels = Readonly<Record<string, string>>
 
-/** What each metric says. Its type follows from its name: counters end in `_total` or `_failcnt`. */
+/** The help text of each metric. Its type follows from its name: counters end in `_total` or `_failcnt`. */
 export const help: Readonly<Record<string, string>> = {
   machine_cpu_cores: 'The number of processors of this host',
   machine_memory_bytes: 'The memory of this host',

@@ -70,7 +70,7 @@ const keeperScript = 'echo; read -r _ && exec sleep infinity >/dev/null 2>&1'
 
 async function startKeeper(execRoot: string, { programs, uids, gids }: RootlessMeans): Promise<ProcessIdentity> {
   const { unshare, setsid, newuidmap, newgidmap } = programs
-  // Mounts of the host appear, such as a disk that is plugged in. Those of containers stay inside.
+  // Mounts of the host appear, such as a disk that is plugged in. The mounts of containers stay inside.
   const args = ['--user', '--mount', '--net', '--propagation', 'slave', '/bin/sh', '-c', keeperScript]
   const child = spawnWithFds(setsid, [unshare, ...args], {
     descriptors: ['input', 'output', 'output', 'output'],
@@ -100,8 +100,8 @@ const slirpScript = `"$@"; code=$?; exec 3>/dev/null
 while [ $code != 0 ] && [ -e "/proc/$0/ns/net" ]; do sleep 1; "$@"; code=$?; done`
 
 /**
- * The same for pasta, which cannot watch a descriptor: the end of descriptor 4 ends this process group. Descriptor 3 is
- * closed when the first run has ended.
+ * The script that supervises pasta, which cannot watch a descriptor: the end of descriptor 4 ends this process group.
+ * Descriptor 3 is closed when the first run has ended.
  */
 const pastaScript = `(read -r _ <&4; kill 0) 3>&- & exec 4<&-
 "$@" 3>&-; exec 3>&-
@@ -118,8 +118,8 @@ const pastaArguments = (keeper: ProcessIdentity, { isRecent, loopbackOptions }: 
   ...['--foreground', '--quiet', '--config-net', '--ipv4-only', `--mtu=${mtu}`, `--ns-ifname=${inside.device}`],
   ...[`--address=${inside.ownAddress}`, '--netmask=24', `--gateway=${inside.gateway}`],
   ...[`--dns-forward=${inside.nameServer}`, '--tcp-ports=auto', '--udp-ports=auto'],
-  // These keep the host's loopback out of reach. Older releases find no new ports inside unless they also mirror those of
-  // the host's loopback, which then the daemon and containers on its own network reach, as they do with root.
+  // These keep the host's loopback out of reach. Older releases find no new ports inside unless they also mirror the
+  // ports of the host's loopback, which then the daemon and containers on its own network reach, as they do with root.
   ...['--no-map-gw', `--tcp-ns=${isRecent ? 'none' : 'auto'}`, '--udp-ns=none'],
   ...loopbackOptions,
   // Later releases always write there, and are about to lose the option.

@@ -29,7 +29,7 @@ export async function endHelpers(config: DaemonConfig): Promise<void> {
     const holder = (await readHolderRecord(join(execRoot, holderRecordName)))?.holder
     const own = [process.pid, helpers.keeper.pid, helpers.router?.pid, holder?.pid]
     const all = processesHere()
-    // What they started is theirs too.
+    // The processes that they started belong to them too.
     if (all.some(({ pid, parent }) => !own.includes(pid) && !own.includes(parent))) return
     await endSocketHolder(execRoot)
     unlinkDockerSocket(config.host, process.env)

@@ -8,8 +8,8 @@ import { inside } from './helpers.js'
 const usualPath = '/etc/resolv.conf'
 
 /**
- * Shows the daemon and its containers the name server of slirp4netns or pasta, which asks the host's. Those are often only
- * reachable from the host itself, such as systemd-resolved at 127.0.0.53.
+ * Shows the daemon and its containers the name server of slirp4netns or pasta, which asks the host's. The host's name
+ * servers are often only reachable from the host itself, such as systemd-resolved at 127.0.0.53.
  */
 export class NameServers implements Disposable {
   private watcher: FSWatcher | undefined

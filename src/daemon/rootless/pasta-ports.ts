@@ -28,7 +28,7 @@ const waiting = { tcp: '0A', udp: '07' } as const
 export class PastaPorts {
   /** Ports whose socket on the host may be pasta's: until when, by protocol and port. */
   private readonly own = new Map<string, number>()
-  /** Until the running containers have their ports, pasta may still have those of the last daemon. */
+  /** Until the running containers have their ports, pasta may still have the ports of the last daemon. */
   private isRestoring = true
 
   constructor(private readonly deps: PastaPortsDeps) {}

@@ -68,7 +68,7 @@ export class PublishedPorts implements Disposable {
     this.isEnding = true
   }
 
-  /** What an earlier daemon has left, for a container that still runs. */
+  /** A forward that an earlier daemon has left, for a container that still runs. */
   private findForward(protocol: Protocol, hostIp: string, port: number): Forward | undefined {
     return this.all().find((one) => one.proto === protocol && one.host_addr === hostIp && one.host_port === port)
   }

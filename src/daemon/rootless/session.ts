@@ -2,7 +2,7 @@ import { isInUserNamespace } from '#engine/kernel/own-users.js'
 import type { HostInterfaces } from './host-interfaces.js'
 import type { RouterProgram } from './requirements.js'
 
-/** What a daemon without root knows from before it entered its namespaces. */
+/** The facts that a daemon without root keeps from before it entered its namespaces. */
 export interface RootlessSession {
   /** The folder where it was started, for relative paths. */
   folder: string

@@ -4,7 +4,7 @@ import { invalid } from '#base/errors.js'
 import { userSocketName } from '#client/host.js'
 import type { DaemonFlags } from '../flags.js'
 
-/** The default paths of an ordinary user's daemon, like those of Docker's rootless mode. Throws `invalid`. */
+/** The default paths of an ordinary user's daemon, like the paths of Docker's rootless mode. Throws `invalid`. */
 export function userPlaces(env: NodeJS.ProcessEnv): Partial<DaemonFlags> {
   const home = folderIn(env, 'HOME', 'set it to the home folder')
   const runtime = folderIn(

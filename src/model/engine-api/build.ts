@@ -44,7 +44,7 @@ export interface ResultAdditions {
 export interface LayerCompression {
   type: 'gzip' | 'zstd'
   level?: number
-  /** Also convert layers that have another compression, such as those of the base image. */
+  /** Also convert layers that have another compression, such as the layers of the base image. */
   force?: boolean
 }
 

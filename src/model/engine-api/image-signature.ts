@@ -5,11 +5,11 @@ export interface SignableManifest {
   Platform?: string
 }
 
-/** What a name leads to in its registry, as `GET /skep/v1/images/{name}/manifests` reports it. */
+/** The manifests that a name leads to in its registry, as `GET /skep/v1/images/{name}/manifests` reports them. */
 export interface SignableImage {
   /** The full name, which signatures have. */
   Name: string
-  /** What the name leads to, and then the images of an index. */
+  /** The manifest that the name leads to, and then the images of an index. */
   Manifests: SignableManifest[]
 }
 
@@ -33,10 +33,10 @@ export interface VerificationRequest {
   Keys?: string[]
 }
 
-/** Who signed an image. */
+/** The signers of an image. */
 export interface ImageVerification {
   Name: string
-  /** What the name leads to in its registry. */
+  /** The digest that the name leads to in its registry. */
   Digest: string
   Accepted: boolean
   /** Why it is not accepted. */

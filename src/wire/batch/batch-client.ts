@@ -35,7 +35,7 @@ interface OpenCall {
   readonly release: () => void
 }
 
-/** A caller with more calls per second is busy, as a manager is that forwards those of many nodes. */
+/** A caller with more calls per second is busy, as a manager is that forwards the calls of many nodes. */
 const busyCallsPerSecond = 100
 /** How long a busy caller collects calls. */
 const batchDelayMs = 25

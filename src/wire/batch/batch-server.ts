@@ -10,7 +10,9 @@ import {
 } from './batch-messages.js'
 import { toFailure } from '../grpc/error-status.js'
 
-/** With this many calls of one stream unanswered, no more are read. A manager forwards those of all of its nodes. */
+/**
+ * With this many calls of one stream unanswered, no more are read. A manager forwards the calls of all of its nodes.
+ */
 const unansweredMax = 16_384
 
 /**

@@ -12,9 +12,9 @@ import type { Transport, TransportOptions } from '../transport.js'
 export interface DirectClientDeps {
   identity: IdentitySource
   clock: Clock
-  /** Returns an error unless the certificate is that of a manager of the cluster. */
+  /** Returns an error unless the certificate belongs to a manager of the cluster. */
   managerOf(clusterId: string): (host: string, certificate: PeerCertificate) => Error | undefined
-  /** gRPC, for managers that refuse a direct call, as those of earlier releases do. */
+  /** gRPC, for managers that refuse a direct call, as the managers of earlier releases do. */
   indirect(address: string): Transport
 }
 

@@ -7,7 +7,7 @@ import { toPlain, plainWithViews } from './plain-message.js'
 /** Encodes and decodes one type of the model, or one message of an RPC. */
 export interface Codec<T> {
   encode(value: T): Uint8Array
-  /** As `encode`, in parts that follow one another. Long byte fields are those of the value, not copies. */
+  /** As `encode`, in parts that follow one another. Long byte fields are shared with the value, not copied. */
   encodeParts(value: T): Uint8Array[]
   /** Throws `invalid` for bytes that are damaged or longer than the codec's limit. */
   decode(bytes: Uint8Array): T

@@ -20,7 +20,7 @@ export function toPlain(message: object): Plain {
 
 let copiesBytes = true
 
-/** As `plain`, with byte fields that are views of the decoded bytes. A copy of each would be a buffer to collect. */
+/** As `toPlain`, with byte fields that are views of the decoded bytes. A copy of each would be a buffer to collect. */
 export function plainWithViews(message: object): Plain {
   copiesBytes = false
   try {
@@ -32,7 +32,7 @@ export function plainWithViews(message: object): Plain {
 
 /**
  * Writes a function for one type of message, as protobufjs does for decoding. A loop over the names of the fields takes
- * three times as long, and its objects need more memory. The names are those of our own .proto files.
+ * three times as long, and its objects need more memory. The names come from our own .proto files.
  *
  * pbjs puts the default of every field on the prototype: null if it may be absent, the zero value for other scalars.
  */

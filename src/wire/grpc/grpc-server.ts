@@ -97,7 +97,7 @@ export class GrpcServer implements AsyncDisposable {
       'grpc.enable_channelz': 0,
       // A follower of an earlier release forwards each stream of its agents as a stream of HTTP/2.
       'grpc.max_concurrent_streams': 16_384,
-      // Clients check their connections themselves. This only frees those of clients that are gone.
+      // Clients check their connections themselves. This only frees the connections of clients that are gone.
       'grpc.keepalive_time_ms': 300_000,
       'grpc.keepalive_timeout_ms': 8_000,
       // MB.

@@ -14,7 +14,7 @@ type File = (typeof files)[number]
 /** These services get every secret and config that exists when a user writes their spec. */
 const readers = new Set(['web', 'db', 'batch', 'agent'])
 
-/** What users do with secrets and configs. */
+/** The actions that users take on secrets and configs. */
 export class FileUsers {
   constructor(
     private readonly cluster: SimCluster,
@@ -44,7 +44,7 @@ export class FileUsers {
     )
   }
 
-  /** Gives the name to new content, or to that of an earlier version. Services that use it are updated. */
+  /** Gives the name to new content, or to the content of an earlier version. Services that use it are updated. */
   private change(control: Control, { kind, name }: File): void {
     const data = this.content()
     const content = { exceptServices: [] }

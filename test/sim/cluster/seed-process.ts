@@ -3,7 +3,7 @@ import { setMaxListeners } from 'node:events'
 import { live } from './life.js'
 
 export interface SeedResult {
-  /** What was broken, with the last events. Absent if nothing was. */
+  /** The promise that was broken, with the last events. Absent if nothing was. */
   failure?: string
 }
 

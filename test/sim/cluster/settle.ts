@@ -19,7 +19,7 @@ const answersMs = 30_000
  */
 export async function settle(cluster: SimCluster, users: Users, settleMs: number): Promise<void> {
   await endTroubles(cluster)
-  // A late request would change what is put right next. Those to a manager that was killed have no answer.
+  // A late request would change what is put right next. Requests to a manager that was killed have no answer.
   await cluster.run(answersMs, () => users.waiting === 0)
   await settleRoles(cluster)
   const corrected = new Set<string>()

@@ -2,7 +2,7 @@ import { goodLuck } from './engine.js'
 import type { SimCluster } from './cluster.js'
 import { freeze } from './process.js'
 
-/** What goes wrong in a swarm, by itself or by its operators' hands. */
+/** Causes one fault in a swarm: a failure, or an operator's action. */
 export function trouble(cluster: SimCluster): void {
   const { rng, wire, log } = cluster
   const host = cluster.pick(cluster.members)

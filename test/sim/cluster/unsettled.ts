@@ -22,7 +22,7 @@ export function unsettledReason(cluster: SimCluster): string | undefined {
   )
 }
 
-/** What is not yet as the specs say. Nobody knows what became of the tasks of lost nodes. */
+/** Describes an object that differs from its spec. Nobody knows what became of the tasks of lost nodes. */
 function wrongObject(view: ReadTx, lost: ReadonlySet<string>): string | undefined {
   const wrong = view.list('node').find(({ id, status }) => status.state !== (lost.has(id) ? 'down' : 'ready'))
   if (wrong) return `node ${wrong.id} is ${wrong.status.state}`
@@ -80,7 +80,7 @@ function serviceReason(
   return waiting && `${nameOf(waiting)} is ${taskStateName(waiting.status.state)} too: ${waiting.status.err}`
 }
 
-/** The containers that run must be those of the tasks that run. */
+/** The containers that run must belong to the tasks that run. */
 function differentContainers(cluster: SimCluster, view: ReadTx): string | undefined {
   const running = new Set(
     cluster.containers.all.map(({ container }) => container.name.slice(container.name.lastIndexOf('.') + 1)),

@@ -1,6 +1,6 @@
 /** A deliberate defect. Nothing in the product knows of it: it replaces methods while a test runs. */
 export interface PlantedFault {
-  /** What the program does wrong. */
+  /** The mistake that the program makes. */
   readonly name: string
   /** Plants it. Returns a function that removes it. */
   readonly plant: () => () => void
@@ -22,7 +22,7 @@ export function replaced(target: object, name: string, make: (original: Original
   return () => void (methods[name] = original)
 }
 
-/** What was broken, or undefined if the check did not notice the fault. */
+/** The promise that was broken, or undefined if the check did not notice the fault. */
 export async function findingOf({ plant, check }: PlantedFault): Promise<string | undefined> {
   const remove = plant()
   try {

@@ -277,7 +277,7 @@ describe('the worker', () => {
         mounting('reader', 'third', 1, 'data-1', { readOnly: true }),
         mounting('apart', 'fourth', 2, 'data-{{.Task.Slot}}'),
       ]
-      // What is left of a stopped container holds nothing up.
+      // The remains of a stopped container delay nothing.
       controller('old').remove = () => Promise.reject(new Error('busy'))
       await give(change({ removedTasks: ['old'], tasks }))
       assert.deepEqual(

@@ -72,7 +72,7 @@ function stackFile(kinds: readonly string[], all: readonly Settings[], content: 
   return JSON.stringify({ services: { ...Object.fromEntries(services), fixed }, configs: { site: { content } } })
 }
 
-/** The task of each slot of each service. Those of a job's run count as slots of their own. */
+/** The task of each slot of each service. The tasks of a job's run count as slots of their own. */
 function slotsOf({ store }: TestManager): Map<string, Map<string, Task | undefined>> {
   const view = store.view()
   return new Map(

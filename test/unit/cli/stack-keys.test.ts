@@ -53,7 +53,10 @@ describe('the keys of a Compose file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'skep-keys-'))
   after(() => rmSync(folder, { recursive: true }))
 
-  /** What a deployment would ask of the managers, and the warnings. A mistake in the file is an effect too. */
+  /**
+   * The requests that a deployment would send to the managers, and the warnings. A mistake in the file is an effect
+   * too.
+   */
   const effectOf = async (file: Json): Promise<{ asked: string; said: string }> => {
     const nothing = { list: async () => [], inspect: async () => ({ Scope: 'swarm' }) }
     const context = {
@@ -114,13 +117,14 @@ describe('the keys of a Compose file', () => {
       }
       if (!found) silent.push(key)
     }
-    // The warning for models is that of the services that use them.
+    // The warning for models belongs to the services that use them.
     assert.deepEqual(silent, ['version', 'models'])
   }).timeout(60_000)
 })
 
 /**
- * Hooks have all keys of a container. Those that a cluster does not know are ignored in one way, for which `cpus` stands.
+ * Hooks have all keys of a container. Keys that a cluster does not know are ignored in one way, for which `cpus`
+ * stands.
  */
 const otherHookKey =
   /^services\.\*\.pre_start\.\*\.(?!(command|cpus|environment|image|per_replica|privileged|user|working_dir)$)/

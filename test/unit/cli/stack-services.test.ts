@@ -206,7 +206,7 @@ networks: {front: {}, back: {}}
       st_web: ['st_back web', 'st_front web'],
       st_other: ['st_back other'],
       st_cache: ['st_back shop-cache cache'],
-      // Its container's name is that of another service.
+      // Its container's name is the name of another service.
       st_db: ['st_back database db', 'st_front database db'],
     })
     assert.match(

@@ -85,7 +85,7 @@ describe('the daemon’s configuration', () => {
   })
 
   it('knows all settings of dockerd, or tells why not, as the manual does', () => {
-    // Those of dockerd 29.7.2.
+    // The flags of dockerd 29.7.2.
     const flags = `add-runtime allow-direct-routing authorization-plugin bip bip6 bridge bridge-accept-fwmark
       cdi-spec-dir cgroup-parent config-file containerd containerd-namespace containerd-plugins-namespace cpu-rt-period
       cpu-rt-runtime cri-containerd data-root debug default-address-pool default-cgroupns-mode default-gateway

@@ -19,7 +19,7 @@ interface Choice {
   all?: boolean
 }
 
-/** The running containers of a service by number, and then those of `run`. Throws if there is none. */
+/** The running containers of a service by number, and then the containers of `run`. Throws if there is none. */
 async function containersOfService(
   context: Context,
   service: string,
@@ -253,7 +253,7 @@ const wait = composeVerb({
     const name = await projectName(context)
     const all = await containersOf(api, name, { services: args, oneOff: true })
     const running = all.filter((one) => one.running)
-    // One that has ended already counts if no other runs.
+    // A container that has ended already counts if no other runs.
     const awaited = running.length > 0 ? running : all
     if (awaited.length === 0) throw invalid(`no containers for project ${JSON.stringify(name)}`)
     let last = 0

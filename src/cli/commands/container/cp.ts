@@ -9,7 +9,7 @@ import type { Context } from '../../context.js'
 import { writeAll } from '../../streams/write-all.js'
 import { humanSize } from '#base/byte-size.js'
 
-/** Bits of a mode as in the API, which are those of Go's `os.FileMode`. */
+/** Bits of a mode as in the API, which are the bits of Go's `os.FileMode`. */
 const goDirectory = 2 ** 31
 const goSymlink = 2 ** 27
 const linksMax = 40
@@ -101,7 +101,7 @@ interface Source {
   isFolder: boolean
   /** The first part of the names in the archive. `.` for the content of a folder. */
   name: string
-  /** Its name if the destination is a folder: that of the link that was followed. */
+  /** Its name if the destination is a folder: the name of the link that was followed. */
   newName?: string
 }
 

@@ -122,7 +122,7 @@ async function scanImage(context: Context, ref: string, wanted: string | undefin
   throw internal('the daemon ended the scan without a result')
 }
 
-/** What a scan could not check. A daemon of 0.1.0 only counts the packages. */
+/** The gaps in a scan. A daemon of 0.1.0 only counts the unchecked packages. */
 function gapsOf({ Unchecked: unchecked, Uncovered: uncovered = 0 }: ImageScan): string[] {
   return unchecked ?? (uncovered > 0 ? [`${uncovered} packages were not checked`] : [])
 }

@@ -9,7 +9,7 @@ import { deviceMapping, deviceMappings, deviceRequests, reservedDevices } from '
 import { securityOption } from '../../options/security.js'
 import { createFlags as runFlags } from '../container/create-flags.js'
 
-/** Settings that Docker's services lack. The flags are those of `run`. */
+/** Settings that Docker's services lack. `run` has the same flags. */
 
 type Extension = NonNullable<ContainerSpec['Skep']>
 

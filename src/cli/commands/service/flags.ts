@@ -129,7 +129,7 @@ export const containerLists = [
   listFlag({ name: 'ulimit', field: 'Ulimits', parse: parseUlimit, key: (limit) => limit.Name ?? '' }),
 ]
 
-/** The same flags for `update`, where the current values stay. Only defaults that apply to every command are shown. */
+/** Adapts flags for `update`, where the current values stay. Only defaults that apply to every command are shown. */
 function withoutDefaults<T extends FlagTable>(flags: T): T {
   const bare = Object.entries(flags).map(([name, one]) => [
     name,

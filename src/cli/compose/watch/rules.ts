@@ -7,7 +7,7 @@ import type { Service } from '#compose/specification.js'
 
 type Trigger = NonNullable<NonNullable<Service['develop']>['watch']>[number]
 
-/** What happens in one service when the files below a path change. */
+/** The action in one service when the files below a path change. */
 export interface WatchRule {
   service: string
   path: string

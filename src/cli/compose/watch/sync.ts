@@ -11,7 +11,7 @@ export interface SyncedPath {
   to: string
 }
 
-/** Makes paths in containers like those of this host: copied, or removed if they are gone. */
+/** Makes paths in containers like the paths of this host: copied, or removed if they are gone. */
 export async function syncPaths(
   context: Context,
   containers: readonly { id: string; name: string }[],

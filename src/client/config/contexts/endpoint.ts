@@ -54,7 +54,7 @@ function contextName(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv, st
   return environment['SKEP_CONTEXT'] || store.current()
 }
 
-/** The same with the context's store. */
+/** The name of the context to use, read with the default context store. */
 export function contextNameOf(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): string {
   return contextName(flags, environment, new ContextStore(configFolder(flags, environment)))
 }
@@ -63,7 +63,7 @@ function environmentHost(environment: NodeJS.ProcessEnv): string | undefined {
   return environment['SKEP_HOST'] || environment['DOCKER_HOST'] || undefined
 }
 
-/** The host's daemon, or that of an ordinary user on a host without one. */
+/** The host's daemon, or the daemon of an ordinary user on a host without one. */
 export function localHost(environment: NodeJS.ProcessEnv, usual = defaultHost): string {
   const own = join(environment['XDG_RUNTIME_DIR'] || '/nonexistent', userSocketName)
   return !existsSync(usual.slice('unix://'.length)) && existsSync(own) ? `unix://${own}` : usual

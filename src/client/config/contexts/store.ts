@@ -115,7 +115,7 @@ export class ContextStore {
   }
 }
 
-/** Throws `invalid` for a name that cannot be a file's, and for that of the default context. */
+/** Throws `invalid` for a name that cannot be a file's, and for the name of the default context. */
 export function checkName(name: string): void {
   if (name === defaultContextName) throw invalid('"default" is a reserved context name')
   if (!/^[a-zA-Z0-9][a-zA-Z0-9_.+-]+$/.test(name)) {

@@ -26,7 +26,7 @@ describe('versions of configs and secrets', () => {
   })
   afterEach(() => manager[Symbol.asyncDispose]())
 
-  /** What the running tasks of a service have in their file. */
+  /** The content that the running tasks of a service have in their file. */
   const seen = async (name: string): Promise<string[]> => {
     const { id } = await control.getService(name)
     return manager.running(id).map(({ spec }) => textOf(spec.container?.configs[0]?.id ?? ''))

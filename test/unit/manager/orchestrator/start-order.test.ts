@@ -24,7 +24,7 @@ const update: UpdateConfig = {
   order: 'stop-first',
   monitorNs: 1e9,
 }
-/** What `service ps` shows of the tasks that wait. */
+/** The text that `service ps` shows of the tasks that wait. */
 const waiting = (manager: TestManager, name = 'web') =>
   manager.tasks(name).flatMap(({ status }) => (status.state === TaskState.pending ? [status.err] : []))
 const images = (manager: TestManager, name = 'web') => manager.running(name).map(({ spec }) => spec.container?.image)
