@@ -77,7 +77,7 @@ function claimsOf(task: Task): Map<string, string> {
     if (readOnly || source === '') continue
     const name = filledIn(source, task)
     if (type === 'volume') claims.set(`volume ${name}`, `the volume ${name}`)
-    // Unrelated services bind the same sockets and folders. A service that is created again has its old name.
+    // Unrelated services bind the same sockets and directories. A service that is created again has its old name.
     else if (type === 'bind') claims.set(`bind ${task.serviceAnnotations.name} ${name}`, `the path ${name}`)
     else if (type === 'cluster') {
       const chosen = task.volumes?.attachments.find((one) => one.source === source && one.target === target)

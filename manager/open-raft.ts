@@ -18,14 +18,14 @@ import type { JoinResult } from './raft/transport/service.js'
 import type { ReleasedAddress } from './store/change.js'
 import type { MemoryStore } from './store/memory-store.js'
 
-/** How a manager starts if its folder is empty. */
+/** How a manager starts if its directory is empty. */
 export type ManagerStart =
   | { kind: 'found'; founded: FoundedCluster }
   /** Asks one of these managers to let this one join the Raft group. */
   | { kind: 'join'; managers: readonly string[] }
 
 export interface OpenRaftOptions {
-  /** The folder of the Raft log and its snapshots. */
+  /** The directory of the Raft log and its snapshots. */
   dir: string
   identity: IdentitySource
   /** host:port at which the other members reach this one. */

@@ -8,7 +8,7 @@ import { answerBytesMax, type CsiMethod } from './messages.js'
 /** Where a driver listens. */
 export interface CsiAddress {
   path: string
-  /** Others can write to its folder, so links are not followed. */
+  /** Others can write to its directory, so links are not followed. */
   foreign: boolean
 }
 

@@ -42,7 +42,7 @@ export interface CsiDriversDeps {
   log: Logger
 }
 
-/** The storage drivers (CSI) of this host: plugins that this daemon runs, and sockets in certain folders. */
+/** The storage drivers (CSI) of this host: plugins that this daemon runs, and sockets in certain directories. */
 export class CsiDrivers {
   constructor(private readonly deps: CsiDriversDeps) {}
 

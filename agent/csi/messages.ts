@@ -162,6 +162,6 @@ function modeOf({ scope, sharing }: VolumeAccess, knowsWriters: boolean): number
   }
   if (sharing === 'readonly') return Mode.singleNodeReader
   if (!knowsWriters) return Mode.singleNodeWriter
-  // One folder on the node serves all of its tasks.
+  // One directory on the node serves all of its tasks.
   return sharing === 'all' || sharing === 'onewriter' ? Mode.singleNodeMultiWriter : Mode.singleNodeSingleWriter
 }

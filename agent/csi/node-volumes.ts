@@ -24,7 +24,7 @@ export interface MountedVolume {
   targetPath: string
 }
 
-/** Where a task finds a volume on this host: a folder, or a block device. */
+/** Where a task finds a volume on this host: a directory, or a block device. */
 export interface PublishedVolume {
   path: string
   isDevice: boolean
@@ -42,7 +42,7 @@ const longCallMs = 120_000
 const releaseRetryFirstMs = 1_000
 const releaseRetryMaxMs = 60_000
 
-/** Where plugins have their volumes, as in Docker. The second folder has to be in the plugin's propagated mount. */
+/** Where plugins have their volumes, as in Docker. The second directory has to be in the plugin's propagated mount. */
 const inPlugin = { staged: '/data/staged', published: '/data/published' }
 
 export interface NodeVolumesDeps {
@@ -59,7 +59,7 @@ export interface NodeVolumesDeps {
 
 /**
  * This node's part of cluster volumes: it has drivers mount them for tasks, and unmount them when the managers withdraw
- * them. One folder serves all tasks of the node.
+ * them. One directory serves all tasks of the node.
  */
 export class NodeVolumes {
   private readonly assigned = new Map<string, VolumeAssignment>()

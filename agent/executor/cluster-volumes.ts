@@ -5,7 +5,7 @@ import { TaskError, TemporaryError } from './controller.js'
 
 /** Mounts cluster volumes on this node. */
 export interface ClusterVolumes {
-  /** Returns the folder or device. Throws `unavailable` until the managers have attached the volume to this node. */
+  /** Returns the directory or device. Throws `unavailable` until the managers have attached the volume to this node. */
   mount(volumeId: string, readOnly: boolean): Promise<{ path: string; isDevice: boolean }>
 }
 

@@ -45,11 +45,11 @@ const formatVersion = 2
 const unnamedId = 0
 
 /**
- * The file (JSON) beside a manager's Raft folder with its data keys: `{format, version, keys}`, where each key is `{id,
- * dataKey}` in clear or `{id, sealedDataKey}` under the unlock key, in base64, the current one first. Everything else
- * is encrypted with data keys, so locking, unlocking and rotating are one atomic write of this file. Files of format 1,
- * `{format, version, dataKey | sealedDataKey}`, are read too and stay unchanged until the next change. Programs that
- * know only that format refuse this one.
+ * The file (JSON) beside a manager's Raft directory with its data keys: `{format, version, keys}`, where each key is
+ * `{id, dataKey}` in clear or `{id, sealedDataKey}` under the unlock key, in base64, the current one first. Everything
+ * else is encrypted with data keys, so locking, unlocking and rotating are one atomic write of this file. Files of
+ * format 1, `{format, version, dataKey | sealedDataKey}`, are read too and stay unchanged until the next change.
+ * Programs that know only that format refuse this one.
  */
 export class DataKeyFile {
   constructor(

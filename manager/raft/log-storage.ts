@@ -49,7 +49,7 @@ const noneYet = { index: 0, term: 0 } as const
 /** Kept besides the newest one, which may be damaged. */
 const olderSnapshotsMin = 1
 
-/** A member's folder: `wal/` and `snap/`. */
+/** A member's directory: `wal/` and `snap/`. */
 export class LogStorage {
   private constructor(
     readonly wal: Wal,

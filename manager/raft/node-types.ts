@@ -21,14 +21,14 @@ export interface StateMachine {
   restore(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void>
 }
 
-/** How a member with an empty folder starts. */
+/** How a member with an empty directory starts. */
 export type RaftStart =
   | { readonly kind: 'bootstrap'; readonly raftId?: PeerId }
   /** With the answer of an existing member to `Join`. */
   | { readonly kind: 'join'; readonly joined: JoinResult }
 
 export interface RaftNodeOptions {
-  /** The folder of the log and the snapshots. */
+  /** The directory of the log and the snapshots. */
   readonly dir: string
   readonly nodeId: string
   /** host:port at which the other managers reach this one. */
@@ -39,7 +39,7 @@ export interface RaftNodeOptions {
   /** Creates the dialer, once this member's Raft id is known. */
   readonly dialer: (self: Member) => PeerDialer
   readonly stateMachine: StateMachine
-  /** How to start with an empty folder, which is an error without this. Ignored otherwise. */
+  /** How to start with an empty directory, which is an error without this. Ignored otherwise. */
   readonly start?: RaftStart
   /** Starts as the only member of the existing log: recovery from lost quorum. */
   readonly forceNewCluster?: boolean

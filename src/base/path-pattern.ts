@@ -18,7 +18,7 @@ const anyCharacter = (): boolean => true
 const notSlash = (char: string): boolean => char !== '/'
 
 /**
- * A pattern as in Go's `filepath.Match` and, with `**` for any folders, in Docker's `.dockerignore`
+ * A pattern as in Go's `filepath.Match` and, with `**` for any directories, in Docker's `.dockerignore`
  * (github.com/moby/patternmatcher). All alternatives are followed at once, so the time depends only on the lengths,
  * whatever a user's pattern contains.
  */
@@ -27,7 +27,7 @@ export class PathPattern {
   /** Text that every match contains, which rules out most paths quickly. */
   private readonly required: string
 
-  /** With `folders`, two stars match any number of folders. Throws `invalid` for an unclosed class. */
+  /** With `folders`, two stars match any number of directories. Throws `invalid` for an unclosed class. */
   constructor(pattern: string, folders: boolean) {
     this.steps = stepsOf(pattern, folders)
     const runs = this.steps
@@ -41,7 +41,7 @@ export class PathPattern {
     return this.follow(path, false)
   }
 
-  /** Whether it matches the path or a parent folder. */
+  /** Whether it matches the path or a parent directory. */
   fitsOrAbove(path: string): boolean {
     return this.follow(path, true)
   }
@@ -158,7 +158,7 @@ export function ignoreLines(text: string): string[] {
     .filter((rule) => !/^!?\.$|^$/.test(rule))
 }
 
-/** The rules of a `.dockerignore`. The last one that matches a path or a parent folder counts. */
+/** The rules of a `.dockerignore`. The last one that matches a path or a parent directory counts. */
 export class IgnoreRules {
   private readonly rules: { pattern: PathPattern; ignores: boolean }[]
 

@@ -19,7 +19,7 @@ export interface ClientOptions {
 
 /**
  * The Engine API of one daemon: JSON, streams and hijacked connections, with the version that both sides support. Other
- * files in this folder have the methods for each noun.
+ * files in this directory have the methods for each noun.
  */
 export class Client {
   readonly http: HttpClient

@@ -206,7 +206,7 @@ export class ContainersClient {
     return { stat: pathStatOf(answer), archive: answer }
   }
 
-  /** Unpacks a tar archive into a folder of the container. */
+  /** Unpacks a tar archive into a directory of the container. */
   async writeArchive(
     ref: string,
     path: string,

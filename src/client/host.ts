@@ -17,7 +17,7 @@ export interface SshHost {
 /** The default socket of skepd. */
 export const defaultHost = 'unix:///var/run/skep.sock'
 
-/** The default socket of an ordinary user's skepd, in the folder that the login gives to the user. */
+/** The default socket of an ordinary user's skepd, in the directory that the login gives to the user. */
 export const userSocketName = 'skep.sock'
 
 /**

@@ -17,7 +17,7 @@ const extendsMax = 100
 export type Environment = ReadonlyMap<string, string>
 
 export interface LoadSettings {
-  /** The current folder: errors name the files in it without its path. */
+  /** The current directory: errors name the files in it without its path. */
   cwd: string
   /** With false, `$A` stays unchanged. */
   interpolate: boolean
@@ -227,7 +227,7 @@ export function readText(file: string): string {
   }
 }
 
-/** `.env` in a folder, if it is there. */
+/** `.env` in a directory, if it is there. */
 export function defaultEnvFile(folder: string): string[] {
   const file = resolve(folder, '.env')
   return statSync(file, { throwIfNoEntry: false })?.isFile() === true ? [file] : []

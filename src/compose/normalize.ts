@@ -48,7 +48,9 @@ export function withCompleteHooks(given: Service): Service {
   return { ...given, pre_start: given.pre_start.map((hook) => ({ ...hook, ...container.merge(base, hook) })) }
 }
 
-/** The service with what Compose adds on a single host: the paths of secrets, and missing folders for bind mounts. */
+/**
+ * The service with what Compose adds on a single host: the paths of secrets, and missing directories for bind mounts.
+ */
 export function forOneHost(service: Service): Service {
   const { secrets, volumes } = service
   return {

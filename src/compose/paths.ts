@@ -11,7 +11,7 @@ export function absolutePath(path: string, { reader: { options } }: KeyPath): st
   return isAbsolute(path) || /^[a-zA-Z]:[\\/]|^\\\\/.test(path) ? path : resolve(options.folder, path)
 }
 
-/** A path, relative to the folder of the project. */
+/** A path, relative to the directory of the project. */
 export const path: Shape<string> = {
   ...text,
   read(node, at) {
@@ -20,7 +20,7 @@ export const path: Shape<string> = {
   },
 }
 
-/** A folder, or an address or reference that BuildKit fetches. */
+/** A directory, or an address or reference that BuildKit fetches. */
 export const buildContext: Shape<string> = {
   ...text,
   read(node, at) {

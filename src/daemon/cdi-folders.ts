@@ -6,7 +6,7 @@ import type { DaemonFlags } from './flags.js'
 export const cdiFoldersByDefault: readonly string[] = ['/etc/cdi', '/var/run/cdi']
 
 /**
- * The folders in which devices are looked for; none when that is turned off. Throws `invalid` for a feature that is
+ * The directories in which devices are looked for; none when that is turned off. Throws `invalid` for a feature that is
  * neither on nor off.
  */
 export function cdiFolders(config: Pick<DaemonFlags, 'cdi-spec-dir' | 'feature'>): string[] {

@@ -12,7 +12,7 @@ export function checkCompatible(config: DaemonConfig): void {
   if (backend !== '' && backend !== 'nftables')
     throw invalid(`invalid value for --firewall-backend: ${JSON.stringify(backend)}: skep always uses nftables`)
   for (const option of config['exec-opt']) {
-    // Kubernetes asks for it. Containers of skep have control groups beside the cgroups of systemd.
+    // Kubernetes asks for it. Containers of skep have cgroups beside the cgroups of systemd.
     if (!/^native\.cgroupdriver=(cgroupfs|systemd)$/.test(option))
       throw invalid(`invalid value for --exec-opt: ${JSON.stringify(option)}: there is only native.cgroupdriver`)
   }

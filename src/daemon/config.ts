@@ -119,7 +119,7 @@ export function loadConfig(flags: DaemonFlags, given: ReadonlySet<string>): Daem
   // As in dockerd, `tlsverify` turns TLS on whatever its value: false only does without the clients' certificates.
   if (given.has('tlsverify') || typeof file['tlsverify'] === 'boolean') config['tls'] = true
   const whole = config as DaemonConfig
-  // Relative folders start at the folder where the daemon was started.
+  // Relative directories start at the directory where the daemon was started.
   const merged = { ...whole, 'data-root': resolve(whole['data-root']), 'exec-root': resolve(whole['exec-root']) }
   validate(merged)
   return merged

@@ -81,12 +81,12 @@ export async function startDaemon(
     returnLargeBuffers()
     const rng = systemRng
     const ids = idSource(rng)
-    // Lock the folders before anything is changed.
+    // Lock the directories before anything is changed.
     scope.use(await claimPidfile(config.pidfile))
     const [dataRoot, execRoot] = [config['data-root'], config['exec-root']]
     scope.use(await lockFolder({ path: dataRoot, role: 'data', flag: 'data-root', mode: 0o710 }, clock, log))
     scope.use(await lockFolder({ path: execRoot, role: 'exec', flag: 'exec-root', mode: 0o711 }, clock, log))
-    // From now on, the lock of this folder keeps others from ending what belongs to it.
+    // From now on, the lock of this directory keeps others from ending what belongs to it.
     if (rootless) closeSync(rootless.lock)
     scope.use(await lockNetworks(log))
     const unitGroup = await openUnitGroup(scope, new EnginePaths(execRoot, dataRoot), log)

@@ -96,7 +96,7 @@ export const daemonFlags = {
   ),
   'node-generic-resource': flag.list('Advertise user-defined resource', { valueName: 'kind=value' }),
   'notation-config': flag.string(
-    'Folder with the trust policy and trust stores of Notation, for the signatures that images need',
+    'Directory with the trust policy and trust stores of Notation, for the signatures that images need',
     { valueName: 'path' },
   ),
   pidfile: flag.string('Path to use for daemon PID file', { short: 'p', default: '/run/skep.pid' }),

@@ -6,13 +6,13 @@ import { conflict, StatusError, errnoOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { tryLock } from '#engine/kernel/files.js'
 
-/** A folder that only one daemon may use. */
+/** A directory that only one daemon may use. */
 export interface OwnFolder {
   path: string
   role: 'data' | 'exec'
-  /** The flag that sets another folder. */
+  /** The flag that sets another directory. */
   flag: string
-  /** The permissions of a new folder. */
+  /** The permissions of a new directory. */
   mode: number
 }
 
@@ -21,7 +21,7 @@ const exitTimeoutMs = 2_000
 const retryMs = 20
 
 /**
- * Creates the folder and locks it, because a second daemon would end this one's containers as leftovers. The kernel
+ * Creates the directory and locks it, because a second daemon would end this one's containers as leftovers. The kernel
  * releases the lock after a crash. Throws `conflict` while another process has it.
  */
 export async function lockFolder(folder: OwnFolder, clock: Clock, log: Logger): Promise<AsyncDisposable> {
@@ -37,7 +37,7 @@ export async function lockFolder(folder: OwnFolder, clock: Clock, log: Logger): 
       await file.close()
       throw err
     }
-    log.warn('cannot lock a folder: nothing keeps a second skepd out of it', { folder: folder.path, err })
+    log.warn('cannot lock a directory: nothing keeps a second skepd out of it', { folder: folder.path, err })
   }
   return { [Symbol.asyncDispose]: () => file.close() }
 }
@@ -48,8 +48,8 @@ async function take(file: FileHandle, { path, role, flag }: OwnFolder, clock: Cl
       const { buffer, bytesRead } = await file.read(Buffer.alloc(16), 0, 16, 0)
       const [pid = ''] = /^\d+/.exec(buffer.toString('latin1', 0, bytesRead)) ?? []
       throw conflict(
-        `the ${role} folder ${path} is in use by another skepd${pid && ` (PID ${pid})`}: ` +
-          `stop that one first, or give this one a folder of its own with --${flag}`,
+        `the ${role} directory ${path} is in use by another skepd${pid && ` (PID ${pid})`}: ` +
+          `stop that one first, or give this one a directory of its own with --${flag}`,
       )
     }
     await delay(clock, retryMs)

@@ -53,7 +53,7 @@ export interface HostCheckOptions {
   addedRuntimes: readonly string[]
   /** `--wireguard-path`. If empty, wireguard-go is searched. */
   wireguardPath: string
-  /** An existing folder. */
+  /** An existing directory. */
   dataRoot: string
   environment: NodeJS.ProcessEnv
 }
@@ -89,7 +89,7 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
   try {
     cgroupMode = prepareCgroups()
   } catch (thrown) {
-    recordProblem(`control groups: ${messageOf(thrown)}`)
+    recordProblem(`cgroups: ${messageOf(thrown)}`)
   }
   if (!(await kernelHas('overlay')))
     recordProblem('overlayfs: the kernel does not have it; load it with "modprobe overlay"')

@@ -153,7 +153,7 @@ export async function openHostParts(
     {
       mirrors: config['registry-mirror'],
       insecure: [...insecureByDefault, ...config['insecure-registry']],
-      // Docker's own folder counts too, so that hosts set up for it need nothing new.
+      // Docker's own directory counts too, so that hosts set up for it need nothing new.
       certificates: [join(dirname(config['config-file']), 'certs.d'), '/etc/docker/certs.d'],
       downloadsAtOnce: config['max-concurrent-downloads'],
       uploadsAtOnce: config['max-concurrent-uploads'],

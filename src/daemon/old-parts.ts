@@ -27,7 +27,7 @@ export function oldParts({ kernel, runtime, dataRoot }: HostVersions): string[] 
   }
   if (!dataRoot.hasFileTypes) {
     warnings.push(
-      `${dataRoot.path} is on a file system without file types in its folders, where containers cannot delete files of their image: make it again with "mkfs.xfs -n ftype=1", or choose another --data-root`,
+      `${dataRoot.path} is on a file system without file types in its directories, where containers cannot delete files of their image: make it again with "mkfs.xfs -n ftype=1", or choose another --data-root`,
     )
   }
   return warnings

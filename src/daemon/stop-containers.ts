@@ -19,7 +19,7 @@ import { openHostParts } from './host-parts.js'
 /**
  * Stops the containers that run without a daemon, as the daemon does when the host shuts down: each gets its stop
  * signal and its time, and those with a restart policy start again with the next daemon. Throws `conflict` if a daemon
- * uses the folders.
+ * uses the directories.
  */
 export async function stopContainersWithoutDaemon(config: DaemonConfig, log: AdjustableLogger): Promise<void> {
   const [dataRoot, execRoot] = [config['data-root'], config['exec-root']]

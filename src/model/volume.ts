@@ -12,7 +12,7 @@ export interface VolumeAccess {
   scope: 'single' | 'multi'
   /** `none`: by one task at a time. `readonly`: by tasks that only read. `onewriter`: at most one of them writes. */
   sharing: 'none' | 'readonly' | 'onewriter' | 'all'
-  /** A folder, or else a block device. */
+  /** A directory, or else a block device. */
   mount: boolean
   /** The file system and its mount options. Empty for the driver's own choice. */
   fsType: string

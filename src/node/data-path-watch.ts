@@ -13,7 +13,7 @@ import { endStandIn, startStandIn } from './probe-stand-in.js'
 export interface DataPathWatchDeps {
   controller: NetworkController
   tables: ClusterTables
-  /** The folder that only this daemon uses. */
+  /** The directory that only this daemon uses. */
   execRoot: string
   /** Called with the nodes that cannot be reached, whenever they change. */
   onLost: (nodeIds: ReadonlySet<string>) => void

@@ -143,7 +143,7 @@ export class DiskLock {
     })
   }
 
-  /** The swarm's folder was erased. */
+  /** The swarm's directory was erased. */
   forget(): Promise<void> {
     return this.work.run(async () => this.drop())
   }

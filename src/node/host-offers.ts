@@ -7,7 +7,7 @@ import { gpuDevices, otherDevices } from '#engine/containers/cdi/requests.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'
 
 /**
- * The resources that a host offers to tasks, besides processors and memory. Users install plugins and devices at any
+ * The resources that a host offers to tasks, besides CPUs and memory. Users install plugins and devices at any
  * time.
  */
 export interface HostOffers {

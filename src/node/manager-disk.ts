@@ -46,7 +46,7 @@ export class ManagerDisk {
       await rename(this.raftFolder, forgotten)
     } catch (thrown) {
       const { code } = thrown as NodeJS.ErrnoException
-      // The folder is a mount point, or in a lower layer of an overlay.
+      // The directory is a mount point, or in a lower layer of an overlay.
       if (code !== 'ENOENT') await rm(this.raftFolder, { recursive: true, force: true })
       return
     }

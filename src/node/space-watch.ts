@@ -23,7 +23,7 @@ export function shortageOf(path: string, stats: StatsFs, factor = 1): string | u
 }
 
 interface SpaceWatchDeps {
-  /** The folders in which tasks need space. */
+  /** The directories in which tasks need space. */
   paths: readonly string[]
   statfs: (path: string) => Promise<StatsFs>
   clock: Clock

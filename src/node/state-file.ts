@@ -62,7 +62,7 @@ export class SwarmStateFile {
   }
 
   /**
-   * Whether the folder has files of a swarm but no state: an incomplete copy, or the rest of an interrupted removal.
+   * Whether the directory has files of a swarm but no state: an incomplete copy, or the rest of an interrupted removal.
    */
   async hasRemains(): Promise<boolean> {
     try {
@@ -94,7 +94,7 @@ export class SwarmStateFile {
     return rm(this.refusalPath, { force: true })
   }
 
-  /** Forgets the swarm: removes everything in the folder, the state file first. */
+  /** Forgets the swarm: removes everything in the directory, the state file first. */
   async erase(): Promise<void> {
     await rm(this.path, { force: true })
     await rm(this.folder, { recursive: true, force: true })

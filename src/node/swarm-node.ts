@@ -38,7 +38,7 @@ import { translatingControl } from './translating-control.js'
 
 export interface SwarmNodeDeps {
   dataRoot: string
-  /** The daemon's id. A backup of the swarm's folder does not have it. */
+  /** The daemon's id. A backup of the swarm's directory does not have it. */
   engineId: string
   agent: AgentSide
   /** `--swarm-default-advertise-addr` */

@@ -15,8 +15,8 @@ const systemBundles = [
 const fileBytesMax = 1024 * 1024
 
 /**
- * Certificates for registries, as in Docker: `<folder>/<host[:port]>/` with `*.crt` for authorities, and `*.cert` with
- * `*.key` for our own. They are read for each pull, so new files are used at once.
+ * Certificates for registries, as in Docker: `<directory>/<host[:port]>/` with `*.crt` for authorities, and `*.cert`
+ * with `*.key` for our own. They are read for each pull, so new files are used at once.
  */
 export class TrustStore {
   private system: Promise<string[]> | undefined

@@ -3,7 +3,7 @@ import { dirname, join, basename } from 'node:path'
 
 /**
  * Writes a file so that a crash leaves the old content or the new one, never a part: writes a temporary file beside it,
- * then fsync, rename, and fsync of the folder.
+ * then fsync, rename, and fsync of the directory.
  */
 export async function writeFileAtomic(path: string, data: string | Uint8Array, mode = 0o600): Promise<void> {
   const folder = dirname(path)
@@ -24,7 +24,7 @@ export async function writeFileAtomic(path: string, data: string | Uint8Array, m
   await syncFolder(folder)
 }
 
-/** Makes renames and new files in a folder durable. */
+/** Makes renames and new files in a directory durable. */
 export async function syncFolder(folder: string): Promise<void> {
   const handle = await open(folder, 'r')
   try {

@@ -29,7 +29,7 @@ const growthPercentOf = (heapBytes: number): number => (heapBytes < 500e6 ? 200 
 /**
  * Keeps V8 from collecting the whole heap after every few long buffers. Their bytes count as growth of the heap, but V8
  * allows for growth by how fast the program creates objects, and a daemon creates few. So it allowed 10 MB, and spent
- * a third of the processor time of a write of 1 MB on collections. At other times its own choice is
+ * a third of the CPU time of a write of 1 MB on collections. At other times its own choice is
  * right, because it keeps a daemon at rest small.
  */
 export class CollectionPace implements Disposable {

@@ -12,7 +12,7 @@ export function readIfPresent(path: string): string | undefined {
   }
 }
 
-/** The names in a folder, or none if it does not exist. Throws the system's error for anything else. */
+/** The names in a directory, or none if it does not exist. Throws the system's error for anything else. */
 export function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder)

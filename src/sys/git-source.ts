@@ -3,12 +3,12 @@ import { ErrorKind, internal, invalid, StatusError } from '#base/errors.js'
 import { exec } from './exec.js'
 import { removeTree } from './remove-tree.js'
 
-/** A repository and the requested part: `https://host/x.git#ref:folder`, or `https://host/x.git?ref=…&subdir=…`. */
+/** A repository and the requested part: `https://host/x.git#ref:directory`, or `https://host/x.git?ref=…&subdir=…`. */
 export interface GitAddress {
   remote: string
   /** A branch, tag or commit. '' is the remote's HEAD. */
   ref: string
-  /** A folder in the repository. '' is all of it. */
+  /** A directory in the repository. '' is all of it. */
   folder: string
   /** The expected commit, or its first digits. */
   commit?: string
@@ -39,7 +39,7 @@ export function gitAddress(text: string): GitAddress | undefined {
   if (asked.ref.startsWith('-') || /[\s~^:?*[\\]|\.\./.test(asked.ref))
     throw invalid(`invalid git reference ${JSON.stringify(asked.ref)}`)
   if (asked.folder.split('/').includes('..'))
-    throw invalid(`invalid folder ${JSON.stringify(asked.folder)} in a git repository`)
+    throw invalid(`invalid directory ${JSON.stringify(asked.folder)} in a git repository`)
   if (address.startsWith('-')) throw invalid(`invalid address of a git repository: ${address}`)
   if (asked.commit !== undefined && !/^[0-9a-f]{7,40}$/.test(asked.commit))
     throw invalid(`invalid commit ${JSON.stringify(asked.commit)}: 7 to 40 hexadecimal digits are expected`)
@@ -109,7 +109,7 @@ export async function resolveCommit(
   return exact(commit)
 }
 
-/** Fetches one commit with its submodules into a folder that is new or empty, without history. */
+/** Fetches one commit with its submodules into a directory that is new or empty, without history. */
 export async function checkOut(
   { remote, ref, submodules = true }: GitAddress,
   commit: string,
@@ -157,7 +157,7 @@ async function git(
     if (limit.aborted) throw invalid(`git ${args[0] ?? ''} took longer than ${timeoutMs / 60_000} minutes`)
     // Report it like a missing program.
     if (cwd !== undefined && !existsSync(cwd))
-      throw internal(`cannot run git ${args[0] ?? ''}: its folder ${cwd} is gone`, thrown)
+      throw internal(`cannot run git ${args[0] ?? ''}: its directory ${cwd} is gone`, thrown)
     throw thrown
   }
   if (result.code === noSuchProgram)

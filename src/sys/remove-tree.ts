@@ -10,21 +10,21 @@ import { errnoOf } from '#base/errors.js'
 const atOnce = 32
 
 /**
- * The most folders open at once. What lies deeper is first moved up, because a tree may be deeper than the longest
+ * The most directories open at once. What lies deeper is first moved up, because a tree may be deeper than the longest
  * path.
  */
 const deepMax = 64
 
 /**
- * Removes a file, or a folder with its contents, of any size, depth and names. Missing files are ignored. Never
- * follows a link, even if somebody replaces a folder with one.
+ * Removes a file, or a directory with its contents, of any size, depth and names. Missing files are ignored. Never
+ * follows a link, even if somebody replaces a directory with one.
  */
 export function removeTree(path: string | Buffer): Promise<void> {
   return remove(path, { unlink, rmdir, readdir })
 }
 
 /**
- * Removes a tree with synchronous calls, which take a fraction of the processor time. For threads that do nothing else
+ * Removes a tree with synchronous calls, which take a fraction of the CPU time. For threads that do nothing else
  * meanwhile.
  */
 export function removeTreeHere(path: string | Buffer): Promise<void> {
@@ -53,7 +53,7 @@ async function remove(path: string | Buffer, calls: Calls): Promise<void> {
   await tolerant(calls.rmdir, root)
 }
 
-/** Removes the contents of a folder. True if some of it was moved up instead. */
+/** Removes the contents of a directory. True if some of it was moved up instead. */
 async function empty(fd: number, deep: number, lift: (folder: Buffer) => boolean, calls: Calls): Promise<boolean> {
   const folderPath = insideOf(fd)
   const pathInside = ({ name }: Dirent<Buffer>): Buffer => Buffer.concat([folderPath, name])
@@ -81,7 +81,7 @@ async function empty(fd: number, deep: number, lift: (folder: Buffer) => boolean
   return lifted
 }
 
-/** False if folders cannot be moved, as the directories of an overlay's lower layers. */
+/** False if directories cannot be moved, as the directories of an overlay's lower layers. */
 function movedTo(target: Buffer, folder: Buffer): boolean {
   try {
     renameSync(folder, target)
@@ -92,7 +92,7 @@ function movedTo(target: Buffer, folder: Buffer): boolean {
   }
 }
 
-/** Paths start at the descriptor, so a replacement under the folder's name is not touched. */
+/** Paths start at the descriptor, so a replacement under the directory's name is not touched. */
 function insideOf(fd: number): Buffer {
   return Buffer.from(`/proc/self/fd/${fd}/`)
 }
@@ -116,7 +116,7 @@ async function list(folder: Buffer, { readdir }: Calls): Promise<Dirent<Buffer>[
   }
 }
 
-/** True if the call succeeded or there was nothing. False for a folder. */
+/** True if the call succeeded or there was nothing. False for a directory. */
 async function tolerant(call: (path: Buffer) => void | Promise<void>, path: Buffer): Promise<boolean> {
   try {
     await call(path)

@@ -25,7 +25,7 @@ describe('builds, by the docker client', function () {
     await lab?.close()
   })
 
-  /** Creates a folder with these files. */
+  /** Creates a directory with these files. */
   const context = (files: Record<string, string>): string => buildFolder(lab.folder, files)
   const tryBuild = (folder: string, ...args: string[]) =>
     host.run('docker', ['-H', `unix://${host.socketPath}`, 'build', ...args, folder], { env: { DOCKER_BUILDKIT: '0' } })
@@ -139,7 +139,7 @@ describe('builds, by the docker client', function () {
     assert.match((await tryBuild(folder, '--target', 'none')).stderr, /target stage "none" could not be found/)
   })
 
-  it('applies .dockerignore and wildcards, unpacks archives and keeps folders unchanged', async () => {
+  it('applies .dockerignore and wildcards, unpacks archives and keeps directories unchanged', async () => {
     const folder = context({
       Dockerfile:
         'FROM busybox\nCOPY . /all/\nCOPY *.tx[t] /texts/\nADD packed.tar.gz /unpacked/\nCOPY packed.tar.gz /plain\nCOPY one.txt /tmp/\nCOPY link /followed\n',

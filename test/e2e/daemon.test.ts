@@ -311,7 +311,7 @@ describe('the daemon: settings, signals, figures and TLS', function () {
     )
   })
 
-  it('keeps a second daemon out of its data and exec folders, and its containers alive', async () => {
+  it('keeps a second daemon out of its data and exec directories, and its containers alive', async () => {
     const id = await host.docker('run', '-d', '--network', 'none', 'busybox', 'sleep', '600')
     const pid = (): Promise<string> => host.docker('inspect', '--format', '{{.State.Pid}}', id)
     const before = await pid()
@@ -325,7 +325,7 @@ describe('the daemon: settings, signals, figures and TLS', function () {
       assert.equal(code, 1)
       assert.match(
         stderr,
-        new RegExp(`folder ${path} is in use by another skepd \\(PID ${host.daemon?.pid}\\).*--${flag}`),
+        new RegExp(`directory ${path} is in use by another skepd \\(PID ${host.daemon?.pid}\\).*--${flag}`),
       )
     }
     assert.equal(await pid(), before)

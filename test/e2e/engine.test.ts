@@ -362,7 +362,7 @@ describe('containers and images, by the docker client', function () {
         '-c',
         `ls ${host.dataRoot}/overlay | wc -l; grep -c ' ${host.dataRoot}/overlay' /proc/self/mounts || true`,
       ])
-    // Files of the containers of earlier tests are removed in the background, with their folders last.
+    // Files of the containers of earlier tests are removed in the background, with their directories last.
     await eventually(
       'nothing of removed containers is left',
       () => readdirSync(join(host.dataRoot, 'containers')).length === 0,

@@ -38,7 +38,7 @@ describe('the examples, with skep from its npm package', function () {
     rmSync(project, { recursive: true, force: true })
   })
 
-  /** Runs a block on a host in the example's folder, as a user would. */
+  /** Runs a block on a host in the example's directory, as a user would. */
   const run = async (host: LabHost, block: string | undefined): Promise<string> => {
     assert(block !== undefined)
     const script = `set -e; cd '${folder}'; skep() { '${process.execPath}' '${join(installed, 'dist/skep')}' -H 'unix://${host.socketPath}' "$@"; }\n${block}`

@@ -8,7 +8,7 @@ import { eventually } from '../support/eventually.js'
 import { PluginServer } from '../support/plugin-server.js'
 import { printLogs, startSwarm } from './support.js'
 
-/** Runs a daemon whose folder for plugins is `$0`, which the machine's other daemons do not see. */
+/** Runs a daemon whose directory for plugins is `$0`, which the machine's other daemons do not see. */
 const withPlugins = 'mount -t tmpfs run /run && mkdir /run/docker && ln -s "$0" /run/docker/plugins && exec "$@"'
 
 describe('an IPAM plugin in a swarm of three hosts', function () {

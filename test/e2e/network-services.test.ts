@@ -373,7 +373,7 @@ describe('services on networks of every kind', function () {
 
   it('can be deployed again at once as a stack with its own subnet, by either client', async () => {
     const file = join(lab.folder, 'stack.yml')
-    // All hosts share this folder. The tasks end when a file appears in it.
+    // All hosts share this directory. The tasks end when a file appears in it.
     const gate = join(lab.folder, 'gate')
     mkdirSync(gate)
     const command = [

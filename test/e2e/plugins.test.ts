@@ -86,7 +86,7 @@ describe('managed plugins', function () {
       .map(({ pid }) => pid)
   const logged = (text: string): number => readFileSync(host.logPath, 'utf8').split(text).length - 1
 
-  it('are made of a folder, set, enabled, asked for volumes, and taken away, without anything being left', async () => {
+  it('are made of a directory, set, enabled, asked for volumes, and taken away, without anything being left', async () => {
     assert.equal(await host.skep('plugin', 'create', name, folder), name)
     await refused(['plugin', 'create', name, folder], /plugin \S+folders:1 already exists/)
     await refused(['plugin', 'disable', name], /plugin is already disabled: plugin \S+ found but disabled/)

@@ -119,7 +119,7 @@ describe('a daemon without root', function () {
     await assert.rejects(lab.outside.http(`http://${host.ipv4}:18080/`))
   })
 
-  it('limits and pauses containers in the control groups of its user', async () => {
+  it('limits and pauses containers in the cgroups of its user', async () => {
     await skep('run', '-d', '--name', 'paused', image)
     await skep('pause', 'paused')
     assert.match(await skep('ps'), /Paused/)

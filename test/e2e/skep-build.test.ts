@@ -64,7 +64,7 @@ describe('skep build', function () {
     rmSync(advisories, { recursive: true, force: true })
   })
 
-  /** Creates a folder with these files. */
+  /** Creates a directory with these files. */
   const context = (files: Record<string, string>): string => buildFolder(lab.folder, files)
   const lines = (...all: string[]): string => `${all.join('\n')}\n`
   const tryBuild = (args: string[], options: { env?: NodeJS.ProcessEnv; input?: string } = {}) =>
@@ -82,7 +82,7 @@ describe('skep build', function () {
   const classic = { env: { DOCKER_BUILDKIT: '0' } }
   const run = (...args: string[]): Promise<string> => host.docker('run', '--rm', '--network', 'none', ...args)
 
-  it('takes folders, archives, Dockerfiles on standard input and from elsewhere', async () => {
+  it('takes directories, archives, Dockerfiles on standard input and from elsewhere', async () => {
     const folder = context({
       Dockerfile: lines('FROM busybox', 'COPY . /all/'),
       '.dockerignore': '*.log\nsub/\n!sub/kept\n',
@@ -150,7 +150,7 @@ describe('skep build', function () {
       [['-o', 'type=oci,tar=no', '.'], /invalid value for tar: no/],
       [['-o', 'type=tar,name=x', '.'], /unexpected key 'name' for output type tar/],
       [['-f', '-', '-'], /can't use stdin for both/],
-      [['--build-context', 'x=/nowhere', lab.folder], /\/nowhere is not a folder|Dockerfile/],
+      [['--build-context', 'x=/nowhere', lab.folder], /\/nowhere is not a directory|Dockerfile/],
     ] as const) {
       const { code, stderr } = await tryBuild([...args])
       assert.equal(code, 1, args.join(' '))
@@ -565,7 +565,7 @@ describe('skep build', function () {
       4,
     )
     assert.equal(await run('taken'), when)
-    // A cache in a folder has the steps too.
+    // A cache in a directory has the steps too.
     const caches = join(lab.folder, 'caches')
     await build(['--cache-to', `type=local,dest=${caches},tag=one`, folder])
     await host.docker('rmi', 'source', 'taken')
@@ -647,7 +647,7 @@ describe('skep build', function () {
     assert.deepEqual(await layers('idle'), base)
   })
 
-  it('uses the later one of ARG and ENV, and gives folders that WORKDIR makes to the user', async () => {
+  it('uses the later one of ARG and ENV, and gives directories that WORKDIR makes to the user', async () => {
     const base = context({ Dockerfile: lines('FROM busybox', 'ENV LEVEL=base OTHER=base', 'USER nobody') })
     await build(['-t', 'levels', base])
     const folder = context({

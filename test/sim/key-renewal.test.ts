@@ -5,7 +5,7 @@ import type { NamedKey } from '#sys/aes-gcm.js'
 import type { MemoryDisk } from './memory-disk.js'
 import { SimGroup } from './sim-group.js'
 
-/** Counts the records in the Raft folder that these keys can and cannot decrypt. */
+/** Counts the records in the Raft directory that these keys can and cannot decrypt. */
 async function opened(disk: MemoryDisk, keys: readonly NamedKey[]): Promise<{ open: number; shut: number }> {
   const ring = new KeyRing(keys)
   const count = { open: 0, shut: 0 }

@@ -21,7 +21,7 @@ const newInode = (content: Uint8Array): Inode => ({ live: content, durable: cont
 
 /**
  * A file system in memory that is as unreliable as allowed: a crash loses data that was not synced, completely or
- * sector by sector, and also names in folders that were not synced. After a failed sync it behaves like Linux.
+ * sector by sector, and also names in directories that were not synced. After a failed sync it behaves like Linux.
  */
 export class MemoryDisk implements Disk {
   private names = new Map<string, Inode>()
@@ -115,7 +115,7 @@ export class MemoryDisk implements Disk {
     this.names.delete(path)
   }
 
-  /** Removes all files in a folder in one durable step, as renaming the folder does. */
+  /** Removes all files in a directory in one durable step, as renaming the directory does. */
   removeFolder(folder: string): void {
     for (const names of [this.names, this.durableNames])
       for (const path of names.keys()) if (path.startsWith(`${folder}/`)) names.delete(path)

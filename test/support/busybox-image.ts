@@ -72,7 +72,9 @@ export async function busyboxArchive(recipes: ImageRecipe[]): Promise<Buffer> {
   return tarOf(...archive)
 }
 
-/** A tar archive of a small root file system: busybox, its libraries, links for its commands, and the usual folders. */
+/**
+ * A tar archive of a small root file system: busybox, its libraries, links for its commands, and the usual directories.
+ */
 export async function busyboxRootfs(): Promise<Buffer> {
   return busyboxLayer()
 }

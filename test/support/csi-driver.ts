@@ -32,8 +32,8 @@ export class SharedStorage {
 }
 
 /**
- * A storage driver for tests, which speaks the Container Storage Interface on a unix socket. A volume is a folder of the
- * shared storage, and its mounts are real bind mounts. Like the specification, it insists on the order of calls.
+ * A storage driver for tests, which speaks the Container Storage Interface on a unix socket. A volume is a directory of
+ * the shared storage, and its mounts are real bind mounts. Like the specification, it insists on the order of calls.
  */
 export class CsiDriverServer implements AsyncDisposable {
   /** `CreateVolume data`: each call so far, with its volume. */

@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path'
 import { must } from '#base/assert.js'
 import { versionOf } from '#engine/runtime/programs.js'
 
-/** On a machine without `docker`, `scripts/setup.sh --test` extracts Debian's into this folder. */
+/** On a machine without `docker`, `scripts/setup.sh --test` extracts Debian's into this directory. */
 const extracted = join(import.meta.dirname, '../../.cache/docker/usr/bin')
 const folders = [...(process.env['PATH']?.split(delimiter) ?? []), extracted]
 

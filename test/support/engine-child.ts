@@ -3,7 +3,7 @@ import { openEngine } from './engine-host.js'
 import { untilHandled } from './signal-handler.js'
 
 /**
- * A process with an engine that tests kill. It opens the engine of the folder in its first argument, starts the
+ * A process with an engine that tests kill. It opens the engine of the directory in its first argument, starts the
  * containers in the second one (JSON), prints `ready`, and waits.
  */
 const [folder = '', text = '[]'] = process.argv.slice(2)

@@ -80,7 +80,7 @@ export const busyboxConfig: ImageConfig = {
   Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'],
 }
 
-/** An engine with its real parts, in its own folder and network namespace. */
+/** An engine with its real parts, in its own directory and network namespace. */
 export interface EngineHost {
   engine: Engine
   db: StateDb
@@ -93,12 +93,12 @@ export interface EngineHost {
 }
 
 /**
- * The engine's folders on its host. Their names contain characters at which some programs split paths, because users
- * choose such names too.
+ * The engine's directories on its host. Their names contain characters at which some programs split paths, because
+ * users choose such names too.
  */
 export const [dataName, runName] = ['Données: a,b', 'run: é']
 
-/** Creates the folder of a test host, with a network namespace. Pass it to `endEngine` at the end. */
+/** Creates the directory of a test host, with a network namespace. Pass it to `endEngine` at the end. */
 export function makeEngineFolder(): string {
   const folder = mkdtempSync('/tmp/skep-engine-')
   createNetns(join(folder, 'host.netns'))
@@ -113,7 +113,7 @@ async function runtimesHere(): Promise<RuntimeChoice[]> {
   return found.filter(({ path }) => path !== '')
 }
 
-/** Opens the engine of a folder. Its images are `busybox` with this configuration, and `images`. */
+/** Opens the engine of a directory. Its images are `busybox` with this configuration, and `images`. */
 export async function openEngine(
   folder: string,
   images: Record<string, ImageConfig> = {},
@@ -208,7 +208,7 @@ async function openIn(
 }
 
 /**
- * Closes the engine of a folder, if there is one, ends all containers and removes all traces, whatever a failed test
+ * Closes the engine of a directory, if there is one, ends all containers and removes all traces, whatever a failed test
  * left.
  */
 export async function endEngine(folder: string, host: EngineHost | undefined): Promise<void> {
@@ -251,7 +251,7 @@ function readOf(path: string): string {
 }
 
 /**
- * An engine for all tests of the calling suite. It is opened before the first one, and removed with its folder after
+ * An engine for all tests of the calling suite. It is opened before the first one, and removed with its directory after
  * the last.
  */
 export function engineForSuite(handOver: (opened: { folder: string; host: EngineHost }) => void): void {

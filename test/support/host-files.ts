@@ -18,7 +18,7 @@ import { dirname, join } from 'node:path'
 import type { ImageRecipe } from './busybox-image.js'
 
 /**
- * Copies files and folders of this machine's packages to the same paths below `folder`, with the libraries of the
+ * Copies files and directories of this machine's packages to the same paths below `folder`, with the libraries of the
  * programs among them.
  */
 export function copyWithLibraries(folder: string, paths: readonly string[]): void {

@@ -38,7 +38,7 @@ export function imageId(image: TestImage): string {
   )}`
 }
 
-/** An archive of `docker save` before it supported OCI: one folder per layer, and a link for a repeated layer. */
+/** An archive of `docker save` before it supported OCI: one directory per layer, and a link for a repeated layer. */
 export function legacyArchive(...images: TestImage[]): TarFile[] {
   const files: TarFile[] = []
   const seen = new Map<string, string>()

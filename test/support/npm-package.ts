@@ -8,7 +8,7 @@ const native = ['koffi', 'lmdb', 'node-unix-socket']
 
 /**
  * Packs what `npm pack` does and unpacks it into `node_modules` of a project, beside links to the packages that it
- * needs, as `npm install` would without a registry. Returns the folder of the package.
+ * needs, as `npm install` would without a registry. Returns the directory of the package.
  */
 export async function installPackage(project: string): Promise<string> {
   const modules = join(project, 'node_modules')

@@ -8,7 +8,7 @@ import { systemClock } from '#sys/system-clock.js'
 
 type Fields = Record<string, unknown>
 
-/** A plugin as others write them: it listens on a socket in a folder of its own, where `plugins` finds it. */
+/** A plugin as others write them: it listens on a socket in a directory of its own, where `plugins` finds it. */
 export class PluginServer implements Disposable {
   readonly folder = mkdtempSync(join(tmpdir(), 'skep-plugin-server-'))
   /** Every call so far, without the activation. */

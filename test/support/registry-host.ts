@@ -37,7 +37,7 @@ type RegistryHostOptions = Partial<RegistriesOptions> & {
   scan?: { database?: string; limit?: Severity; allowUnchecked?: boolean; environment?: NodeJS.ProcessEnv }
 }
 
-/** The images and registries of one host in their own folder. Everything but the database is real. */
+/** The images and registries of one host in their own directory. Everything but the database is real. */
 export class RegistryHost implements AsyncDisposable {
   readonly images: Images
   readonly gate: ImageGate
@@ -86,7 +86,7 @@ export class RegistryHost implements AsyncDisposable {
     this.signatures = new ImageSignatures(this.registries, signing)
   }
 
-  /** With `diskBytes`, the folder is a file system of that size. `root` and `kv` come from an earlier host. */
+  /** With `diskBytes`, the directory is a file system of that size. `root` and `kv` come from an earlier host. */
   static async open(
     clock: Clock,
     options: RegistryHostOptions & { diskBytes?: number; root?: string; kv?: MemoryKeyValue } = {},

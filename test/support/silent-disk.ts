@@ -9,8 +9,8 @@ const rootMode = 0o40755
 
 /**
  * A file system whose server does not answer, like a disconnected file server. Processes that access it wait in the
- * kernel, even after SIGKILL. With `knowsRoot`, the kernel has cached the root folder, and the server lets it be opened
- * that many times. Disposing ends all waits.
+ * kernel, even after SIGKILL. With `knowsRoot`, the kernel has cached the root directory, and the server lets it be
+ * opened that many times. Disposing ends all waits.
  */
 export class SilentDisk implements Disposable {
   private readonly fd = openSync('/dev/fuse', constants.O_RDWR | constants.O_NONBLOCK)

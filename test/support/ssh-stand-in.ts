@@ -4,7 +4,7 @@ import { programsFolder } from '../lab/lab-paths.js'
 import { pathWithDocker } from './docker-client.js'
 
 /**
- * Writes a program `ssh` into the folder, and returns a PATH that begins with it. It runs the remote command on this
+ * Writes a program `ssh` into the directory, and returns a PATH that begins with it. It runs the remote command on this
  * machine in a shell, where `docker` and `skep` are the command line, connected to the socket.
  */
 export function writeSshStandIn(folder: string, socketPath: string): string {

@@ -5,8 +5,8 @@ import { busyboxRootfs } from './busybox-image.js'
 
 /**
  * A volume driver for tests of managed plugins. Each volume is a memory file system that is mounted below the
- * propagated folder while it is used, so its content in a container proves that the plugin's mounts are visible. Calls
- * are recorded in `/calls` in its root file system. The option `plain` creates a folder without a mount.
+ * propagated directory while it is used, so its content in a container proves that the plugin's mounts are visible.
+ * Calls are recorded in `/calls` in its root file system. The option `plain` creates a directory without a mount.
  */
 const program = String.raw`
 use strict; use warnings; use IO::Socket::UNIX;
@@ -103,7 +103,7 @@ export function volumePluginConfig(over: Record<string, unknown> = {}): Record<s
 }
 
 /**
- * Creates the input of `docker plugin create`, a folder with `config.json` and `rootfs`, from this machine's busybox
+ * Creates the input of `docker plugin create`, a directory with `config.json` and `rootfs`, from this machine's busybox
  * and perl.
  */
 export async function writeVolumePlugin(

@@ -155,11 +155,11 @@ const layers: Record<string, readonly string[]> = {
   'agent/engine/kernel': foundations,
 }
 
-/** Folders without I/O. They import no modules of Node.js, and only the packages in `externalInPure`. */
+/** Directories without I/O. They import no modules of Node.js, and only the packages in `externalInPure`. */
 const pure = ['src/base', 'src/model', 'manager/raft/core', 'agent/engine/runtime/bundle']
 const externalInPure: Record<string, readonly string[]> = { 'src/base': ['nanoid', 'yaml'], 'src/model': ['ipaddr.js'] }
 
-/** Packages that only one folder may use. */
+/** Packages that only one directory may use. */
 const owners: Record<string, string> = { koffi: 'agent/engine/kernel', 'node-unix-socket': 'agent/engine/kernel' }
 
 const root = resolve(import.meta.dirname, '../..')
@@ -184,7 +184,7 @@ function importsOf(file: string): string[] {
   return [...found].map((match) => (match[1] ?? match[2]) as string)
 }
 
-/** The folder that each alias of package.json stands for: `#base` for `src/base`. */
+/** The directory that each alias of package.json stands for: `#base` for `src/base`. */
 const aliases = Object.entries(
   (JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { imports: Record<string, string> }).imports,
 ).map(([from, to]) => ({ prefix: from.slice(0, from.indexOf('*')), folder: to.slice('./'.length, to.indexOf('*')) }))
@@ -206,7 +206,7 @@ describe('the layers', () => {
     )
   })
 
-  it('have a line for each folder of the source, the manager, the agent and the engine', () => {
+  it('have a line for each directory of the source, the manager, the agent and the engine', () => {
     const folders = files.map((file) => /^(?:agent\/engine|agent|manager|src)\/[^/]+(?=\/)/.exec(file)?.[0])
     assert.deepEqual(
       [...new Set(folders)].filter((folder) => folder !== undefined && !(folder in layers)),

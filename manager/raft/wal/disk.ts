@@ -6,17 +6,17 @@ import { joinShort, skipBytes } from './parts.js'
 
 /** The file system functions that the log needs. The simulation has one that loses everything that was not synced. */
 export interface Disk {
-  /** Creates the folder and its parents. */
+  /** Creates the directory and its parents. */
   makeFolder(path: string): Promise<void>
-  /** The names in a folder, sorted; none when it does not exist. */
+  /** The names in a directory, sorted; none when it does not exist. */
   list(folder: string): Promise<string[]>
   /** `create` makes an empty file, replacing one of that name. */
   open(path: string, mode: 'read' | 'write' | 'create'): Promise<DiskFile>
-  /** Replaces `to` durably, with all earlier changes in its folder. */
+  /** Replaces `to` durably, with all earlier changes in its directory. */
   rename(from: string, to: string): Promise<void>
   /** Does nothing if there is no such file. */
   remove(path: string): Promise<void>
-  /** Makes the creation and removal of files in a folder durable. */
+  /** Makes the creation and removal of files in a directory durable. */
   syncFolder(folder: string): Promise<void>
 }
 
@@ -94,7 +94,7 @@ async function writeAll(handle: FileHandle, position: number, parts: readonly Ui
   }
 }
 
-/** `FileHandle.writev` takes twice as much processor time for a short write. */
+/** `FileHandle.writev` takes twice as much CPU time for a short write. */
 function writeSome({ fd }: FileHandle, position: number, parts: readonly Uint8Array[]): Promise<number> {
   return new Promise((resolve, reject) =>
     writev(fd, parts, position, (failure, bytesWritten) => (failure ? reject(failure) : resolve(bytesWritten))),

@@ -21,7 +21,7 @@ export function segmentName(sequence: number, firstIndex: number): SegmentName {
   return { file: `${hex16(sequence)}-${hex16(firstIndex)}.wal`, sequence, firstIndex }
 }
 
-/** The segments in a folder, in order. Throws `internal` when one between the first and the last is missing. */
+/** The segments in a directory, in order. Throws `internal` when one between the first and the last is missing. */
 export async function listSegments(disk: Disk, folder: string): Promise<SegmentName[]> {
   const found: SegmentName[] = []
   for (const name of await disk.list(folder)) {
@@ -45,7 +45,7 @@ export async function listSegments(disk: Disk, folder: string): Promise<SegmentN
 
 /** The remedy if a log cannot be read. */
 const damageRemedy =
-  'restore the Raft folder from a backup, or remove this manager from the cluster (skep node demote, skep node rm) and let it join again'
+  'restore the Raft directory from a backup, or remove this manager from the cluster (skep node demote, skep node rm) and let it join again'
 
 export const damageError = (what: string, cause?: unknown): StatusError =>
   new StatusError('internal', `the Raft log is damaged: ${what}: ${damageRemedy}`, { cause })

@@ -52,7 +52,7 @@ export interface IncomingSnapshot {
   readonly file: string
 }
 
-/** The folder of snapshot files. */
+/** The directory of snapshot files. */
 export class SnapshotStore {
   private counter = 0
   /** Snapshots that are being written, with their keys. */

@@ -160,7 +160,7 @@ export class Wal {
       log.warn('cut the torn tail of the Raft log', { file: last.file, offset: length, bytes: tail.size - length })
     const path = `${folder}/${last.file}`
     await rewriteSegment(disk, path, tail, Math.min(tail.synced, tail.repairedFrom ?? length))
-    // The folder may not contain the segment yet, if its creation was interrupted.
+    // The directory may not contain the segment yet, if its creation was interrupted.
     await disk.syncFolder(folder)
     this.file = await disk.open(path, 'write')
     this.length = length

@@ -46,7 +46,10 @@ const cacheSource: Check<string | Entry> = (value, name) => (typeof value === 's
 /** The protocol for connections on which the daemon calls the client with gRPC. */
 const sessionProtocol = 'h2c'
 
-/** In place of a context's address: the client's folders, or the archive of a request with this prefix in its build id. */
+/**
+ * In place of a context's address: the client's directories, or the archive of a request with this prefix in its build
+ * id.
+ */
 const sessionContext = 'client-session'
 const uploadedContext = 'upload-request'
 

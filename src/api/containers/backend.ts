@@ -17,7 +17,7 @@ import type { Filters } from '../filters.js'
 
 /** The engine's operations for the container endpoints. `ref` is a name, an id or a unique prefix of an id. */
 export interface ContainersBackend {
-  /** The version of this host's control groups, on which some defaults for older clients depend. */
+  /** The version of this host's cgroups, on which some defaults for older clients depend. */
   readonly cgroupVersion: 1 | 2
   list(options: { all: boolean; limit?: number; size: boolean; filters: Filters }): Promise<ContainerSummary[]>
   /** `platform` is `os[/arch[/variant]]`. Throws `notFound` ("No such image: ...") and `conflict` for a taken name. */
@@ -66,8 +66,8 @@ export interface ContainersBackend {
   /** A tar archive of the path. The container's files stay mounted until the chunks are read or cancelled. */
   readArchive(ref: string, path: string): Promise<{ stat: ContainerPathStat; chunks: AsyncIterable<Uint8Array> }>
   /**
-   * Unpacks a tar archive, compressed or not, into a folder. `keepKinds` refuses to replace a folder by another kind of
-   * file and the reverse. `ownedByUser` gives the files to the container's user.
+   * Unpacks a tar archive, compressed or not, into a directory. `keepKinds` refuses to replace a directory by another
+   * kind of file and the reverse. `ownedByUser` gives the files to the container's user.
    */
   writeArchive(
     ref: string,

@@ -212,8 +212,8 @@ export class TarReader {
       device: raw.device,
       xattrs: plain ? emptyXattrs : xattrsOf(records),
     }
-    // Tar of the seventh edition had no type for folders, only a slash at the end of the name. The whole name counts:
-    // the part of a long name that fits into the header may end with a slash too.
+    // Tar of the seventh edition had no type for directories, only a slash at the end of the name. The whole name
+    // counts: the part of a long name that fits into the header may end with a slash too.
     if (type === TarType.file && raw.flag !== '7' && entry.name.endsWith('/')) entry.type = TarType.directory
     this.admit(entry)
     return entry
@@ -233,7 +233,7 @@ export class TarReader {
     if (![entry.uid, entry.gid].every((id) => Number.isSafeInteger(id) && id >= 0 && id <= 0xffff_fffe)) {
       throw new TarError(`${shown(entry.name)} has an impossible owner`)
     }
-    // Some programs write a size for links and folders, which never have content.
+    // Some programs write a size for links and directories, which never have content.
     if (entry.type !== TarType.file) entry.size = 0
     this.countContent(entry, entry.size)
     this.contentLeft = entry.size

@@ -26,8 +26,8 @@ export interface ExtractOptions {
 }
 
 /**
- * Unpacks an archive into an existing folder, and nowhere else. Names that lead upwards, and paths through links from
- * the archive, are refused with `invalid`. Throws system errors for what cannot be written.
+ * Unpacks an archive into an existing directory, and nowhere else. Names that lead upwards, and paths through links
+ * from the archive, are refused with `invalid`. Throws system errors for what cannot be written.
  */
 export async function extractFiles(source: Readable, folder: string, options: ExtractOptions): Promise<void> {
   const writer = new EntryWriter(folder, options)
@@ -112,7 +112,7 @@ class EntryWriter {
     lutimesSync(path, header.mtimeSeconds, header.mtimeSeconds)
   }
 
-  /** Times of folders, set at the end because unpacking files changes them. */
+  /** Times of directories, set at the end because unpacking files changes them. */
   finish(): void {
     for (const [path, time] of this.folderTimes) utimesSync(path, time, time)
   }
@@ -121,7 +121,7 @@ class EntryWriter {
     const { rename } = this.options
     if (!rename) return name
     const [first = '', ...rest] = name.split('/')
-    // If the content of a folder was requested, the root itself is renamed.
+    // If the content of a directory was requested, the root itself is renamed.
     if (rename.from === '.') return [rename.to, ...(name === '' ? [] : [name])].join('/')
     return first === rename.from ? [rename.to, ...rest].join('/') : name
   }

@@ -6,15 +6,15 @@ import { encodeHeader, endOfArchive, entryName, paddingFor, tarEntry } from '#ba
 
 /** A local path, and its name in an archive. */
 export interface PackSource {
-  /** A path. With `.` at its end, the content of a folder. */
+  /** A path. With `.` at its end, the content of a directory. */
   path: string
-  /** The first part of the entries' names: `.` for the content of a folder. */
+  /** The first part of the entries' names: `.` for the content of a directory. */
   name: string
 }
 
 /**
- * A tar archive of files, and of folders with their contents. Links stay links. A file with several names is included
- * once, and its other names are links to it. Sockets are left out. The stream fails if reading does.
+ * A tar archive of files, and of directories with their contents. Links stay links. A file with several names is
+ * included once, and its other names are links to it. Sockets are left out. The stream fails if reading does.
  */
 export function packFiles(...sources: readonly PackSource[]): Readable {
   async function* chunks(): AsyncGenerator<Buffer, void, undefined> {

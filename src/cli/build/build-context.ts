@@ -21,7 +21,7 @@ export interface PreparedContext {
 }
 
 export interface ContextOptions {
-  /** The argument: a folder, `-` or a URL. */
+  /** The argument: a directory, `-` or a URL. */
   context: string
   /** `--file`, or '' if not given. */
   file: string
@@ -50,14 +50,14 @@ export async function prepareContext(options: ContextOptions): Promise<PreparedC
   const named = { parts: definitionOnly ? [] : namedParts, query: namedQuery }
   if (isRemote(context)) {
     if (named.parts.length > 0)
-      throw invalid('--build-context with a folder needs a context that is sent: a folder, not a URL')
+      throw invalid('--build-context with a directory needs a context that is sent: a directory, not a URL')
     return { archive: undefined, query: { remote: context, ...(file !== '' && { dockerfile: file }), ...named.query } }
   }
   if (context === '-') {
     const { head, whole } = await peek(stdin)
     if (isArchive(head)) {
       if (named.parts.length > 0)
-        throw invalid('--build-context with a folder needs a context that is sent: a folder, not an archive')
+        throw invalid('--build-context with a directory needs a context that is sent: a directory, not an archive')
       return { archive: whole, query: { dockerfile: file === '' ? 'Dockerfile' : file, ...named.query } }
     }
     const files = new Map([['Dockerfile', await textOf(whole)]])
@@ -81,7 +81,7 @@ export async function prepareContext(options: ContextOptions): Promise<PreparedC
   if (inside !== undefined && !inside.startsWith('..') && !isAbsolute(inside)) {
     const always = [inside, ...(rules === undefined ? ['.dockerignore'] : [`${inside}.dockerignore`])]
     const parts: ContextPart[] = [{ folder, prefix: '', ignore: applied, always }, ...named.parts]
-    // The folders of named contexts have other names in each archive.
+    // The directories of named contexts have other names in each archive.
     const listing = options.listed && named.parts.length === 0 ? listContext(parts, options.nowMs) : undefined
     return {
       archive: contextArchive(parts, new Map(), sent),
@@ -90,7 +90,7 @@ export async function prepareContext(options: ContextOptions): Promise<PreparedC
       changesSince: (earlier) => contextArchive(parts, new Map(), sent, earlier),
     }
   }
-  // A Dockerfile from elsewhere gets a folder that COPY does not see.
+  // A Dockerfile from elsewhere gets a directory that COPY does not see.
   const name = `${extra}/Dockerfile`
   const text = given === undefined ? await textOf((await peek(stdin)).whole) : readFileSync(given, 'utf8')
   const files = new Map([
@@ -137,7 +137,7 @@ function namedContexts(items: readonly string[], extra: string): { parts: Contex
     if (!/^[a-z0-9][\w.-]*$/.test(name)) throw invalid(`invalid context name ${name}`)
     const folder = resolve(value)
     if (!existsSync(folder) || !statSync(folder).isDirectory())
-      throw invalid(`failed to get build context ${name}: ${value} is not a folder`)
+      throw invalid(`failed to get build context ${name}: ${value} is not a directory`)
     values[name] = 'context'
     parts.push({
       folder,

@@ -16,13 +16,13 @@ interface Entry {
   annotations?: Record<string, string>
 }
 
-/** A folder with caches of builds, as buildx keeps it: an OCI layout whose tags are the names of caches. */
+/** A directory with caches of builds, as buildx keeps it: an OCI layout whose tags are the names of caches. */
 export class CacheFolder {
   private last: Entry | undefined
 
   constructor(private readonly path: string) {}
 
-  /** The digest of a cache's manifest. Undefined if the folder has none of this name. Throws `invalid`. */
+  /** The digest of a cache's manifest. Undefined if the directory has none of this name. Throws `invalid`. */
   find(tag: string): string | undefined {
     return this.entries().find(({ annotations }) => annotations?.[refName] === tag)?.digest
   }

@@ -13,15 +13,15 @@ interface CacheEntry {
 export interface CacheOptions {
   imports: CacheEntry[]
   exports: CacheEntry[]
-  /** The folders that the daemon reads and writes over the session, by the names of their stores. */
+  /** The directories that the daemon reads and writes over the session, by the names of their stores. */
   folders: Map<string, CacheFolder>
-  /** Names the caches that were written to folders. */
+  /** Names the caches that were written to directories. */
   finish(): Promise<void>
 }
 
 /**
- * Parses caches as buildx does: `IMAGE` or `type=registry|local|inline,KEY=VALUE`. A folder without a cache is left out,
- * with a warning. Throws `invalid`.
+ * Parses caches as buildx does: `IMAGE` or `type=registry|local|inline,KEY=VALUE`. A directory without a cache is left
+ * out, with a warning. Throws `invalid`.
  */
 export function parseCaches(
   from: readonly string[],

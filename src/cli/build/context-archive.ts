@@ -8,9 +8,10 @@ import { contextFiles, type ContextFile, type ContextPart } from './context-file
 import type { EarlierContext } from './context-listing.js'
 
 /**
- * The archive of a build's context: folders without ignored files, and files that exist nowhere. Everything belongs to
- * root, as in Docker's clients, so that the same files give everybody the same image. `sent` is called with the number
- * of bytes of files. Files that `earlier` has are hard links to a file that has its key as name, and does not exist.
+ * The archive of a build's context: directories without ignored files, and files that exist nowhere. Everything belongs
+ * to root, as in Docker's clients, so that the same files give everybody the same image. `sent` is called with the
+ * number of bytes of files. Files that `earlier` has are hard links to a file that has its key as name, and does not
+ * exist.
  */
 export function contextArchive(
   parts: readonly ContextPart[],

@@ -3,18 +3,18 @@ import { join } from 'node:path'
 import { ignoreLines, IgnoreRules } from '#base/path-pattern.js'
 import { TarType } from '#base/tar/header.js'
 
-/** A local folder that is part of the context. */
+/** A local directory that is part of the context. */
 export interface ContextPart {
   folder: string
-  /** Its folder in the archive. '' for the root. */
+  /** Its directory in the archive. '' for the root. */
   prefix: string
   /** The text of a `.dockerignore`. */
   ignore: string
-  /** Paths within the folder that are sent even if they are ignored. */
+  /** Paths within the directory that are sent even if they are ignored. */
   always: readonly string[]
 }
 
-/** A file or folder of the context. */
+/** A file or directory of the context. */
 export interface ContextFile {
   type: TarType
   /** In the archive. */
@@ -31,7 +31,7 @@ type Files = readonly ContextFile[]
 /** A generator's step takes longer than finding a file, but the files are to be read soon after they were found. */
 const filesAtOnce = 64
 
-/** Finds the files of the context without reading them, a few at a time, and each folder before its content. */
+/** Finds the files of the context without reading them, a few at a time, and each directory before its content. */
 export function* contextFiles(parts: readonly ContextPart[]): Generator<Files, void, undefined> {
   for (const part of parts) yield* new Walk(part).folder('')
 }
@@ -42,7 +42,7 @@ const mayBeGone = { throwIfNoEntry: false } as const
 class Walk {
   /** Undefined if everything is sent. */
   private readonly ignored: IgnoreRules | undefined
-  /** Ignored folders may contain files that are not ignored. */
+  /** Ignored directories may contain files that are not ignored. */
   private readonly exceptions: boolean
   /** The first names of files that have several. */
   private readonly linked = new Map<string, string>()
@@ -81,7 +81,7 @@ class Walk {
     yield found
   }
 
-  /** Anything but a folder. Archives cannot contain sockets, and images need no devices. */
+  /** Anything but a directory. Archives cannot contain sockets, and images need no devices. */
   private leaf(name: string, path: string, stat: Stats): ContextFile | undefined {
     if (stat.isFile()) {
       const id = stat.nlink > 1 ? `${stat.dev}:${stat.ino}` : undefined

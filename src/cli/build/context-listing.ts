@@ -38,7 +38,7 @@ export class EarlierContext {
 export class SentContexts {
   constructor(private readonly folder: string) {}
 
-  /** The key of the last one. `name` is the name of the daemon and the context's folder. */
+  /** The key of the last one. `name` is the name of the daemon and the context's directory. */
   keyOf(name: string): string | undefined {
     try {
       const fd = openSync(this.path(name), 'r')

@@ -19,7 +19,7 @@ export interface BuildOutput {
   dest: string
   /** For images: additional tags besides the tags of `--tag`. */
   names: readonly string[]
-  /** For `docker` and `oci`: write an archive, not a folder with its content. */
+  /** For `docker` and `oci`: write an archive, not a directory with its content. */
   archive: boolean
   /** For `image`: push the tags to their registries. */
   push: boolean
@@ -27,7 +27,7 @@ export interface BuildOutput {
   rewriteTimestamps: boolean
   /** The parameters of the request for the compression. Registries get layers compressed anyway, with gzip by default. */
   compression: Readonly<Record<string, string | undefined>>
-  /** For `local` and `tar`: whether each platform has a folder of its own. By default, several have. */
+  /** For `local` and `tar`: whether each platform has a directory of its own. By default, several have. */
   platformSplit?: boolean
   /** For `local` and `tar`: stands before the names of the files with attestations. */
   attestationPrefix?: string

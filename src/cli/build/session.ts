@@ -19,7 +19,7 @@ const takeFiles = '/moby.filesync.v1.FileSend/DiffCopy'
 const outputHeader = 'buildkit-attachable-exporter-id'
 const readBlob = '/containerd.services.content.v1.Content/Read'
 const writeBlob = '/containerd.services.content.v1.Content/Write'
-/** The name of the folder that a blob belongs to. */
+/** The name of the directory that a blob belongs to. */
 const storeHeader = 'buildkit-attachable-store-id'
 const messageBytesMax = 4 * 1024 * 1024
 /** gRPC's status codes. */
@@ -31,7 +31,7 @@ export interface SessionDeps {
   agents: ReadonlyMap<string, SshSource>
   /** Receivers of the archives of built files, in the order of the build's outputs. */
   receivers: readonly ((archive: Readable) => Promise<void>)[]
-  /** Folders with caches, by the names of their stores. */
+  /** Directories with caches, by the names of their stores. */
   folders: ReadonlyMap<string, CacheFolder>
 }
 
@@ -157,13 +157,13 @@ function forward(stream: ServerHttp2Stream, agents: ReadonlyMap<string, SshSourc
   agent.on('error', () => stream.end())
 }
 
-/** Sends a blob of a folder: containerd's `ReadContentRequest`, answered with its content in field 2. */
+/** Sends a blob of a directory: containerd's `ReadContentRequest`, answered with its content in field 2. */
 function send(stream: ServerHttp2Stream, folder: CacheFolder | undefined): void {
   const frames = new GrpcFrameReader(messageBytesMax)
   stream.once('data', (data: Buffer) => {
     const work = async (): Promise<void> => {
       const digest = readBytesField(frames.push(data)[0] ?? Buffer.alloc(0), 1).toString()
-      if (!folder) throw invalid('there is no such folder')
+      if (!folder) throw invalid('there is no such directory')
       const blob = folder.read(digest)
       // Wait for the first bytes, because an error needs to be the first answer.
       await once(blob, 'readable')

@@ -39,7 +39,7 @@ complete -o default -F _skep skep
 `
 }
 
-/** Save it as `_skep` in a folder of `$fpath`, or source it. */
+/** Save it as `_skep` in a directory of `$fpath`, or source it. */
 export function zshScript(entries: readonly Entry[]): string {
   const formatCandidate = (name: string, help: string): string => shellQuote(`${name.replaceAll(':', '\\:')}:${help}`)
   const cases = entries.map(({ path, commands, flags, listing }) => {

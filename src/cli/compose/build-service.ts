@@ -123,7 +123,7 @@ function keysWithoutEffect({ privileged, entitlements = [], secrets = [] }: Buil
   ]
 }
 
-/** A Dockerfile is relative to the folder that is built, not to the current one. */
+/** A Dockerfile is relative to the directory that is built, not to the current one. */
 function dockerfilePath(folder: string, file: string): string {
   return file.startsWith('/') || /^[a-z]+:\/\/|^git@/.test(folder) ? file : `${folder}/${file}`
 }

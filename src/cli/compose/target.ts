@@ -13,7 +13,9 @@ export interface ReadOptions extends Partial<ProjectOptions> {
   warnsOfClusterKeys?: boolean
 }
 
-/** The project that the flags, the environment and the folder tell. Throws `invalid` with the mistakes of its files. */
+/**
+ * The project that the flags, the environment and the directory tell. Throws `invalid` with the mistakes of its files.
+ */
 export async function projectOf(
   context: Context,
   { warnsOfClusterKeys = false, ...options }: ReadOptions = {},

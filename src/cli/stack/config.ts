@@ -13,7 +13,7 @@ type Written = Record<string, unknown>
 
 /**
  * The merged file as `docker stack config` prints it: long forms, absolute paths, one spelling for each value, keys in a
- * fixed order. It contains everything from the file's folder, so it has the same meaning anywhere. Dollar signs are
+ * fixed order. It contains everything from the file's directory, so it has the same meaning anywhere. Dollar signs are
  * doubled if variables were replaced.
  */
 export async function configText(file: StackFile, interpolated: boolean): Promise<string> {

@@ -14,7 +14,7 @@ export interface StackFile extends ComposeFile {
   environment: Environment
   /** The `file:line` of each key: `services.web.ports`. */
   locations: ReadonlyMap<string, string>
-  /** The folder to which the file's paths are relative. */
+  /** The directory to which the file's paths are relative. */
   folder: string
   /** Services that are left out, because their profiles are not active. */
   inactive: readonly string[]

@@ -72,7 +72,7 @@ function mountOf(key: string, mount: VolumeMount, scope: VolumeScope): Mount {
         NonRecursive: recursive === 'disabled' || undefined,
         ReadOnlyNonRecursive: recursive === 'writable' || undefined,
         ReadOnlyForceRecursive: recursive === 'readonly' || undefined,
-        // Only if the file says so: on a cluster, a missing folder mostly means that the files are on another node.
+        // Only if the file says so: on a cluster, a missing directory mostly means that the files are on another node.
         CreateMountpoint: create === true || undefined,
       })
       return { ...common, Source: source ?? '', ...defined({ BindOptions: given }) }

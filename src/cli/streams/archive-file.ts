@@ -5,7 +5,8 @@ import { pipeline } from 'node:stream/promises'
 import { invalid } from '#base/errors.js'
 
 /**
- * Throws `invalid`, starting with `what`, if an archive cannot replace what is at the path: a folder, device or pipe.
+ * Throws `invalid`, starting with `what`, if an archive cannot replace what is at the path: a directory, device or
+ * pipe.
  */
 export function refuseIrregular(path: string, what: string): void {
   const there = statSync(path, { throwIfNoEntry: false })

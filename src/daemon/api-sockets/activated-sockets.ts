@@ -17,7 +17,7 @@ export function activatedSockets(activation: SocketActivation): Map<string, numb
   )
 }
 
-/** The path without links in its folders, so that `/var/run/skep.sock` and `/run/skep.sock` are the same. */
+/** The path without links in its directories, so that `/var/run/skep.sock` and `/run/skep.sock` are the same. */
 export function plainPath(path: string): string {
   try {
     return join(realpathSync(dirname(path)), basename(path))

@@ -28,7 +28,7 @@ interface ApiSocketsOptions {
   paths: readonly string[]
   /** A name or number. If empty, the daemon's own group. */
   group: string
-  /** The folder that only this daemon uses. */
+  /** The directory that only this daemon uses. */
   execRoot: string
   /** How long clients wait for another daemon after this one ended, in seconds. */
   nextDaemonSeconds: number

@@ -46,7 +46,7 @@ export function buildBackend(
       requireCaches(caches)
       const sources = cacheImports.map(({ type, attributes }) => cacheSource(type, attributes))
       if (session === '' && (outputs.length > 0 || [...caches, ...sources].some(({ type }) => type === 'local')))
-        throw invalid('outputs of a build and folders with caches need a session: the parameter session is missing')
+        throw invalid('outputs of a build and directories with caches need a session: the parameter session is missing')
       const { attestations = {} } = given.additions ?? {}
       const job = { session, attestations, progress: new BuildProgress(clock), sendStatus: () => Promise.resolve() }
       const files = contextFromSession

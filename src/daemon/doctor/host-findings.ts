@@ -30,7 +30,7 @@ export function controllerFinding(text: string): Finding {
       .flatMap(([name = '', , , on]) => (on === '1' ? [name] : [])),
   )
   const missing = ['cpu', 'memory', 'pids'].filter((name) => !enabled.has(name))
-  if (missing.length === 0) return ok('limits', 'of processors, memory and processes work')
+  if (missing.length === 0) return ok('limits', 'of CPU, memory and processes work')
   return {
     Check: 'limits',
     Level: 'warning',
@@ -42,13 +42,12 @@ export function controllerFinding(text: string): Finding {
 /** Checks the cgroup controllers of a daemon without root, which has only what the host delegates to its user. */
 export function delegatedFinding({ cpu, memory, pids }: Pick<CgroupSupport, 'cpu' | 'memory' | 'pids'>): Finding {
   const missing = Object.entries({ cpu, memory, pids }).flatMap(([name, isThere]) => (isThere ? [] : [name]))
-  if (missing.length === 0) return ok('limits', 'of processors, memory and processes work')
+  if (missing.length === 0) return ok('limits', 'of CPU, memory and processes work')
   return {
     Check: 'limits',
     Level: 'warning',
     Message: `this host does not let its users limit ${missing.join(' and ')} of containers`,
-    Remedy:
-      'run skepd with "systemctl --user", on a host with control groups of version 2, and set Delegate= for user@.service',
+    Remedy: 'run skepd with "systemctl --user", on a host with cgroup v2, and set Delegate= for user@.service',
   }
 }
 

@@ -47,7 +47,7 @@ function toolFindings({ missing, tools }: Awaited<ReturnType<typeof findTools>>)
   ]
 }
 
-/** The folder, or the one in which the first start of the daemon makes it. */
+/** The directory, or the one in which the first start of the daemon makes it. */
 function existingFolder(path: string): string {
   return existsSync(path) ? path : existingFolder(dirname(path))
 }

@@ -127,7 +127,7 @@ function addCpu(
 
 /**
  * Always writes both the reads and the writes of a device, because dashboards add them up. The kernel lists a device
- * only after its first use, so a container that has used none gets zeros for the device of the data folder.
+ * only after its first use, so a container that has used none gets zeros for the device of the data directory.
  */
 function addTransfers(
   writer: MetricsWriter,
@@ -171,7 +171,7 @@ function addNetworks(writer: MetricsWriter, labels: Labels, networks: Record<str
 
 const nsPerTick = 10_000_000
 
-/** The host, which cAdvisor shows as the container `/`. Returns the disk of the data folder. */
+/** The host, which cAdvisor shows as the container `/`. Returns the disk of the data directory. */
 function addHost(writer: MetricsWriter, dataRoot: string): { device: string; diskBytes: number } {
   const labels = { id: '/' }
   // The numbers of the first line are user, nice, system, idle, iowait, irq and softirq: proc(5).

@@ -7,7 +7,7 @@ import type { HeldPort, HoldPort } from '#engine/network/ports/port-allocator.js
 import { checkPort } from './published-ports.js'
 
 export interface PastaPortsDeps {
-  /** The folder in /proc with the sockets of the host's network. */
+  /** The directory in /proc with the sockets of the host's network. */
   hostSockets: string
   /** Older releases look for new ports of TCP only. */
   findsUdp: boolean

@@ -4,7 +4,7 @@ import type { RouterProgram } from './requirements.js'
 
 /** The facts that a daemon without root keeps from before it entered its namespaces. */
 export interface RootlessSession {
-  /** The folder where it was started, for relative paths. */
+  /** The directory where it was started, for relative paths. */
   folder: string
   /** An open file whose lock keeps the namespaces until the daemon uses them. */
   lock: number

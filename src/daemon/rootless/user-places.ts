@@ -6,11 +6,11 @@ import type { DaemonFlags } from '../flags.js'
 
 /** The default paths of an ordinary user's daemon, like the paths of Docker's rootless mode. Throws `invalid`. */
 export function userPlaces(env: NodeJS.ProcessEnv): Partial<DaemonFlags> {
-  const home = folderIn(env, 'HOME', 'set it to the home folder')
+  const home = folderIn(env, 'HOME', 'set it to the home directory')
   const runtime = folderIn(
     env,
     'XDG_RUNTIME_DIR',
-    'log in by SSH or at a terminal instead of using su or sudo, or set it to a folder that only this user can enter',
+    'log in by SSH or at a terminal instead of using su or sudo, or set it to a directory that only this user can enter',
   )
   const config = join(env['XDG_CONFIG_HOME'] || join(home, '.config'), 'skep')
   return {
@@ -39,7 +39,7 @@ function folderIn(env: NodeJS.ProcessEnv, name: string, remedy: string): string 
   try {
     accessSync(path, constants.W_OK | constants.X_OK)
   } catch (thrown) {
-    throw invalid(`skepd without root cannot write to ${path}, the folder in ${name}: ${remedy}`, thrown)
+    throw invalid(`skepd without root cannot write to ${path}, the directory in ${name}: ${remedy}`, thrown)
   }
   return path
 }

@@ -94,11 +94,11 @@ export interface BuildOptions {
   /** The session with the client's secrets and ssh agent. */
   session?: string
   /**
-   * Additional contexts by name: `docker-image://NAME`, the URL of a git repository, or `context` for a folder in the
-   * archive.
+   * Additional contexts by name: `docker-image://NAME`, the URL of a git repository, or `context` for a directory in
+   * the archive.
    */
   namedContexts: Readonly<Record<string, string>>
-  /** The folder of the archive that contains the folders of named contexts. */
+  /** The directory of the archive that contains the directories of named contexts. */
   namedContextsPrefix?: string
   /** The text of the `.dockerignore` if the client has applied it already. The linter reads it. */
   appliedIgnore?: string

@@ -86,7 +86,7 @@ async function failureOf(child: ChildProcess, seed: number, turns: number): Prom
   }
 }
 
-/** The time in which the process is stopped, or waits for a processor on a busy machine, does not count. */
+/** The time in which the process is stopped, or waits for a CPU on a busy machine, does not count. */
 function killIfStuck(child: ChildProcess): NodeJS.Timeout {
   let before = stateOf(child)
   let spentMs = 0

@@ -289,7 +289,7 @@ describe('the worker', () => {
       assert.equal(seen('new').at(-1), 'running')
     })
 
-    it('starts no other on its folder of the host, if their services have the same name', async () => {
+    it('starts no other on its directory of the host, if their services have the same name', async () => {
       const binding = (id: string, name: string): Task => ({
         ...mounting(id, id, 1, '/srv/db', { type: 'bind' }),
         serviceAnnotations: { name, labels: {} },

@@ -40,7 +40,7 @@ describe('file name patterns', () => {
       assert.throws(() => new PathPattern(bad, false), { kind: 'invalid' }, bad)
   })
 
-  it('match everything below a folder in a .dockerignore, and ** matches any number of folders', () => {
+  it('match everything below a directory in a .dockerignore, and ** matches any number of directories', () => {
     const ignored: [string[], string, boolean][] = [
       [['node_modules'], 'node_modules/a/b', true],
       [['node_modules'], 'x/node_modules', false],

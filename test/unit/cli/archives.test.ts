@@ -33,7 +33,7 @@ describe('archives of the command line', () => {
   const extract = (files: TarFile[], rename?: { from: string; to: string }): Promise<void> =>
     extractFiles(Readable.from([tarOf(...files)]), to(), { keepOwners: false, ...(rename && { rename }) })
 
-  it('copy a folder with its links, modes and times', async () => {
+  it('copy a directory with its links, modes and times', async () => {
     const from = join(folder, 'from')
     mkdirSync(join(from, 'sub'), { mode: 0o750 })
     writeFileSync(join(from, 'sub/one'), 'one', { mode: 0o640 })
@@ -69,7 +69,7 @@ describe('archives of the command line', () => {
     await assert.rejects(extract([{ name: 'content', content: 'x' }]), /cannot overwrite directory/)
   })
 
-  it('are extracted only inside of the target folder', async () => {
+  it('are extracted only inside of the target directory', async () => {
     for (const name of ['../out', 'a/../../out'])
       await assert.rejects(extract([{ name, content: 'x' }]), /leads outside of the archive/)
     await assert.rejects(

@@ -31,7 +31,7 @@ describe('the options of skep build', () => {
     assert.throws(() => parse({ attest: ['mode=max'] }), /attestation type not specified/)
   })
 
-  it('name caches in folders by tags', async () => {
+  it('name caches in directories by tags', async () => {
     const folder = mkdtempSync('/tmp/skep-caches-')
     try {
       const warnings: string[] = []

@@ -79,7 +79,7 @@ describe('the container of a Compose service', () => {
     assert.deepEqual([NanoCpus, Memory, PidsLimit, RestartPolicy], [25e7, 2 ** 25, 9, { Name: 'always' }])
   })
 
-  it('mounts volumes, folders, and the files of secrets and configs', async () => {
+  it('mounts volumes, directories, and the files of secrets and configs', async () => {
     const { HostConfig: host } = await requestOf(
       'volumes: ["data:/data:ro", "./src:/src"], secrets: [s], configs: [{source: c, target: /etc/c}]',
       'volumes: {data: }\nsecrets: {s: {file: s.txt}}\nconfigs: {c: {file: c.txt}}',

@@ -58,7 +58,7 @@ describe('a Compose file in a git repository', () => {
     return (JSON.parse(stdout) as { services: Record<string, { image: string }> }).services
   }
 
-  it('is read at a branch, a commit or in a folder, with the files beside it', async () => {
+  it('is read at a branch, a commit or in a directory, with the files beside it', async () => {
     const { web } = await servicesAt('#main')
     assert.deepEqual([web?.image, web?.environment], ['new', { COLOR: 'red' }])
     assert.equal((await servicesAt('#a/main'))['web']?.image, 'old')
@@ -73,7 +73,7 @@ describe('a Compose file in a git repository', () => {
     assert.equal(readdirSync(join(folder.path, 'cache/skep/compose')).length, 1)
   })
 
-  it('needs a branch and a folder that exist, and git', async () => {
+  it('needs a branch and a directory that exist, and git', async () => {
     assert.match((await config('#gone')).stderr, /shop\.git does not contain ref gone/)
     assert.match((await config('#main:gone')).stderr, /the repository has no gone/)
     assert.match((await config('#--upload-pack=x')).stderr, /invalid git reference/)

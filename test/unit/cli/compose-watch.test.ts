@@ -55,7 +55,7 @@ describe('develop.watch', () => {
     assert.deepEqual(await rulesOf(mounted), [])
   })
 
-  it('reports changes below a path that did not exist, new folders with their files, and removals', async () => {
+  it('reports changes below a path that did not exist, new directories with their files, and removals', async () => {
     mkdirSync(folder.path, { recursive: true })
     const seen = new Set<string>()
     const failures: unknown[] = []

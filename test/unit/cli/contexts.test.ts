@@ -178,7 +178,7 @@ describe('contexts', () => {
     assert.throws(() => hostOf(['--context', 'absent']), /context "absent" does not exist/)
   })
 
-  it('read certificates from the configuration folder', () => {
+  it('read certificates from the configuration directory', () => {
     for (const file of ['ca.pem', 'cert.pem']) writeFileSync(join(folder, file), `text of ${file}`)
     const { tls } = endpointOf(flags('--tlsverify'), {})
     assert.deepEqual(tls, { ca: 'text of ca.pem', cert: 'text of cert.pem', key: undefined, verify: true })

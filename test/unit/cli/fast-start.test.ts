@@ -41,7 +41,7 @@ describe('programs with compiled code beside them', () => {
 
   const run = (...flags: string[]): string => execFileSync(process.execPath, [...flags, path], { encoding: 'utf8' })
 
-  it('run directly, through a link, from a read-only folder, and without the compiled code', () => {
+  it('run directly, through a link, from a read-only directory, and without the compiled code', () => {
     assert.equal(execFileSync(path, { encoding: 'utf8' }), output)
     symlinkSync(path, join(folder, 'link'))
     assert.equal(execFileSync(join(folder, 'link'), { encoding: 'utf8' }), output)

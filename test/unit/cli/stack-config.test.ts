@@ -105,7 +105,7 @@ describe('stack config', () => {
     })
   })
 
-  it('prints a file that means the same in any folder', async () => {
+  it('prints a file that means the same in any directory', async () => {
     const once = await configOf(join(folder, 'compose.yml'))
     assert.equal(await configOf('-', { text: once }), once)
   })

@@ -12,7 +12,7 @@ describe('a Compose project', () => {
   })
   afterEach(() => folder.remove())
 
-  it('is read from its folder, or from one below, with the .env of both', async () => {
+  it('is read from its directory, or from one below, with the .env of both', async () => {
     folder.write({
       'compose.yaml': 'services: {web: {image: "$IMAGE:${TAG}", environment: [OWN, "N=$COMPOSE_PROJECT_NAME"]}}',
       'compose.override.yml': 'services: {web: {tty: true}}',
@@ -29,7 +29,7 @@ describe('a Compose project', () => {
     })
   })
 
-  it('has the name that is given, or that of the environment, the file or the folder', async () => {
+  it('has the name that is given, or that of the environment, the file or the directory', async () => {
     folder.write({ 'compose.yml': 'services: {}', 'named.yml': 'name: My ${X:-Shop}\nservices: {}' })
     assert.equal((await folder.load({ name: 'a', environment: { COMPOSE_PROJECT_NAME: 'b' } })).name, 'a')
     assert.equal((await folder.load({ environment: { COMPOSE_PROJECT_NAME: 'b' } })).name, 'b')
@@ -164,7 +164,7 @@ secrets: {file: {file: ./f, labels: [l]}, variable: {environment: V}}`,
     ])
   })
 
-  it('is built in its own folder if a build has no context', async () => {
+  it('is built in its own directory if a build has no context', async () => {
     folder.write({ 'compose.yml': 'services: {web: {build: {dockerfile_inline: FROM x}}}' })
     const { services } = await folder.load({ cwd: '/', files: [`${folder.path}/compose.yml`] })
     assert.equal(services['web']?.build?.context, folder.path)
@@ -299,7 +299,7 @@ services:
     assert.equal(web.healthcheck, undefined)
   })
 
-  it('takes over services and files from others, with the paths and variables of their folders', async () => {
+  it('takes over services and files from others, with the paths and variables of their directories', async () => {
     folder.write({
       'compose.yml': `
 include: [db/compose.yml]

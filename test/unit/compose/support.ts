@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { loadProject, type Project, type ProjectOptions } from '#compose/project.js'
 
-/** A folder with Compose files. It is called `shop`, as is its project. */
+/** A directory with Compose files. It is called `shop`, as is its project. */
 export class ProjectFolder {
   private readonly parent = mkdtempSync(join(tmpdir(), 'skep-compose-'))
   readonly path = join(this.parent, 'shop')

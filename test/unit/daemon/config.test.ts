@@ -72,7 +72,7 @@ describe('the daemon’s configuration', () => {
     assert.equal(config['exec-root'], '/run/skep')
   })
 
-  it('finds devices in folders that can be changed or turned off', () => {
+  it('finds devices in directories that can be changed or turned off', () => {
     const folders = (file: object, ...words: string[]): string[] => cdiFolders(load(file, ...words))
     assert.deepEqual(folders({ features: { buildkit: true } }), ['/etc/cdi', '/var/run/cdi'])
     assert.deepEqual(folders({ 'cdi-spec-dirs': ['/a'], features: { cdi: true } }), ['/a'])
@@ -220,7 +220,7 @@ describe('the daemon’s configuration', () => {
     load({ 'default-runtime': 'kata', runtimes: { kata: { path: '/kata' } }, bip: '10.1.0.1/16', dns: ['fd00::1'] })
   })
 
-  it('resolves relative folders from the working directory', () => {
+  it('resolves relative directories from the working directory', () => {
     const config = load({ 'data-root': 'state' }, '--exec-root', './run')
     assert.deepEqual(
       [config['data-root'], config['exec-root']],

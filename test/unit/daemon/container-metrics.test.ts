@@ -11,7 +11,7 @@ import { help } from '#daemon/metrics/metrics-writer.js'
 
 const examples = join(import.meta.dirname, '../../../examples/monitoring')
 
-/** A sample as the engine reads it with version 2 of control groups. */
+/** A sample as the engine reads it with version 2 of cgroups. */
 const sample: ContainerStatsResponse = {
   cpu_stats: {
     cpu_usage: { total_usage: 3e9, usage_in_usermode: 2e9, usage_in_kernelmode: 1e9 },

@@ -10,7 +10,7 @@ import { lockFolder, type OwnFolder, lockNetworks } from '#daemon/folder-lock.js
 import { systemClock } from '#sys/system-clock.js'
 import { QuickClock } from '../../support/quick-clock.js'
 
-describe('the lock of a daemon on its folders', () => {
+describe('the lock of a daemon on its directories', () => {
   let folder: string
   let own: OwnFolder
 
@@ -27,16 +27,16 @@ describe('the lock of a daemon on its folders', () => {
     await assert.rejects(lockFolder(own, clock, nullLogger), {
       kind: 'conflict',
       message:
-        `the data folder ${own.path} is in use by another skepd (PID ${process.pid}): ` +
-        'stop that one first, or give this one a folder of its own with --data-root',
+        `the data directory ${own.path} is in use by another skepd (PID ${process.pid}): ` +
+        'stop that one first, or give this one a directory of its own with --data-root',
     })
-    // One folder may have both roles.
+    // One directory may have both roles.
     await (await lockFolder({ ...own, role: 'exec' }, clock, nullLogger))[Symbol.asyncDispose]()
     await first[Symbol.asyncDispose]()
     await (await lockFolder(own, clock, nullLogger))[Symbol.asyncDispose]()
   })
 
-  it('waits for a daemon that is being killed, and takes over its folder', async () => {
+  it('waits for a daemon that is being killed, and takes over its directory', async () => {
     await (await lockFolder(own, systemClock, nullLogger))[Symbol.asyncDispose]()
     const holder = spawn('flock', [join(own.path, 'data.lock'), 'sh', '-c', 'echo held; exec sleep 60'], {
       detached: true,

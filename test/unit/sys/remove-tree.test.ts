@@ -22,7 +22,7 @@ describe('removeTree', () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }))
 
   for (const [name, remove] of Object.entries({ removeTree, removeTreeHere })) {
-    it(`removes folders with their contents, files, and links without their targets (${name})`, async () => {
+    it(`removes directories with their contents, files, and links without their targets (${name})`, async () => {
       const tree = join(root, 'tree')
       mkdirSync(join(tree, 'a/b/c'), { recursive: true })
       for (let i = 0; i < 100; i++) writeFileSync(join(tree, `a/b/f${i}`), 'x')
@@ -42,7 +42,7 @@ describe('removeTree', () => {
       assert(!existsSync(join(root, 'kept/file')))
     })
 
-    it(`removes folders that are nested deeper than the longest path (${name})`, async () => {
+    it(`removes directories that are nested deeper than the longest path (${name})`, async () => {
       const tree = join(root, 'deep')
       mkdirSync(tree)
       const below = 'below'.padEnd(40, '-')
@@ -68,11 +68,11 @@ describe('removeTree', () => {
     })
   }
 
-  it('follows no link that replaces a folder during the removal', async () => {
+  it('follows no link that replaces a directory during the removal', async () => {
     const tree = join(root, 'tree')
     mkdirSync(join(root, 'kept'))
     for (let i = 0; i < 40; i++) writeFileSync(join(root, `kept/f${i}`), 'x')
-    // The folder that is read second is replaced while the first one is emptied.
+    // The directory that is read second is replaced while the first one is emptied.
     for (const name of ['a', 'b']) {
       mkdirSync(join(tree, name), { recursive: true })
       for (let i = 0; i < 200; i++) writeFileSync(join(tree, name, `f${i}`), 'x')

@@ -99,9 +99,9 @@ async function fromContainer(
 
 interface Source {
   isFolder: boolean
-  /** The first part of the names in the archive. `.` for the content of a folder. */
+  /** The first part of the names in the archive. `.` for the content of a directory. */
   name: string
-  /** Its name if the destination is a folder: the name of the link that was followed. */
+  /** Its name if the destination is a directory: the name of the link that was followed. */
   newName?: string
 }
 

@@ -137,7 +137,7 @@ export const build = verb({
     }
     const compression = outputs.find(({ compression: wanted }) => Object.keys(wanted).length > 0)?.compression
     const receivers = filesReceivers(context, outputs)
-    // Without secrets, outputs or folders, no session is needed.
+    // Without secrets, outputs or directories, no session is needed.
     using session =
       secrets.size + agents.size + receivers.length + caches.folders.size > 0
         ? await BuildSession.open(api.build, { secrets, agents, receivers, folders: caches.folders })

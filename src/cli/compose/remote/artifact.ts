@@ -150,7 +150,7 @@ function parsed(content: Buffer, reference: string): Manifest {
   return manifest
 }
 
-/** A file's name, which must not lead out of the folder. */
+/** A file's name, which must not lead out of the directory. */
 function safeName(name: string | undefined, reference: string): string {
   if (name === undefined || !/^[\w][\w.-]*$/.test(name)) throw invalid(`${reference}: invalid OCI artifact`)
   return name

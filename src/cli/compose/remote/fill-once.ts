@@ -1,7 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 
-/** Fills a folder if it is missing. It appears only when it is complete, also if several commands fill it at a time. */
+/**
+ * Fills a directory if it is missing. It appears only when it is complete, also if several commands fill it at a time.
+ */
 export async function fillOnce(place: string, fill: (draft: string) => void | Promise<void>): Promise<void> {
   if (existsSync(place)) return
   mkdirSync(dirname(place), { recursive: true, mode: 0o700 })

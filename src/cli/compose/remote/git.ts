@@ -8,7 +8,7 @@ import { fillOnce } from './fill-once.js'
 
 /**
  * Fetches one commit of a repository, `URL#REF:FOLDER`, below `cache`. Returns the path of the Compose file in that
- * folder, or of the file itself if the address ends with one. Throws `invalid`, and `unsupported` without git.
+ * directory, or of the file itself if the address ends with one. Throws `invalid`, and `unsupported` without git.
  */
 export async function fetchRepository(context: Context, address: string, cache: string): Promise<string> {
   const found = gitAddress(address)

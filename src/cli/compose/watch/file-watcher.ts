@@ -9,14 +9,14 @@ const quietMs = 500
 
 export interface FileWatcherOptions {
   clock: Clock
-  /** Whether nothing below a folder counts. It is not watched then. */
+  /** Whether nothing below a directory counts. It is not watched then. */
   isIgnored: (folder: string) => boolean
   onChange: (files: readonly string[]) => void
   onError: (thrown: unknown) => void
 }
 
 /**
- * Reports the files that change below some paths. A path need not exist yet: the nearest folder above it is watched
+ * Reports the files that change below some paths. A path need not exist yet: the nearest directory above it is watched
  * until it does.
  */
 export class FileWatcher implements Disposable {
@@ -37,7 +37,7 @@ export class FileWatcher implements Disposable {
     this.folders.clear()
   }
 
-  /** Watches a path, and the folders above it, because it may be replaced. */
+  /** Watches a path, and the directories above it, because it may be replaced. */
   private observeRoot(root: string): void {
     let folder = dirname(root)
     while (!isFolder(folder)) folder = dirname(folder)
@@ -45,7 +45,7 @@ export class FileWatcher implements Disposable {
     this.observe(root, false)
   }
 
-  /** Watches a folder with all below it. With `isNew`, its files count as changed. */
+  /** Watches a directory with all below it. With `isNew`, its files count as changed. */
   private observe(path: string, isNew: boolean): void {
     if (isNew) this.report(path)
     if (!isFolder(path) || this.options.isIgnored(path)) return
@@ -65,7 +65,7 @@ export class FileWatcher implements Disposable {
       if (errnoOf(thrown) !== 'ENOSPC') throw thrown
       throw new StatusError(
         ErrorKind.unavailable,
-        `cannot watch more than ${this.folders.size} folders: ignore some, or raise fs.inotify.max_user_watches`,
+        `cannot watch more than ${this.folders.size} directories: ignore some, or raise fs.inotify.max_user_watches`,
         { cause: thrown },
       )
     }
@@ -82,7 +82,7 @@ export class FileWatcher implements Disposable {
   private happened(folder: string, name: string): void {
     const path = join(folder, name)
     try {
-      // The end of the folder itself has its own name. Another may be there by now.
+      // The end of the directory itself has its own name. Another may be there by now.
       if (name === basename(folder) && !isThere(path)) {
         this.close(folder)
         this.happened(dirname(folder), name)
@@ -99,7 +99,7 @@ export class FileWatcher implements Disposable {
     }
   }
 
-  /** A folder above a path was made: perhaps the path is there now too. */
+  /** A directory above a path was made: perhaps the path is there now too. */
   private appeared(root: string): void {
     this.observeRoot(root)
     if (isFolder(root)) for (const name of namesIn(root)) this.observe(join(root, name), true)
@@ -125,7 +125,7 @@ function isFolder(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false })?.isDirectory() === true
 }
 
-/** The names in a folder. None if it was removed. */
+/** The names in a directory. None if it was removed. */
 function namesIn(folder: string): string[] {
   try {
     return readdirSync(folder)

@@ -12,7 +12,7 @@ export interface WatchRule {
   service: string
   path: string
   action: NonNullable<Trigger['action']>
-  /** The path in the container that the folder is copied to. */
+  /** The path in the container that the directory is copied to. */
   target: string | undefined
   exec: Trigger['exec']
   /** Whether a change of this file counts. */
@@ -113,7 +113,7 @@ function isMounted(path: string, { volumes = [] }: Pick<Service, 'volumes'>): bo
   return volumes.some(({ type, source }) => type === 'bind' && source !== undefined && isInside(source, path))
 }
 
-/** Whether a file matches patterns in the format of `.dockerignore`, which are relative to a folder. */
+/** Whether a file matches patterns in the format of `.dockerignore`, which are relative to a directory. */
 function patterns(folder: string, all: readonly string[]): (file: string) => boolean {
   // As in docker compose, a `*` for everything does not count.
   const lines = all.includes('*') ? all.filter((line) => line.startsWith('!')) : all

@@ -5,7 +5,7 @@ import type { Context } from '../../context.js'
 import { packFiles, type PackSource } from '../../archive/pack.js'
 import { ExitError } from '../../errors.js'
 
-/** A file or folder of this host, and its path in a container. */
+/** A file or directory of this host, and its path in a container. */
 export interface SyncedPath {
   from: string
   to: string
@@ -27,7 +27,7 @@ export async function syncPaths(
       try {
         await unpack(context, id, copied)
       } catch (thrown) {
-        // A folder of this host may be a link in the container. Its files go through the link.
+        // A directory of this host may be a link in the container. Its files go through the link.
         if (!/cannot overwrite|not a directory|is not a folder/i.test(messageOf(thrown))) throw thrown
         await unpack(context, id, copied.flatMap(filesOf))
       }
@@ -40,7 +40,7 @@ function unpack({ api }: Context, container: string, sources: readonly PackSourc
   return api.containers.writeArchive(container, '/', packFiles(...sources), options)
 }
 
-/** The files of a folder, without the folders themselves. */
+/** The files of a directory, without the directories themselves. */
 function filesOf({ path, name }: PackSource): PackSource[] {
   if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [{ path, name }]
   return readdirSync(path).flatMap((entry) => filesOf({ path: join(path, entry), name: `${name}/${entry}` }))

@@ -39,7 +39,7 @@ export interface Endpoint {
   tls: ClientTls | undefined
 }
 
-/** The folder of contexts and certificates. */
+/** The directory of contexts and certificates. */
 export function configFolder(flags: GlobalFlagValues, environment: NodeJS.ProcessEnv): string {
   return flags.config ?? environment['SKEP_CONFIG'] ?? join(homedir(), '.skep')
 }

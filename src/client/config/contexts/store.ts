@@ -16,7 +16,7 @@ export interface StoredContext {
 export const defaultContextName = 'default'
 
 /**
- * Contexts as files in one folder: `contexts/<name>.json`, imported certificates in `contexts/tls/<name>`, and the
+ * Contexts as files in one directory: `contexts/<name>.json`, imported certificates in `contexts/tls/<name>`, and the
  * current context's name in `config.json`.
  */
 export class ContextStore {

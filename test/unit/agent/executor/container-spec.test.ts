@@ -12,7 +12,7 @@ const node = { id: 'node-id', hostname: 'host-1', platform: { os: 'linux', archi
 const plain = { mode: 'default', endpoints: {} }
 
 describe('the container of a task', () => {
-  it('gets cluster volumes as folders or devices of the node', () => {
+  it('gets cluster volumes as directories or devices of the node', () => {
     const mount = (source: string, readOnly: boolean) =>
       ({ type: 'cluster', source, target: `/${source}`, readOnly, consistency: '' }) as const
     const task = taskOf('abc', {}, { mounts: [mount('files', true), mount('disk', false)] })

@@ -43,7 +43,7 @@ describe('a daemon that an ordinary user starts', () => {
     )
   })
 
-  it('has its files in the folders of its user', () => {
+  it('has its files in the directories of its user', () => {
     const { values, given } = parseFlags(daemonFlags, ['--data-root', '/data'], true)
     const places = withUserPlaces(values, given, { HOME: folder, XDG_RUNTIME_DIR: folder })
     assert.equal(places['data-root'], '/data')
@@ -52,7 +52,7 @@ describe('a daemon that an ordinary user starts', () => {
     assert.throws(() => withUserPlaces(values, given, { HOME: folder }), /needs the variable XDG_RUNTIME_DIR: log in/)
     assert.throws(
       () => withUserPlaces(values, given, { HOME: folder, XDG_RUNTIME_DIR: join(folder, 'none') }),
-      /cannot write to .*none, the folder in XDG_RUNTIME_DIR/,
+      /cannot write to .*none, the directory in XDG_RUNTIME_DIR/,
     )
   })
 

@@ -64,7 +64,7 @@ export class LoopbackGroup implements AsyncDisposable {
     return known
   }
 
-  /** Starts a member on a free port, from the log in its folder if there is one. */
+  /** Starts a member on a free port, from the log in its directory if there is one. */
   async start(
     name: string,
     start?: RaftStart | { joinThrough: string },

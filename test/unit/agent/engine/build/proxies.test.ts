@@ -88,7 +88,7 @@ describe('downloads of builds', () => {
       writeFileSync(join(folder, 'git'), `#!/bin/sh\nexec /bin/rm -rf ${join(folder, 'checkout')}\n`, { mode: 0o755 })
       await assert.rejects(checkOut(address, commit, join(folder, 'checkout'), false, variables, signal), {
         kind: 'internal',
-        message: /cannot run git remote: its folder .*checkout is gone/,
+        message: /cannot run git remote: its directory .*checkout is gone/,
       })
     } finally {
       process.env['PATH'] = PATH

@@ -327,7 +327,7 @@ describe('the Raft write-ahead log', () => {
     }
   })
 
-  it('keeps the name of a new segment whose folder could not be synced', async () => {
+  it('keeps the name of a new segment whose directory could not be synced', async () => {
     for (let seed = 0; seed < 8; seed++) {
       const disk = new MemoryDisk()
       const { wal } = await openOn(disk)
