@@ -209,9 +209,9 @@ function deviceRequests(
 ): NonNullable<HostConfig['DeviceRequests']> {
   const names = spec.deviceRequests.flatMap(({ deviceIds }) => deviceIds.flatMap((id) => deviceResource(id) ?? []))
   // The container gets these by their names already.
-  const isNamed = (piece: GenericResource): boolean => names.some((name) => isPartOf(piece, name))
-  const reserved = assignedGenericResources.flatMap((piece) =>
-    piece.kind === gpuResource && piece.value !== undefined && !isNamed(piece) ? [piece.value] : [],
+  const isNamed = (unit: GenericResource): boolean => names.some((name) => isPartOf(unit, name))
+  const reserved = assignedGenericResources.flatMap((unit) =>
+    unit.kind === gpuResource && unit.value !== undefined && !isNamed(unit) ? [unit.value] : [],
   )
   const asksForGpu = ({ capabilities }: (typeof spec.deviceRequests)[number]): boolean =>
     capabilities.some((all) => all.split(',').includes('gpu'))
@@ -221,11 +221,11 @@ function deviceRequests(
     const ids = reserved.splice(0, request.count)
     return ids.length === 0 ? asked : { ...asked, Count: 0, DeviceIDs: ids }
   })
-  const others = assignedGenericResources.flatMap((piece) => {
-    const { kind, value = '' } = piece
+  const others = assignedGenericResources.flatMap((unit) => {
+    const { kind, value = '' } = unit
     // Resources that are not devices may have names too, which the node's administrator chose.
     const isLeftOut =
-      !parseCdiDeviceName(value) || isNamed(piece) || (kind === gpuResource && spec.deviceRequests.some(asksForGpu))
+      !parseCdiDeviceName(value) || isNamed(unit) || (kind === gpuResource && spec.deviceRequests.some(asksForGpu))
     return isLeftOut ? [] : [value]
   })
   return others.length === 0 ? requests : [...requests, { Driver: 'cdi', DeviceIDs: others }]

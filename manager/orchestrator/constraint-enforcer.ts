@@ -49,24 +49,24 @@ function freeResources(total: Resources | undefined): { take(task: Task): boolea
   let nanoCpus = total?.nanoCpus ?? 0
   let memoryBytes = total?.memoryBytes ?? 0
   const counts = new Map<string, number>()
-  const pieces = new Set<string>()
+  const namedUnits = new Set<string>()
   for (const { kind, value, count } of total?.generic ?? []) {
     if (value === undefined) counts.set(kind, (counts.get(kind) ?? 0) + (count ?? 0))
-    else pieces.add(`${kind}=${value}`)
+    else namedUnits.add(`${kind}=${value}`)
   }
   return {
     take({ spec, assignedGenericResources }) {
       const wanted = spec.resources?.reservations
       if (wanted && (wanted.nanoCpus > nanoCpus || wanted.memoryBytes > memoryBytes)) return false
       for (const { kind, value, count } of assignedGenericResources) {
-        const held = value === undefined ? (counts.get(kind) ?? 0) >= (count ?? 0) : pieces.has(`${kind}=${value}`)
+        const held = value === undefined ? (counts.get(kind) ?? 0) >= (count ?? 0) : namedUnits.has(`${kind}=${value}`)
         if (!held) return false
       }
       nanoCpus -= wanted?.nanoCpus ?? 0
       memoryBytes -= wanted?.memoryBytes ?? 0
       for (const { kind, value, count } of assignedGenericResources) {
         if (value === undefined) counts.set(kind, (counts.get(kind) ?? 0) - (count ?? 0))
-        else pieces.delete(`${kind}=${value}`)
+        else namedUnits.delete(`${kind}=${value}`)
       }
       return true
     },

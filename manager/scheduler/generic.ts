@@ -4,24 +4,24 @@ import type { GenericResource } from '#model/resources.js'
 /** Free generic resources of a node: counts, and named pieces. */
 export class GenericPool {
   private readonly counts = new Map<string, number>()
-  private readonly pieces = new Map<string, Set<string>>()
+  private readonly namedUnits = new Map<string, Set<string>>()
 
   /** `resources`: all of the node's. */
   constructor(private readonly resources: readonly GenericResource[]) {
     for (const { kind, value, count } of resources) {
       if (value === undefined) this.counts.set(kind, (this.counts.get(kind) ?? 0) + (count ?? 0))
-      else this.piecesOf(kind).add(value)
+      else this.namedUnitsOf(kind).add(value)
     }
   }
 
   /** The free number of a kind. Kinds are case-sensitive. */
   free(kind: string): number {
-    return this.pieces.get(kind)?.size ?? this.counts.get(kind) ?? 0
+    return this.namedUnits.get(kind)?.size ?? this.counts.get(kind) ?? 0
   }
 
   /** Whether no task has a device that is reserved by its name. */
   isFree(reserved: GenericResource): boolean {
-    return this.named(reserved).every((value) => this.pieces.get(reserved.kind)?.has(value) === true)
+    return this.named(reserved).every((value) => this.namedUnits.get(reserved.kind)?.has(value) === true)
   }
 
   /**
@@ -38,14 +38,14 @@ export class GenericPool {
       taken.push(...named)
     }
     for (const { kind, count = 1 } of counted) {
-      const pieces = this.pieces.get(kind)
-      if (!pieces) {
+      const units = this.namedUnits.get(kind)
+      if (!units) {
         this.counts.set(kind, this.free(kind) - count)
         taken.push({ kind, count })
         continue
       }
-      for (const value of [...pieces].sort().slice(0, count)) {
-        pieces.delete(value)
+      for (const value of [...units].sort().slice(0, count)) {
+        units.delete(value)
         taken.push({ kind, value })
       }
     }
@@ -56,7 +56,7 @@ export class GenericPool {
   take(held: readonly GenericResource[]): void {
     for (const { kind, value, count } of held) {
       if (value === undefined) this.counts.set(kind, (this.counts.get(kind) ?? 0) - (count ?? 0))
-      else this.pieces.get(kind)?.delete(value)
+      else this.namedUnits.get(kind)?.delete(value)
     }
   }
 
@@ -64,12 +64,12 @@ export class GenericPool {
   private named({ kind, value = '' }: GenericResource): string[] {
     const device = deviceResource(value)
     if (device?.kind !== kind) return []
-    return this.resources.flatMap((piece) => (isPartOf(piece, device) ? (piece.value ?? []) : []))
+    return this.resources.flatMap((unit) => (isPartOf(unit, device) ? (unit.value ?? []) : []))
   }
 
-  private piecesOf(kind: string): Set<string> {
-    let pieces = this.pieces.get(kind)
-    if (!pieces) this.pieces.set(kind, (pieces = new Set()))
-    return pieces
+  private namedUnitsOf(kind: string): Set<string> {
+    let units = this.namedUnits.get(kind)
+    if (!units) this.namedUnits.set(kind, (units = new Set()))
+    return units
   }
 }

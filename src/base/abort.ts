@@ -26,9 +26,9 @@ export async function* piecesUnlessAborted<T>(
   source: AsyncIterable<T>,
   signal: AbortSignal,
 ): AsyncGenerator<T, void, undefined> {
-  for await (const piece of source) {
+  for await (const chunk of source) {
     signal.throwIfAborted()
-    yield piece
+    yield chunk
   }
 }
 

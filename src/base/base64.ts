@@ -17,15 +17,15 @@ export function decodeBase64(value: string, what: string, bytesMax: number): Uin
 }
 
 /** Four characters stand for three bytes, so pieces of this length can be decoded one by one. */
-const pieceLength = 32 * 1024
+const chunkLength = 32 * 1024
 
 /** Decodes the first `end` characters. Buffer copies a text before it decodes it, which is cheaper in short pieces. */
 function decode(value: string, end: number): Buffer {
-  if (end <= pieceLength) return Buffer.from(value.slice(0, end), 'base64')
+  if (end <= chunkLength) return Buffer.from(value.slice(0, end), 'base64')
   const bytes = Buffer.allocUnsafeSlow(Math.floor((end * 3) / 4))
   let length = 0
-  for (let at = 0; at < end; at += pieceLength)
-    length += bytes.write(value.slice(at, Math.min(at + pieceLength, end)), length, 'base64')
+  for (let at = 0; at < end; at += chunkLength)
+    length += bytes.write(value.slice(at, Math.min(at + chunkLength, end)), length, 'base64')
   return bytes.subarray(0, length)
 }
 

@@ -4,14 +4,14 @@ export async function readAtMost(
   bytesMax: number,
   tooMuch: () => Error,
 ): Promise<Buffer> {
-  const pieces: Uint8Array[] = []
+  const chunks: Uint8Array[] = []
   let bytes = 0
-  for await (const piece of source) {
-    bytes += piece.length
+  for await (const chunk of source) {
+    bytes += chunk.length
     if (bytes > bytesMax) throw tooMuch()
-    pieces.push(piece)
+    chunks.push(chunk)
   }
-  return Buffer.concat(pieces, bytes)
+  return Buffer.concat(chunks, bytes)
 }
 
 /**

@@ -24,15 +24,15 @@ export async function prompt({ stdin, stdout }: Context, question: string, shown
 
 /** Reads all of standard input, without the newline at its end. `what` names it in the error if it is too long. */
 export async function secretFrom({ stdin }: Context, what: string): Promise<string> {
-  const pieces: Buffer[] = []
+  const chunks: Buffer[] = []
   let size = 0
-  for await (const piece of stdin as AsyncIterable<Buffer | string>) {
-    const data = Buffer.from(piece as string)
+  for await (const chunk of stdin as AsyncIterable<Buffer | string>) {
+    const data = Buffer.from(chunk as string)
     size += data.length
     if (size > secretBytesMax) throw invalid(`the ${what} on standard input has more than ${secretBytesMax} bytes`)
-    pieces.push(data)
+    chunks.push(data)
   }
-  return Buffer.concat(pieces)
+  return Buffer.concat(chunks)
     .toString('utf8')
     .replace(/\r?\n$/, '')
 }

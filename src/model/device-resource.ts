@@ -34,9 +34,9 @@ export function isNumberedGpu({ kind, value }: DeviceResource): boolean {
 }
 
 /** Whether a reported piece is the device, or one of those that its name stands for (`vendor.com/class=all`). */
-export function isPartOf(piece: GenericResource, device: DeviceResource): boolean {
-  if (piece.kind !== device.kind || piece.value === undefined) return false
-  return piece.value === device.value || (isWholeClass(device) && isSameClass(piece.value, device.value))
+export function isPartOf(unit: GenericResource, device: DeviceResource): boolean {
+  if (unit.kind !== device.kind || unit.value === undefined) return false
+  return unit.value === device.value || (isWholeClass(device) && isSameClass(unit.value, device.value))
 }
 
 /** Whether two names of devices have the same `vendor.com/class`. */

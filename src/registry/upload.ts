@@ -9,7 +9,7 @@ import { dropBody, type Answer } from './transport.js'
 const attemptsMax = 5
 const initialMs = 500
 const maximumMs = 10_000
-const pieceBytes = 256 * 1024
+const chunkBytes = 256 * 1024
 
 export interface BlobToUpload {
   /** Returns the content from the start, each time. */
@@ -108,8 +108,8 @@ async function once(
   dropBody(opened)
   const sent = { hash: createHash('sha256'), size: 0 }
   const plain = watched(blob.open(), (_piece, total) => see(total))
-  const body = watched(blob.pack ? packed(plain) : plain, (piece, total) => {
-    sent.hash.update(piece)
+  const body = watched(blob.pack ? packed(plain) : plain, (chunk, total) => {
+    sent.hash.update(chunk)
     sent.size = total
   })
   const headers: Record<string, string> = {
@@ -176,13 +176,13 @@ function placeOf(client: RegistryClient, answer: Answer): URL {
 
 async function* watched(
   source: AsyncIterable<Uint8Array>,
-  see: (piece: Uint8Array, total: number) => void,
+  see: (chunk: Uint8Array, total: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let total = 0
-  for await (const piece of source) {
-    total += piece.length
-    see(piece, total)
-    yield piece
+  for await (const chunk of source) {
+    total += chunk.length
+    see(chunk, total)
+    yield chunk
   }
 }
 
@@ -191,16 +191,16 @@ export async function* packed(
   source: AsyncIterable<Uint8Array>,
   level?: number,
 ): AsyncGenerator<Uint8Array, void, undefined> {
-  const output = new PassThrough({ readableHighWaterMark: 2 * pieceBytes })
+  const output = new PassThrough({ readableHighWaterMark: 2 * chunkBytes })
   // The loop below reports the failure. Without a callback, the pipeline would throw it as unhandled.
   pipeline(
-    Readable.from(source, { objectMode: false, highWaterMark: 2 * pieceBytes }),
-    createGzip({ chunkSize: pieceBytes, ...(level !== undefined && { level }) }),
+    Readable.from(source, { objectMode: false, highWaterMark: 2 * chunkBytes }),
+    createGzip({ chunkSize: chunkBytes, ...(level !== undefined && { level }) }),
     output,
     () => undefined,
   )
   try {
-    for await (const piece of output) yield piece as Buffer
+    for await (const chunk of output) yield chunk as Buffer
   } finally {
     output.destroy()
   }

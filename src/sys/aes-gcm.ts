@@ -12,7 +12,7 @@ export interface NamedKey {
 const nonceBytes = 12
 const tagBytes = 16
 /** Short results take memory that the process has. For longer ones, the kernel has to clear new pages each time. */
-const pieceBytes = 64 * 1024
+const chunkBytes = 64 * 1024
 
 /** Random bytes that no nonce has used. Getting 12 of them takes as long as getting 3,000. */
 let unused: Buffer = Buffer.alloc(0)
@@ -39,7 +39,7 @@ export function aesSealParts(key: Uint8Array, plain: readonly Uint8Array[], cont
   cipher.setAAD(context)
   const sealed: Buffer[] = []
   for (const part of plain)
-    for (let at = 0; at < part.length; at += pieceBytes) sealed.push(cipher.update(part.subarray(at, at + pieceBytes)))
+    for (let at = 0; at < part.length; at += chunkBytes) sealed.push(cipher.update(part.subarray(at, at + chunkBytes)))
   return [nonce, ...sealed, cipher.final(), cipher.getAuthTag()]
 }
 

@@ -109,7 +109,7 @@ export async function* filterThrough(
     child.kill('SIGKILL')
   })
   try {
-    for await (const piece of child.stdout as AsyncIterable<Buffer>) yield piece
+    for await (const chunk of child.stdout as AsyncIterable<Buffer>) yield chunk
     const { code, signal } = await ended
     if (failure) throw failure.thrown
     if (code !== 0)
@@ -143,8 +143,8 @@ export function programConnection(program: string, args: readonly string[], env 
     },
   })
   stderr.setEncoding('utf8').on('data', (text: string) => (said = `${said}${text}`.slice(-filterErrorCharactersMax)))
-  stdout.on('data', (piece: Buffer) => {
-    if (!connection.push(piece)) stdout.pause()
+  stdout.on('data', (chunk: Buffer) => {
+    if (!connection.push(chunk)) stdout.pause()
   })
   stdin.on('error', () => undefined)
   child.once('error', (cause) => connection.destroy(startFailure(program, cause)))

@@ -47,7 +47,7 @@ export class FakeBuild implements BuildBackend {
     signal: AbortSignal,
   ) {
     let bytes = 0
-    for await (const piece of context) bytes += piece.length
+    for await (const chunk of context) bytes += chunk.length
     this.builds.push({ bytes, options })
     if (options.target === 'refused') throw invalid('dockerfile parse error line 1: unknown instruction: FOO')
     await emit({ stream: 'Step 1/1 : FROM scratch\n' })
@@ -57,7 +57,7 @@ export class FakeBuild implements BuildBackend {
   }
   async answer(context: AsyncIterable<Uint8Array>, _options: BuildRequest, question: string) {
     let bytes = 0
-    for await (const piece of context) bytes += piece.length
+    for await (const chunk of context) bytes += chunk.length
     return { question, bytes: String(bytes) }
   }
   readonly sessions = new Map<string, Duplex>()

@@ -59,7 +59,7 @@ export class FakeContainers implements ContainersBackend {
   async writeArchive(ref: string, path: string, archive: AsyncIterable<Uint8Array>) {
     this.find(ref)
     let bytes = 0
-    for await (const piece of archive) bytes += piece.length
+    for await (const chunk of archive) bytes += chunk.length
     this.calls.push(`write ${bytes} bytes to ${path}`)
   }
   async export(ref: string) {

@@ -86,7 +86,7 @@ export class FakePlugins implements PluginsBackend {
 
   async create(name: string, archive: Readable) {
     let bytes = 0
-    for await (const piece of archive as AsyncIterable<Buffer>) bytes += piece.length
+    for await (const chunk of archive as AsyncIterable<Buffer>) bytes += chunk.length
     this.created.push({ name, bytes })
     this.add(/:[^/]*$/.test(name) ? name : `${name}:latest`)
   }

@@ -27,10 +27,10 @@ export function serveRepositories(
     const child = spawn('git', ['http-backend'], { env: environment, stdio: ['pipe', 'pipe', 'ignore'] })
     request.pipe(child.stdin)
     child.stdin.on('error', () => undefined)
-    const pieces: Buffer[] = []
-    child.stdout.on('data', (piece: Buffer) => pieces.push(piece))
+    const chunks: Buffer[] = []
+    child.stdout.on('data', (chunk: Buffer) => chunks.push(chunk))
     child.once('close', () => {
-      const whole = Buffer.concat(pieces)
+      const whole = Buffer.concat(chunks)
       const end = whole.indexOf('\r\n\r\n')
       const headers = Object.fromEntries(
         whole

@@ -132,23 +132,23 @@ export class SnapshotStore {
       waitingBytes += bytes
     }
     put(RecordKind.header, Buffer.from(JSON.stringify({ format: formatVersion, ...header })))
-    let pieces: Uint8Array[] = []
+    let parts: Uint8Array[] = []
     let room = snapshotChunkBytes
     for await (const chunk of chunks) {
       for (let rest = chunk; rest.length > 0; ) {
-        const piece = rest.subarray(0, room)
-        pieces.push(piece)
-        rest = rest.subarray(piece.length)
-        room -= piece.length
+        const part = rest.subarray(0, room)
+        parts.push(part)
+        rest = rest.subarray(part.length)
+        room -= part.length
         if (room > 0) continue
-        put(RecordKind.chunk, ...pieces)
-        pieces = []
+        put(RecordKind.chunk, ...parts)
+        parts = []
         room = snapshotChunkBytes
       }
       total += chunk.length
       if (waitingBytes >= writeBytes) await flush()
     }
-    if (pieces.length > 0) put(RecordKind.chunk, ...pieces)
+    if (parts.length > 0) put(RecordKind.chunk, ...parts)
     const end = Buffer.alloc(8)
     end.writeBigUInt64LE(BigInt(total))
     put(RecordKind.end, end)

@@ -48,11 +48,11 @@ export function parseTemplate(source: string): TemplateNode[] {
   return nodes
 }
 
-type Piece = { text: string } | { action: string }
+type Segment = { text: string } | { action: string }
 
 /** Cuts a template into its texts and actions, with the white space removed that `{{-` and `-}}` trim. */
-function split(source: string): Piece[] {
-  const pieces: Piece[] = []
+function split(source: string): Segment[] {
+  const segments: Segment[] = []
   let at = 0
   let trimNext = false
   while (at < source.length) {
@@ -61,7 +61,7 @@ function split(source: string): Piece[] {
     if (trimNext) text = text.trimStart()
     trimNext = false
     if (open < 0) {
-      pieces.push({ text })
+      segments.push({ text })
       break
     }
     const close = endOfAction(source, open + 2)
@@ -74,12 +74,12 @@ function split(source: string): Piece[] {
       trimNext = true
       action = action.slice(0, -1)
     }
-    if (text !== '') pieces.push({ text })
+    if (text !== '') segments.push({ text })
     action = action.trim()
-    if (!action.startsWith('/*')) pieces.push({ action })
+    if (!action.startsWith('/*')) segments.push({ action })
     at = close + 2
   }
-  return pieces
+  return segments
 }
 
 /** The position of the `}}` that ends an action: one within quotes or a comment does not. */
@@ -107,28 +107,28 @@ class BlockParser {
   private at = 0
   private depth = 0
   private ranges = 0
-  constructor(private readonly pieces: Piece[]) {}
+  constructor(private readonly segments: Segment[]) {}
 
   /** The action that stopped `nodes()`: undefined at the end. */
   nextAction(): string | undefined {
-    const piece = this.pieces[this.at]
-    return piece && 'action' in piece ? piece.action : undefined
+    const segment = this.segments[this.at]
+    return segment && 'action' in segment ? segment.action : undefined
   }
 
   /** Nodes up to the next `else` or `end` that belongs to none of them. */
   nodes(): TemplateNode[] {
     const nodes: TemplateNode[] = []
-    for (; this.at < this.pieces.length; ) {
-      const piece = this.pieces[this.at] as Piece
-      if ('text' in piece) {
-        nodes.push({ kind: 'text', text: piece.text })
+    for (; this.at < this.segments.length; ) {
+      const segment = this.segments[this.at] as Segment
+      if ('text' in segment) {
+        nodes.push({ kind: 'text', text: segment.text })
         this.at++
         continue
       }
-      const word = /^[a-z]*(?![\w.])/.exec(piece.action)?.[0] ?? ''
+      const word = /^[a-z]*(?![\w.])/.exec(segment.action)?.[0] ?? ''
       if (word === 'end' || word === 'else') return nodes
       this.at++
-      nodes.push(this.node(word, piece.action))
+      nodes.push(this.node(word, segment.action))
     }
     return nodes
   }

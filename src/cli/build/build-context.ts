@@ -162,19 +162,19 @@ function textIfThere(path: string): string | undefined {
 /** The first bytes of a stream, and the whole stream. */
 async function peek(stream: Readable): Promise<{ head: Buffer; whole: Readable }> {
   const iterator = (stream as AsyncIterable<Buffer | string>)[Symbol.asyncIterator]()
-  const pieces: Buffer[] = []
+  const chunks: Buffer[] = []
   let bytes = 0
   let ended = false
   while (bytes < tarMagicAt + 5 && !ended) {
     const { done, value } = await iterator.next()
     if (done) ended = true
     else {
-      const piece = Buffer.from(value)
-      pieces.push(piece)
-      bytes += piece.length
+      const chunk = Buffer.from(value)
+      chunks.push(chunk)
+      bytes += chunk.length
     }
   }
-  const head = Buffer.concat(pieces)
+  const head = Buffer.concat(chunks)
   const rest = async function* (): AsyncGenerator<Buffer> {
     if (head.length > 0) yield head
     while (!ended) {
@@ -200,13 +200,13 @@ function isArchive(head: Buffer): boolean {
 }
 
 async function textOf(stream: Readable): Promise<string> {
-  const pieces: Buffer[] = []
+  const chunks: Buffer[] = []
   let bytes = 0
-  for await (const piece of stream as AsyncIterable<Buffer>) {
-    bytes += piece.length
+  for await (const chunk of stream as AsyncIterable<Buffer>) {
+    bytes += chunk.length
     if (bytes > stdinDockerfileBytesMax)
       throw invalid(`the Dockerfile on standard input has more than ${stdinDockerfileBytesMax} bytes`)
-    pieces.push(piece)
+    chunks.push(chunk)
   }
-  return Buffer.concat(pieces).toString('utf8')
+  return Buffer.concat(chunks).toString('utf8')
 }

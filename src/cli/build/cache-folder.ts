@@ -39,10 +39,10 @@ export class CacheFolder {
     const hash = createHash('sha256')
     let size = 0
     const hashed = async function* (): AsyncGenerator<Buffer, void, undefined> {
-      for await (const piece of data) {
-        hash.update(piece)
-        size += piece.length
-        yield piece
+      for await (const chunk of data) {
+        hash.update(chunk)
+        size += chunk.length
+        yield chunk
       }
     }
     try {

@@ -19,11 +19,11 @@ export function contextArchive(
   sent: (bytes: number) => void = () => undefined,
   earlier?: EarlierContext,
 ): Readable {
-  return Readable.from(pieces(parts, files, sent, earlier), { objectMode: false })
+  return Readable.from(chunks(parts, files, sent, earlier), { objectMode: false })
 }
 
 /** Calls are synchronous, because another thread for each of ten thousand files would take longer than reading it. */
-function* pieces(
+function* chunks(
   parts: readonly ContextPart[],
   files: ReadonlyMap<string, string>,
   sent: (bytes: number) => void,

@@ -170,7 +170,7 @@ function send(stream: ServerHttp2Stream, folder: CacheFolder | undefined): void 
       begin(stream)
       stream.once('wantTrailers', () => stream.sendTrailers({ 'grpc-status': Status.ok }))
       const framed = async function* (): AsyncGenerator<Buffer, void, undefined> {
-        for await (const piece of blob) yield grpcFrame(bytesField(2, piece as Buffer))
+        for await (const chunk of blob) yield grpcFrame(bytesField(2, chunk as Buffer))
       }
       await pipeline(framed, stream)
     }
@@ -188,7 +188,7 @@ const contentData = 6
 function receive(stream: ServerHttp2Stream, receiver: SessionDeps['receivers'][number] | undefined, field = 1): void {
   if (!receiver) return end(stream, Status.notFound, 'there is no such output')
   const frames = new GrpcFrameReader(messageBytesMax)
-  const pieces = async function* (): AsyncGenerator<Buffer, void, undefined> {
+  const chunks = async function* (): AsyncGenerator<Buffer, void, undefined> {
     // Answer after the last piece: a reader that has enough must not end the stream while data arrives.
     for await (const data of stream.iterator({ destroyOnReturn: false }))
       for (const message of frames.push(data as Buffer)) yield readBytesField(message, field)
@@ -196,7 +196,7 @@ function receive(stream: ServerHttp2Stream, receiver: SessionDeps['receivers'][n
   begin(stream)
   let status: Record<string, string> = { 'grpc-status': Status.ok }
   stream.once('wantTrailers', () => stream.sendTrailers(status))
-  const archive = Readable.from(pieces(), { objectMode: false })
+  const archive = Readable.from(chunks(), { objectMode: false })
   const onFailure = (thrown: unknown): void => {
     status = { 'grpc-status': Status.unknown, 'grpc-message': encodeURIComponent(messageOf(thrown)) }
   }

@@ -89,22 +89,22 @@ export class LogLines {
 /** Splits output into lines. A line may come in pieces. */
 class Lines {
   private readonly decoder = new StringDecoder('utf8')
-  private pieces: string[] = []
+  private chunks: string[] = []
 
   take(data: Buffer): string[] {
     const lines = this.decoder.write(data).split('\n')
     const last = lines.pop() ?? ''
     if (lines.length > 0) {
-      lines[0] = `${this.pieces.join('')}${lines[0] ?? ''}`
-      this.pieces = []
+      lines[0] = `${this.chunks.join('')}${lines[0] ?? ''}`
+      this.chunks = []
     }
-    if (last !== '') this.pieces.push(last)
+    if (last !== '') this.chunks.push(last)
     return lines.map((line) => line.replace(/\r$/, ''))
   }
 
   rest(): string[] {
-    const line = this.pieces.join('') + this.decoder.end()
-    this.pieces = []
+    const line = this.chunks.join('') + this.decoder.end()
+    this.chunks = []
     return line === '' ? [] : [line]
   }
 }

@@ -193,7 +193,7 @@ describe('the build endpoints', () => {
           let text = ''
           answer
             .setEncoding('utf8')
-            .on('data', (piece: string) => (text += piece))
+            .on('data', (chunk: string) => (text += chunk))
             .on('end', () => resolve(JSON.parse(text)))
         })
           .on('error', reject)

@@ -100,7 +100,7 @@ describe('reading with a limit', () => {
     let closed = false
     const source = async function* (): AsyncGenerator<Buffer> {
       try {
-        for (const piece of ['one ', 'two ', 'three']) yield Buffer.from(piece)
+        for (const chunk of ['one ', 'two ', 'three']) yield Buffer.from(chunk)
       } finally {
         closed = true
       }

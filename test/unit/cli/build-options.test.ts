@@ -39,8 +39,8 @@ describe('the options of skep build', () => {
       const dest = join(folder, 'cache')
       const { exports, folders, finish } = parse(['team/app:cache'], [`type=local,dest=${dest},tag=one,mode=max`])
       assert.deepEqual(exports, [{ Type: 'local', Attrs: { mode: 'max', dest } }])
-      await folders.get(`local:${dest}`)?.write(asPieces('a layer'))
-      await folders.get(`local:${dest}`)?.write(asPieces('{"mediaType":"m"}'))
+      await folders.get(`local:${dest}`)?.write(asChunks('a layer'))
+      await folders.get(`local:${dest}`)?.write(asChunks('{"mediaType":"m"}'))
       await finish()
       assert.deepEqual(readdirSync(dest).sort(), ['blobs', 'index.json', 'oci-layout'])
       const { imports } = parse(['team/app', `type=local,src=${dest},tag=one`, `type=local,src=${dest}`])
@@ -70,6 +70,6 @@ describe('the options of skep build', () => {
   })
 })
 
-async function* asPieces(text: string): AsyncGenerator<Buffer, void, undefined> {
+async function* asChunks(text: string): AsyncGenerator<Buffer, void, undefined> {
   yield await Promise.resolve(Buffer.from(text))
 }

@@ -13,11 +13,11 @@ describe('detach keys', () => {
     for (const bad of ['', 'ctrl-1', 'ab', 'ctrl-p,']) assert.throws(() => parseDetachKeys(bad), bad)
   })
 
-  const typed = (...pieces: string[]): string => {
+  const typed = (...chunks: string[]): string => {
     const filter = new DetachScanner(parseDetachKeys('ctrl-p,ctrl-q'))
-    return pieces
-      .map((piece) => {
-        const { pass, detached } = filter.scan(Buffer.from(piece))
+    return chunks
+      .map((chunk) => {
+        const { pass, detached } = filter.scan(Buffer.from(chunk))
         return Buffer.from(pass).toString() + (detached ? '<detached>' : '')
       })
       .join('|')

@@ -15,9 +15,9 @@ async function* words(...texts: string[]): AsyncGenerator<Buffer, void, undefine
 }
 
 async function through(filter: Partial<Filter>, source: AsyncIterable<Uint8Array> = words('a', 'b')): Promise<string> {
-  const pieces: Buffer[] = []
-  for await (const piece of filterThrough({ program: 'cat', args: [], env, ...filter }, source)) pieces.push(piece)
-  return Buffer.concat(pieces).toString()
+  const chunks: Buffer[] = []
+  for await (const chunk of filterThrough({ program: 'cat', args: [], env, ...filter }, source)) chunks.push(chunk)
+  return Buffer.concat(chunks).toString()
 }
 
 describe('a stream that is filtered by a program', () => {

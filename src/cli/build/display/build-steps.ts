@@ -58,11 +58,11 @@ export class BuildStep {
   }
 
   addOutput(timeMs: number, data: Buffer): void {
-    const pieces = this.decoder.write(data).split('\n')
-    for (const [n, piece] of pieces.entries()) {
+    const lines = this.decoder.write(data).split('\n')
+    for (const [n, line] of lines.entries()) {
       this.open ??= { timeMs, text: '' }
-      this.open.text += piece
-      if (n < pieces.length - 1) this.endLine()
+      this.open.text += line
+      if (n < lines.length - 1) this.endLine()
       else if (this.open.text.length > lineCharactersMax) this.endLine()
     }
     if (this.open?.text === '') this.open = undefined
