@@ -25,10 +25,10 @@ export function goTimeOf(text: string): string {
 
 /** Formats milliseconds as Go prints a local time: `2024-01-02 15:04:05 +0000 UTC`. */
 export function goTime(ms: number): string {
-  const two = (value: number): string => String(value).padStart(2, '0')
+  const padTwoDigits = (value: number): string => String(value).padStart(2, '0')
   const time = new Date(ms)
   const offset = -time.getTimezoneOffset()
-  const zone = `${offset < 0 ? '-' : '+'}${two(Math.floor(Math.abs(offset) / 60))}${two(Math.abs(offset) % 60)}`
+  const zone = `${offset < 0 ? '-' : '+'}${padTwoDigits(Math.floor(Math.abs(offset) / 60))}${padTwoDigits(Math.abs(offset) % 60)}`
   const name = offset === 0 ? 'UTC' : (/\(([A-Z]{2,5})\)$/.exec(time.toString())?.[1] ?? zone.replace(/00$/, ''))
-  return `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())} ${two(time.getHours())}:${two(time.getMinutes())}:${two(time.getSeconds())} ${zone} ${name}`
+  return `${time.getFullYear()}-${padTwoDigits(time.getMonth() + 1)}-${padTwoDigits(time.getDate())} ${padTwoDigits(time.getHours())}:${padTwoDigits(time.getMinutes())}:${padTwoDigits(time.getSeconds())} ${zone} ${name}`
 }

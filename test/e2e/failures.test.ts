@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { allWell, leaderOf, noStrays, powerCut, powerOff, runningContainers, tell } from './faults.js'
+import { allWell, leaderOf, noStrays, powerCut, powerOff, runningContainers, printDuration } from './faults.js'
 import { converged, hostnames, nodes, printLogs, spread, startSwarm, tasks } from './support.js'
 
 /** Waits until `count` tasks run, none of them on that host. */
@@ -81,7 +81,7 @@ describe('a worker that fails', function () {
     const since = performance.now()
     await powerOff(lab, worker)
     await runElsewhere(manager, 'web', 6, worker)
-    tell('after the death of a worker its tasks ran elsewhere within', since)
+    printDuration('after the death of a worker its tasks ran elsewhere within', since)
     await isDown()
     await worker.startDaemon()
     await allWell(manager)
@@ -94,7 +94,7 @@ describe('a worker that fails', function () {
     const since = performance.now()
     worker.freeze()
     await runElsewhere(manager, 'web', 6, worker)
-    tell('after a worker froze its tasks ran elsewhere within', since)
+    printDuration('after a worker froze its tasks ran elsewhere within', since)
     worker.thaw()
     await allWell(manager)
     await noStrays(lab, manager, 'web', 6)
@@ -106,7 +106,7 @@ describe('a worker that fails', function () {
     const since = performance.now()
     worker.cutOff()
     await runElsewhere(manager, 'web', 6, worker)
-    tell('after a worker was cut off its tasks ran elsewhere within', since)
+    printDuration('after a worker was cut off its tasks ran elsewhere within', since)
     assert.deepEqual(await runningContainers(worker), before, 'what runs there runs on while nobody tells it otherwise')
     worker.heal()
     await allWell(manager)
@@ -140,7 +140,7 @@ describe('a leader that fails', function () {
   /** Adds one replica through this manager. Returns how long the request took. */
   async function scale(through: LabHost, what: string, since: number): Promise<void> {
     await through.docker('service', 'scale', '-d', `web=${++replicas}`)
-    tell(what, since)
+    printDuration(what, since)
   }
   /** Waits until all managers return the same services. */
   async function agree(): Promise<void> {
@@ -170,7 +170,7 @@ describe('a leader that fails', function () {
     await powerOff(lab, leader)
     await scale(other, 'after the death of the leader a scale was accepted within', since)
     await runElsewhere(other, 'web', replicas, leader)
-    tell('and its tasks ran elsewhere within', since)
+    printDuration('and its tasks ran elsewhere within', since)
     await leader.startDaemon()
     await allWell(other)
     await agree()
@@ -188,7 +188,7 @@ describe('a leader that fails', function () {
     // The request is forwarded to the leader, which does not answer, and then to the next one.
     const made = await create(other, 'during')
     assert.equal(made.code, 0, made.stderr)
-    tell('after the leader froze a service was made within', since)
+    printDuration('after the leader froze a service was made within', since)
     await runElsewhere(other, 'web', replicas, leader)
     leader.thaw()
     await allWell(other)
@@ -215,7 +215,7 @@ describe('a leader that fails', function () {
         /The swarm does not have a leader|this manager lost its leadership before the change was committed/,
       )
     }
-    tell('the leader that was cut off had refused writes within', since)
+    printDuration('the leader that was cut off had refused writes within', since)
     await runElsewhere(one, 'web', replicas, leader)
     leader.heal()
     await allWell(one)
@@ -259,7 +259,7 @@ describe('a leader that fails', function () {
       { timeoutMs: 60_000 },
     )
     await converged(lab.host(1), 'web', replicas)
-    tell('after a power cut all tasks ran within', since)
+    printDuration('after a power cut all tasks ran within', since)
     assert.match((await lab.outside.http(`http://${lab.host(1).ipv4}:8080/`)).body, /^version 1/)
     await lab.host(1).docker('rm', '-f', 'alone')
     await agree()

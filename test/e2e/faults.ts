@@ -91,7 +91,7 @@ export async function runningContainers(host: LabHost): Promise<string[]> {
 }
 
 /** Prints how long an action took. There is no assertion about it. */
-export function tell(what: string, sinceMs: number): void {
+export function printDuration(what: string, sinceMs: number): void {
   console.log(`      ${what}: ${((performance.now() - sinceMs) / 1000).toFixed(2)} s`)
 }
 

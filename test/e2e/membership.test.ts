@@ -3,7 +3,7 @@ import type { DoctorReport } from '#model/doctor-report.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { allWell, leaderOf, noStrays, tell } from './faults.js'
+import { allWell, leaderOf, noStrays, printDuration } from './faults.js'
 import { converged, nodes, printLogs, startLab, startSwarm } from './support.js'
 
 const join = (host: LabHost, token: string, ...managers: LabHost[]) =>
@@ -184,7 +184,7 @@ describe('the roles of nodes', function () {
     const since = performance.now()
     await first.kill9()
     await second.docker('service', 'scale', '-d', 'web=4')
-    tell('after the death of the leader a scale was accepted within', since)
+    printDuration('after the death of the leader a scale was accepted within', since)
     await converged(third, 'web', 4)
     await first.startDaemon()
     await allWell(second)

@@ -132,11 +132,11 @@ export class Mesh {
     name: string,
     take?: (socket: Socket) => void,
   ): Promise<void> {
-    const tell = (socket: Socket): void =>
+    const answerWithName = (socket: Socket): void =>
       void socket.once('data', () => socket.end(`${name} asked by ${socket.remoteAddress ?? ''}`))
     const server = createServer((socket) => {
       socket.on('error', () => undefined)
-      ;(take ?? tell)(socket)
+      ;(take ?? answerWithName)(socket)
     })
     const fd = inNetns(netns, () =>
       openSocket({

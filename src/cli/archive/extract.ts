@@ -54,7 +54,7 @@ class EntryWriter {
   ) {}
 
   async add(header: TarEntry, content: AsyncIterable<Buffer>): Promise<void> {
-    const name = this.renamed(cleanName(header.name))
+    const name = this.applyRename(cleanName(header.name))
     if (name === '') return
     const path = join(this.root, name)
     this.makeParents(name, header.name)
@@ -66,7 +66,7 @@ class EntryWriter {
           `cannot overwrite non-directory ${JSON.stringify(path)} with directory ${JSON.stringify(header.name)}`,
         )
       if (!present) mkdirSync(path)
-      this.own(path, header)
+      this.applyOwner(path, header)
       chmodSync(path, mode)
       this.folderTimes.set(path, header.mtimeSeconds)
       return
@@ -79,23 +79,23 @@ class EntryWriter {
     switch (header.type) {
       case 'file':
         await pipeline(content, createWriteStream(path, { flags: 'wx', mode: 0o600 }))
-        this.own(path, header)
+        this.applyOwner(path, header)
         chmodSync(path, mode)
         break
       case 'symlink':
         symlinkSync(header.linkName, path)
         this.links.add(path)
-        this.own(path, header)
+        this.applyOwner(path, header)
         break
       case 'link': {
-        const target = this.renamed(cleanName(header.linkName))
+        const target = this.applyRename(cleanName(header.linkName))
         this.makeParents(target, header.name)
         linkSync(join(this.root, target), path)
         return
       }
       case 'fifo':
         await execOk('mkfifo', ['-m', mode.toString(8), path])
-        this.own(path, header)
+        this.applyOwner(path, header)
         break
       case 'character':
       case 'block':
@@ -107,7 +107,7 @@ class EntryWriter {
           String(header.device.major),
           String(header.device.minor),
         ])
-        this.own(path, header)
+        this.applyOwner(path, header)
     }
     lutimesSync(path, header.mtimeSeconds, header.mtimeSeconds)
   }
@@ -117,7 +117,7 @@ class EntryWriter {
     for (const [path, time] of this.folderTimes) utimesSync(path, time, time)
   }
 
-  private renamed(name: string): string {
+  private applyRename(name: string): string {
     const { rename } = this.options
     if (!rename) return name
     const [first = '', ...rest] = name.split('/')
@@ -138,7 +138,7 @@ class EntryWriter {
     }
   }
 
-  private own(path: string, { uid, gid }: TarEntry): void {
+  private applyOwner(path: string, { uid, gid }: TarEntry): void {
     if (this.options.keepOwners && process.getuid?.() === 0) lchownSync(path, uid, gid)
   }
 }

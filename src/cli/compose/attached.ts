@@ -124,8 +124,8 @@ export class AttachedSession {
           // A container that ran before has old output.
           const since = isOld.has(id) && !this.written.has(id) ? { since: (timeNano / 1e9).toFixed(9) } : {}
           if (options.isShown(service)) this.follow(id, name, since)
-          if (this.stopping) this.stop([service]).catch((thrown: unknown) => this.complain(thrown))
-        } else if (action === 'die') await this.died(id, service, name, Number(attributes['exitCode'] ?? 0))
+          if (this.stopping) this.stop([service]).catch((thrown: unknown) => this.printError(thrown))
+        } else if (action === 'die') await this.onDied(id, service, name, Number(attributes['exitCode'] ?? 0))
         else if (action === 'destroy') this.open.delete(id)
         this.endIfDone()
       }
@@ -134,7 +134,7 @@ export class AttachedSession {
     }
   }
 
-  private async died(id: string, service: string, name: string, code: number): Promise<void> {
+  private async onDied(id: string, service: string, name: string, code: number): Promise<void> {
     const { context, options } = this
     const state = await context.api.containers.inspect(id).then(
       ({ State: found }) => found,
@@ -142,7 +142,8 @@ export class AttachedSession {
     )
     const returns = state?.Restarting === true || state?.Running === true
     await this.outputs.get(id)
-    if (options.isShown(service)) options.lines.say(name, `exited with code ${code}${returns ? ' (restarting)' : ''}`)
+    if (options.isShown(service))
+      options.lines.writeNotice(name, `exited with code ${code}${returns ? ' (restarting)' : ''}`)
     if (returns) return
     this.open.delete(id)
     if (options.exitCodeFrom === service) this.exitCode ??= code
@@ -182,14 +183,14 @@ export class AttachedSession {
     void containersOf(context.api, project.name, { services: options.services }).then((all) =>
       all
         .filter(({ running }) => running)
-        .map(({ id }) => context.api.containers.kill(id).catch((thrown: unknown) => this.complain(thrown))),
+        .map(({ id }) => context.api.containers.kill(id).catch((thrown: unknown) => this.printError(thrown))),
     )
   }
 
   private stopAll(): void {
     const { services } = this.options
     this.stopping ??= this.stop(services.length > 0 ? services : Object.keys(this.project.services)).catch(
-      (thrown: unknown) => this.complain(thrown),
+      (thrown: unknown) => this.printError(thrown),
     )
   }
 
@@ -204,7 +205,7 @@ export class AttachedSession {
     })
   }
 
-  private complain(thrown: unknown): void {
+  private printError(thrown: unknown): void {
     this.context.stderr.write(`${messageOf(thrown)}\n`)
   }
 }

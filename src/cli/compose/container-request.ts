@@ -148,7 +148,7 @@ function portBindings({ ports = [] }: Service): PortMap | undefined {
 
 function hostConfig({ project, service, inherited, containerOf }: ContainerWanted): HostConfig {
   const { logging, security_opt: security = [] } = service
-  const shared = (mode: string | undefined): string | undefined =>
+  const resolveSharedMode = (mode: string | undefined): string | undefined =>
     mode === undefined ? undefined : sharedWith(mode, containerOf)
   return {
     ...resources(service),
@@ -168,9 +168,9 @@ function hostConfig({ project, service, inherited, containerOf }: ContainerWante
       CapAdd: service.cap_add,
       CapDrop: service.cap_drop,
       Init: service.init,
-      IpcMode: shared(service.ipc),
-      PidMode: shared(service.pid),
-      UTSMode: shared(service.uts),
+      IpcMode: resolveSharedMode(service.ipc),
+      PidMode: resolveSharedMode(service.pid),
+      UTSMode: resolveSharedMode(service.uts),
       UsernsMode: service.userns_mode,
       CgroupnsMode: service.cgroup,
       ReadonlyRootfs: service.read_only,

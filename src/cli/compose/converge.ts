@@ -188,14 +188,14 @@ export class Converger {
       if (id === other) throw new ExitError(1, `cannot share ${what} with service ${other}: container missing`)
       return id
     }
-    const shared = (mode: string | undefined, what: string): string | undefined =>
+    const resolveSharedMode = (mode: string | undefined, what: string): string | undefined =>
       mode?.startsWith('service:') ? `container:${present(mode.slice('service:'.length), what)}` : mode
     const { network_mode: network, ipc, pid, volumes_from: volumes } = service
     return {
       ...service,
-      ...(network !== undefined && { network_mode: shared(network, 'network namespace') as string }),
-      ...(ipc !== undefined && { ipc: shared(ipc, 'IPC namespace') as string }),
-      ...(pid !== undefined && { pid: shared(pid, 'PID namespace') as string }),
+      ...(network !== undefined && { network_mode: resolveSharedMode(network, 'network namespace') as string }),
+      ...(ipc !== undefined && { ipc: resolveSharedMode(ipc, 'IPC namespace') as string }),
+      ...(pid !== undefined && { pid: resolveSharedMode(pid, 'PID namespace') as string }),
       ...(volumes && {
         volumes_from: volumes.map((from) => {
           const [first = '', second = ''] = from.split(':')

@@ -5,7 +5,7 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 /** The API for `--dry-run`: it reads from the daemon, and only pretends to change something. */
 export function dryRunApi(api: EngineApi): EngineApi {
   const made = new Set<string>()
-  const pretended = (prefix: string): string => {
+  const fakeId = (prefix: string): string => {
     const id = `dryRun-${prefix}-${made.size + 1}`
     made.add(id)
     return id
@@ -13,13 +13,13 @@ export function dryRunApi(api: EngineApi): EngineApi {
   const nothing = (): Promise<void> => Promise.resolve()
   const progress = (): Promise<AsyncIterable<never>> => Promise.resolve(none())
   const running: ContainerInspectResponse = { State: { Status: 'running', Running: true, ExitCode: 0 } }
-  const containers = over(api.containers, {
-    create: () => Promise.resolve({ Id: pretended('container'), Warnings: [] }),
+  const containers = overrideMethods(api.containers, {
+    create: () => Promise.resolve({ Id: fakeId('container'), Warnings: [] }),
     inspect: (ref) => (made.has(ref) ? Promise.resolve({ ...running, Id: ref }) : api.containers.inspect(ref)),
     wait: () => Promise.resolve({ exit: Promise.resolve({ StatusCode: 0 }) }),
     logs: (ref, tty, query, signal) =>
       made.has(ref) ? Promise.resolve(none()) : api.containers.logs(ref, tty, query, signal),
-    commit: () => Promise.resolve({ Id: pretended('image') }),
+    commit: () => Promise.resolve({ Id: fakeId('image') }),
     start: nothing,
     stop: nothing,
     restart: nothing,
@@ -30,8 +30,8 @@ export function dryRunApi(api: EngineApi): EngineApi {
     remove: nothing,
     writeArchive: nothing,
   })
-  const exec = over(api.exec, {
-    create: () => Promise.resolve(pretended('exec')),
+  const exec = overrideMethods(api.exec, {
+    create: () => Promise.resolve(fakeId('exec')),
     start: () => Promise.resolve({ output: none(), input: new Duplex(), close: () => undefined }),
     startDetached: nothing,
     inspect: (id) =>
@@ -44,19 +44,22 @@ export function dryRunApi(api: EngineApi): EngineApi {
         Pid: 0,
       }),
   })
-  const images = over(api.images, {
+  const images = overrideMethods(api.images, {
     pull: progress,
     push: progress,
     tag: nothing,
     remove: () => Promise.resolve([]),
   })
-  const networks = over(api.networks, {
-    create: () => Promise.resolve({ Id: pretended('network'), Warning: '' }),
+  const networks = overrideMethods(api.networks, {
+    create: () => Promise.resolve({ Id: fakeId('network'), Warning: '' }),
     remove: nothing,
     connect: nothing,
     disconnect: nothing,
   })
-  const volumes = over(api.volumes, { create: () => Promise.resolve({ Name: pretended('volume') }), remove: nothing })
+  const volumes = overrideMethods(api.volumes, {
+    create: () => Promise.resolve({ Name: fakeId('volume') }),
+    remove: nothing,
+  })
   return Object.create(api, {
     containers: { value: containers },
     exec: { value: exec },
@@ -67,7 +70,7 @@ export function dryRunApi(api: EngineApi): EngineApi {
 }
 
 /** An object with some methods replaced. */
-function over<T extends object>(target: T, methods: Partial<T>): T {
+function overrideMethods<T extends object>(target: T, methods: Partial<T>): T {
   return Object.assign(Object.create(target) as T, methods)
 }
 

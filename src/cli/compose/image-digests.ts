@@ -7,20 +7,20 @@ import { splitReference } from '#model/image-reference.js'
 /** The project with the digest of each image, as the registries have it now. Throws for an image that none has. */
 export async function withDigests(context: Context, project: Project): Promise<Project> {
   const known = new Map<string, Promise<string>>()
-  const pinned = (image: string): Promise<string> => {
+  const pinOnce = (image: string): Promise<string> => {
     const found = known.get(image) ?? pin(context, image)
     known.set(image, found)
     return found
   }
   const complete = async <T extends Service>(service: T): Promise<T> => ({
     ...service,
-    ...(service.image !== undefined && { image: await pinned(service.image) }),
+    ...(service.image !== undefined && { image: await pinOnce(service.image) }),
     ...(service.pre_start && { pre_start: await Promise.all(service.pre_start.map(complete)) }),
     ...(service.volumes && {
       volumes: await Promise.all(
         service.volumes.map(async (volume) =>
           volume.type === 'image' && volume.source !== undefined
-            ? { ...volume, source: await pinned(volume.source) }
+            ? { ...volume, source: await pinOnce(volume.source) }
             : volume,
         ),
       ),

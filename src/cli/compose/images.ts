@@ -38,10 +38,10 @@ export async function ensureImages(
       : [{ name, service, image: imageName(project, name, service), policy: pullPolicy(service, options) }],
   )
   const local = new Map<string, LocalImage | undefined>()
-  const look = (images: Iterable<string>): Promise<unknown> =>
+  const inspectImages = (images: Iterable<string>): Promise<unknown> =>
     Promise.all([...images].map(async (image) => local.set(image, await localImage(context, image))))
   const others = wanted.flatMap(({ service, policy }) => otherImages(service).map((image) => ({ image, policy })))
-  await look(new Set([...wanted, ...others].map(({ image }) => image)))
+  await inspectImages(new Set([...wanted, ...others].map(({ image }) => image)))
 
   const nowMs = context.clock.nowMs()
   const isBuildable = (image: string): boolean => wanted.some((one) => one.service.build && one.image === image)
@@ -64,7 +64,7 @@ export async function ensureImages(
       }
     }),
   )
-  await look(toPull.keys())
+  await inspectImages(toPull.keys())
 
   /** By image: the first service that builds it. */
   const toBuild = new Map<string, string>()
@@ -81,7 +81,7 @@ export async function ensureImages(
     await buildService(context, project, name, { quiet: options.quiet ?? false })
     built.add(imageName(project, name, allServices(project)[name] ?? {}))
   }
-  await look(built)
+  await inspectImages(built)
   return new Map(
     wanted.flatMap(({ name, image }): [string, string][] => {
       const found = local.get(image)

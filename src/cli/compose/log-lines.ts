@@ -62,12 +62,12 @@ export class LogLines {
     } catch (thrown) {
       if (signal?.aborted !== true) throw thrown
     }
-    for (const stream of ['stdout', 'stderr'] as const) write(streams[stream].rest(), outputs[stream])
+    for (const stream of ['stdout', 'stderr'] as const) write(streams[stream].flush(), outputs[stream])
   }
 
   /** A line of this program's own, about a container. */
-  say(name: string, text: string): void {
-    this.context.stdout.write(`${this.colored(name, `${name} ${text}`)}\n`)
+  writeNotice(name: string, text: string): void {
+    this.context.stdout.write(`${this.colorize(name, `${name} ${text}`)}\n`)
   }
 
   /** Lines of something that happens in a container, or of `watch`. */
@@ -78,10 +78,10 @@ export class LogLines {
   private prefixOf(name: string): string {
     if (!this.style.prefix) return ''
     const text = name === watchName ? `${' '.repeat(this.width + 1)} ⦿ ` : `${name.padEnd(this.width + 1)} | `
-    return this.colored(name, text)
+    return this.colorize(name, text)
   }
 
-  private colored(name: string, text: string): string {
+  private colorize(name: string, text: string): string {
     return this.style.color ? `\x1b[${this.colorOf.get(name) ?? '0'}m${text}\x1b[0m` : text
   }
 }
@@ -102,7 +102,7 @@ class Lines {
     return lines.map((line) => line.replace(/\r$/, ''))
   }
 
-  rest(): string[] {
+  flush(): string[] {
     const line = this.chunks.join('') + this.decoder.end()
     this.chunks = []
     return line === '' ? [] : [line]

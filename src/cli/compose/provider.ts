@@ -45,7 +45,9 @@ const words: Readonly<Record<Command, readonly [begins: string, ends: string, fa
  */
 export async function startProviders(context: Context, project: Project, report: Report): Promise<Project> {
   const found = await Promise.all(
-    provided(project).map(async ([name]) => [name, await callProvider(context, project, name, 'up', report)] as const),
+    servicesWithProvider(project).map(
+      async ([name]) => [name, await callProvider(context, project, name, 'up', report)] as const,
+    ),
   )
   const variables = new Map(found)
   if (variables.size === 0) return project
@@ -76,11 +78,11 @@ export async function endProviders(
   report: Report,
 ): Promise<void> {
   if (!project) return
-  const wanted = provided(project).filter(([name]) => names.length === 0 || names.includes(name))
+  const wanted = servicesWithProvider(project).filter(([name]) => names.length === 0 || names.includes(name))
   await Promise.all(wanted.map(([name]) => callProvider(context, project, name, command, report)))
 }
 
-function provided({ services }: Project): [string, Service][] {
+function servicesWithProvider({ services }: Project): [string, Service][] {
   return Object.entries(services).filter(([, { provider }]) => provider)
 }
 

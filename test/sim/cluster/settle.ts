@@ -23,7 +23,7 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
   await cluster.run(answersMs, () => users.waiting === 0)
   await settleRoles(cluster)
   const corrected = new Set<string>()
-  await meetWishes(cluster, corrected)
+  await makeServicesRunnable(cluster, corrected)
   const missing = users.lost(cluster.leader?.store.view().list('service') ?? [])
   if (missing.length > 0) cluster.violate(`acknowledged services are lost: ${missing.join(', ')}`)
   // A failure from the time of trouble may be reported only now, and end an update that was under way.
@@ -48,14 +48,14 @@ export async function settle(cluster: SimCluster, users: Users, settleMs: number
       () => `: ${String(unsettledReason(cluster))}`,
     )
     if (unsettledReason(cluster) === undefined) break
-    await meetWishes(cluster, corrected)
+    await makeServicesRunnable(cluster, corrected)
   }
   cluster.log.add('everything runs as it should')
   await removeAll(cluster, settleMs)
 }
 
 /** Does what an operator would, so that everything can run. Adds the ids of the services that it changes. */
-function meetWishes(cluster: SimCluster, corrected: Set<string>): Promise<void> {
+function makeServicesRunnable(cluster: SimCluster, corrected: Set<string>): Promise<void> {
   return ask(cluster, 'the wishes of the users can be met', async (control) => {
     for (const { name } of cluster.hosts.filter(({ gone }) => gone)) await removeNode(control, name)
     for (const { id, meta, spec } of await control.listNodes()) {

@@ -69,7 +69,7 @@ export class Users {
     else if (dice < 74) this.attempt(`remove ${name}`, () => this.remove(control, name))
     else if (dice < 82) this.attempt(`create network ${network}`, () => control.createNetwork(smallNetwork(network)))
     else if (dice < 87) this.attempt(`remove network ${network}`, () => control.removeNetwork(network))
-    else if (dice < 92) this.attempt(`look at ${name}`, () => this.look(control, name))
+    else if (dice < 92) this.attempt(`look at ${name}`, () => this.checkRead(control, name))
     else if (dice < 95) this.changeZone(control)
     else {
       const node = this.cluster.pick(this.cluster.members)?.name ?? ''
@@ -167,7 +167,7 @@ export class Users {
   }
 
   /** A read must show everything that was acknowledged before it began. */
-  private async look(control: Control, name: string): Promise<void> {
+  private async checkRead(control: Control, name: string): Promise<void> {
     const seen = new Map(this.seen)
     const removed = new Set(this.removed)
     const { id, meta } = await control.getService(name)

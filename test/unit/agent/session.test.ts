@@ -502,7 +502,7 @@ describe('the session of a node', () => {
 
   it('requests a certificate whose issue it missed, but not during a renewal', async () => {
     const dispatcher = await start()
-    const tell = async () => {
+    const pushSession = async () => {
       dispatcher.session.push({
         sessionId: 's1',
         managers: [],
@@ -512,10 +512,10 @@ describe('the session of a node', () => {
       await settle()
     }
     identity.renewing = true
-    await tell()
+    await pushSession()
     assert.equal(identity.renewals, 0)
     identity.renewing = false
-    await tell()
+    await pushSession()
     assert.equal(identity.renewals, 1)
   })
 

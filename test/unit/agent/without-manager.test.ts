@@ -62,7 +62,7 @@ describe('a worker without a manager', () => {
       if (left > 0) await clock.advance(500)
     }
   }
-  const hear = async (): Promise<void> => {
+  const answerHeartbeat = async (): Promise<void> => {
     contact.recordHeartbeat(clock.monotonicMs(), overdueMs)
     await pass(0)
   }
@@ -78,7 +78,7 @@ describe('a worker without a manager', () => {
   }
   /** The task runs, and the last answer of a manager has just come. */
   const run = async (task: Task): Promise<void> => {
-    await hear()
+    await answerHeartbeat()
     await assign(task)
   }
   const runCutOff = async (task: Task): Promise<void> => {
@@ -104,7 +104,7 @@ describe('a worker without a manager', () => {
     assert.equal(seen(), 'running, container down')
     await pass(500)
     assert.equal(seen(), 'running, container up')
-    await hear()
+    await answerHeartbeat()
     assert.equal(seen(), 'running, container up')
     await assign(taskWith({}, { desiredState: TaskState.shutdown }))
     assert.equal(seen(), 'shutdown, container down')
@@ -125,7 +125,7 @@ describe('a worker without a manager', () => {
     void contact.pause(60_000, new AbortController().signal).then(() => (isAsked = true))
     await crash(0, 7)
     assert(isAsked)
-    await hear()
+    await answerHeartbeat()
     await pass(60_000)
     assert.deepEqual([seen(), worker.task('t')?.status.err], ['failed, container down', 'task: non-zero exit (7)'])
   })
@@ -182,7 +182,7 @@ describe('a worker without a manager', () => {
     it('stops it for good after that time without an answer, and no sooner', async () => {
       await run(task)
       await pass(overdueMs + 29_000)
-      await hear()
+      await answerHeartbeat()
       await pass(overdueMs + 29_500)
       assert.equal(seen(), 'running, container up')
       await pass(500)
@@ -204,7 +204,7 @@ describe('a worker without a manager', () => {
       await run(task)
       await restartDaemon(120_000)
       await pass(9_000)
-      await hear()
+      await answerHeartbeat()
       await pass(30_000)
       assert.equal(seen(), 'running, container up')
     })
@@ -227,7 +227,7 @@ describe('a worker without a manager', () => {
       engine.retire = retire
       engine.exit(name, 0)
       open()
-      await hear()
+      await answerHeartbeat()
       isStopped()
     })
   })

@@ -39,16 +39,16 @@ describe('the progress of a build in the format of BuildKit', () => {
   it('has a vertex for each step, also if several run at the same time, with its log and result', () => {
     const clock = new ManualClock(1_700_000_000_250)
     const trace = new BuildTrace(clock)
-    const tell = (message: BuildMessage): Decoded[] => trace.translate(message).map(decode)
-    const [from] = tell({ stream: 'Step 1/9 : FROM x\n', step: { lane: 'a', starts: '[a 1/2] FROM x' } })
+    const translate = (message: BuildMessage): Decoded[] => trace.translate(message).map(decode)
+    const [from] = translate({ stream: 'Step 1/9 : FROM x\n', step: { lane: 'a', starts: '[a 1/2] FROM x' } })
     assert.deepEqual(
       from?.vertexes?.map(({ name, started, completed }) => [name, started, completed]),
       [['[a 1/2] FROM x', { seconds: 1_700_000_000, nanos: 250_000_000 }, undefined]],
     )
-    assert.deepEqual(tell({ stream: ' ---> Using cache\n', step: { lane: 'a', cached: true } }), [])
-    const other = tell({ step: { lane: 'b', starts: '[b 1/1] RUN echo' } })[0]?.vertexes?.[0]?.digest
+    assert.deepEqual(translate({ stream: ' ---> Using cache\n', step: { lane: 'a', cached: true } }), [])
+    const other = translate({ step: { lane: 'b', starts: '[b 1/1] RUN echo' } })[0]?.vertexes?.[0]?.digest
     clock.jump(2_000)
-    const [run] = tell({ step: { lane: 'a', starts: '[a 2/2] RUN echo' } })
+    const [run] = translate({ step: { lane: 'a', starts: '[a 2/2] RUN echo' } })
     assert.deepEqual(
       run?.vertexes?.map(({ name, cached = false, completed }) => [name, cached, completed?.seconds]),
       [
@@ -59,9 +59,9 @@ describe('the progress of a build in the format of BuildKit', () => {
     const digest = run?.vertexes?.[1]?.digest
     const logs = [
       // Output of a command stays as it is, even if it looks like a note of the builder.
-      ...tell({ stream: ' ---> out\n', step: { lane: 'a', output: 'stdout' } }),
-      ...tell({ stream: '\u001b[91merr\n\u001b[0m', step: { lane: 'b', output: 'stderr' } }),
-      ...tell({ stream: ' ---> 0123\n', step: { lane: 'a' } }),
+      ...translate({ stream: ' ---> out\n', step: { lane: 'a', output: 'stdout' } }),
+      ...translate({ stream: '\u001b[91merr\n\u001b[0m', step: { lane: 'b', output: 'stderr' } }),
+      ...translate({ stream: ' ---> 0123\n', step: { lane: 'a' } }),
     ]
     assert.deepEqual(
       logs.map(({ logs: [log] = [] }) => [log?.vertex, log?.stream, String(log?.msg)]),
@@ -70,12 +70,12 @@ describe('the progress of a build in the format of BuildKit', () => {
         [other, 2, 'err\n'],
       ],
     )
-    const [failed] = tell({ step: { lane: 'a', ends: true, error: 'it failed' } })
+    const [failed] = translate({ step: { lane: 'a', ends: true, error: 'it failed' } })
     assert.deepEqual(
       failed?.vertexes?.map(({ digest: of, error }) => [of, error]),
       [[digest, 'it failed']],
     )
-    assert.deepEqual(tell({ step: { lane: 'a', ends: true } }), [])
+    assert.deepEqual(translate({ step: { lane: 'a', ends: true } }), [])
   })
 
   it('shows the bytes of transfers, and the id of the image', () => {

@@ -37,7 +37,7 @@ describe('the display of a build', () => {
   })
 
   /** Shows a message as the daemon sends it. */
-  const tell = (
+  const showStep = (
     display: BuildDisplay,
     lane: string,
     event: Omit<StepEvent, 'lane'>,
@@ -47,20 +47,20 @@ describe('the display of a build', () => {
       display.update(decodeStatus(Buffer.from(aux as string, 'base64')))
   }
   const output = (display: BuildDisplay, lane: string, stream: string): void =>
-    tell(display, lane, { output: 'stdout' }, { stream })
+    showStep(display, lane, { output: 'stdout' }, { stream })
 
   it('is the format of buildx without a terminal', () => {
     const display = new PlainDisplay(screen as OutputStream, clock)
-    tell(display, 'a', { starts: '[1/2] FROM docker.io/library/busybox:latest' })
-    tell(display, 'a', { cached: true })
-    tell(display, 'a', { starts: '[2/2] RUN make' })
+    showStep(display, 'a', { starts: '[1/2] FROM docker.io/library/busybox:latest' })
+    showStep(display, 'a', { cached: true })
+    showStep(display, 'a', { starts: '[2/2] RUN make' })
     clock.jump(1234)
     output(display, 'a', 'one\ntwo \u001b[2Jmore\u0007\n10%\r20%\n')
-    tell(display, 'b', { starts: '[b 1/1] COPY . .' })
+    showStep(display, 'b', { starts: '[b 1/1] COPY . .' })
     clock.jump(100)
-    tell(display, 'b', {}, { id: 'x', status: 'Downloading', progressDetail: { current: 5, total: 2_000_000 } })
-    tell(display, 'b', { ends: true })
-    tell(display, 'a', { ends: true, error: 'it failed' })
+    showStep(display, 'b', {}, { id: 'x', status: 'Downloading', progressDetail: { current: 5, total: 2_000_000 } })
+    showStep(display, 'b', { ends: true })
+    showStep(display, 'a', { ends: true, error: 'it failed' })
     display.end()
     assert.equal(
       screen.text(),
@@ -100,10 +100,10 @@ describe('the display of a build', () => {
       return { up, lines: text.split('\n').slice(0, -1).map(plainLine) }
     }
     for (let n = 1; n <= 20; n++) {
-      tell(display, 'a', { starts: `[a ${n}/20] RUN step` })
+      showStep(display, 'a', { starts: `[a ${n}/20] RUN step` })
       clock.jump(100)
     }
-    tell(display, 'b', { starts: '[b 1/1] RUN 日本語 '.repeat(10) })
+    showStep(display, 'b', { starts: '[b 1/1] RUN 日本語 '.repeat(10) })
     output(display, 'b', `\u001b[H\u001b[2J\u001b]0;title\u0007${'語'.repeat(100)}\nlast\n`)
     const first = drawn()
     assert.equal(first.lines.length, screen.rows - 1)
@@ -116,8 +116,8 @@ describe('the display of a build', () => {
     const narrow = drawn()
     assert.equal(narrow.up, wrapped)
     for (const line of narrow.lines) assert.ok(textWidth(line) < 20, line)
-    tell(display, 'a', { ends: true })
-    tell(display, 'b', { ends: true })
+    showStep(display, 'a', { ends: true })
+    showStep(display, 'b', { ends: true })
     screen.columns = 80
     display.end()
     const end = screen.text()
@@ -126,8 +126,8 @@ describe('the display of a build', () => {
     // Colours come only from the display, and not with NO_COLOR.
     assert.match(end, /\u001b\[34m/)
     const plain = new TerminalDisplay(screen as OutputStream, clock, { NO_COLOR: '1' })
-    tell(plain, 'c', { starts: 'x' })
-    tell(plain, 'c', { ends: true })
+    showStep(plain, 'c', { starts: 'x' })
+    showStep(plain, 'c', { ends: true })
     plain.end()
     assert.doesNotMatch(screen.text(), /\u001b\[\d*m/)
   })

@@ -50,7 +50,7 @@ describe('calls to the leader', () => {
   afterEach(() => scope[Symbol.asyncDispose]())
 
   /** A manager with its own `Control`. Only the leader's must be used. */
-  async function manager(nodeId: string, control: Partial<Control>, patienceMs = 5_000) {
+  async function manager(nodeId: string, control: Partial<Control>, leaderTimeoutMs = 5_000) {
     const identity = await cluster.identity(nodeId, 'manager')
     const leadership = new FakeLeadership()
     const connections = scope.use(new ConnectionPool(identity, systemClock))
@@ -59,7 +59,7 @@ describe('calls to the leader', () => {
       connections,
       clock: systemClock,
       rng: seededRng(1),
-      leaderTimeoutMs: patienceMs,
+      leaderTimeoutMs,
     })
     const handlers = controlHandlers(control as Control)
     const server = scope.use(

@@ -29,7 +29,10 @@ export const install = verb({
       throw invalid(`invalid name: ${flags.alias}`)
     const alias = flags.alias === undefined || flags.alias === '' ? undefined : withLatestTag(flags.alias)
     const { plugins } = context.api
-    const { name, progress } = await plugins.pull(await granted(context, remote, flags['grant-all-permissions']), alias)
+    const { name, progress } = await plugins.pull(
+      await askForPrivileges(context, remote, flags['grant-all-permissions']),
+      alias,
+    )
     await showProgress(progress, context.stdout)
     if (settings.length > 0) await plugins.set(name, settings)
     if (!flags.disable) await plugins.enable(name, 0)
@@ -52,7 +55,7 @@ export const upgrade = verb({
     const { Name: name, Enabled: enabled, PluginReference: reference = '' } = await plugins.inspect(ref)
     if (enabled) throw invalid('the plugin must be disabled before upgrading')
     const remote = given ?? reference
-    const [old, wanted] = [shown(reference), shown(remote)]
+    const [old, wanted] = [displayName(reference), displayName(remote)]
     context.stdout.write(`Upgrading plugin ${name} from ${old} to ${wanted}\n`)
     if (
       !flags['skip-remote-check'] &&
@@ -62,7 +65,7 @@ export const upgrade = verb({
       throw new StatusError(ErrorKind.cancelled, 'plugin upgrade has been cancelled')
     }
     await showProgress(
-      await plugins.upgrade(name, await granted(context, remote, flags['grant-all-permissions'])),
+      await plugins.upgrade(name, await askForPrivileges(context, remote, flags['grant-all-permissions'])),
       context.stdout,
     )
     context.stdout.write(`Upgraded plugin ${name} to ${remote}\n`)
@@ -70,7 +73,7 @@ export const upgrade = verb({
 })
 
 /** Asks the registry for the plugin's privileges, and the user to grant them. Throws `forbidden` if refused. */
-async function granted(context: Context, remote: string, all: boolean): Promise<PluginPull> {
+async function askForPrivileges(context: Context, remote: string, all: boolean): Promise<PluginPull> {
   const auth = await registryAuthOf(context, remote)
   const privileges = await context.api.plugins.privileges(remote, auth)
   if (!all && privileges.length > 0) {
@@ -84,6 +87,6 @@ async function granted(context: Context, remote: string, all: boolean): Promise<
 }
 
 /** The name with its tag, as users write it. */
-function shown(reference: string): string {
+function displayName(reference: string): string {
   return withLatestTag(reference.replace(/^docker\.io\/(library\/)?/, ''))
 }

@@ -115,14 +115,14 @@ export async function pushArtifact(
 export async function pullArtifact(context: Context, reference: string, folder: string): Promise<string> {
   const { repository, tag } = await repositoryOf(context, reference, 'pull', rootFlags(context)['insecure-registry'])
   const found = await repository.manifest(tag)
-  const place = join(folder, found.digest.replace('sha256:', ''))
-  const file = join(place, 'compose.yaml')
+  const artifactFolder = join(folder, found.digest.replace('sha256:', ''))
+  const file = join(artifactFolder, 'compose.yaml')
   if (existsSync(file)) return file
-  let manifest = parsed(found.content, reference)
+  let manifest = parseManifest(found.content, reference)
   if (manifest.manifests) {
     const project = manifest.manifests.find((one) => one.artifactType === artifactType)
     if (!project) throw invalid(`OCI index ${reference} doesn't refer to compose artifacts`)
-    manifest = parsed((await repository.manifest(project.digest)).content, reference)
+    manifest = parseManifest((await repository.manifest(project.digest)).content, reference)
   }
   const { artifactType: kind = '', config, layers = [] } = manifest
   if (kind === '' ? config?.mediaType !== emptyConfigType : kind !== artifactType)
@@ -138,13 +138,13 @@ export async function pullArtifact(context: Context, reference: string, folder: 
     else files.set(safeName(annotations[mediaType === envFileType ? envFileKey : fileKey], reference), content)
   }
   files.set('compose.yaml', documents.join('\n---\n'))
-  await fillOnce(place, (draft) => {
+  await fillOnce(artifactFolder, (draft) => {
     for (const [name, content] of files) writeFileSync(join(draft, name), content, { mode: 0o600 })
   })
   return file
 }
 
-function parsed(content: Buffer, reference: string): Manifest {
+function parseManifest(content: Buffer, reference: string): Manifest {
   const manifest: unknown = JSON.parse(content.toString('utf8'))
   if (typeof manifest !== 'object' || manifest === null) throw invalid(`${reference} has no manifest`)
   return manifest

@@ -25,11 +25,11 @@ export function remoteFiles(context: Context): (path: string) => Promise<string 
   const known = new Map<string, Promise<string>>()
   return async (path) => {
     if (!isRemote(path)) return undefined
-    const fetched = async (): Promise<string> =>
+    const fetchResource = async (): Promise<string> =>
       path.startsWith(artifactPrefix)
         ? (await import('./artifact.js')).pullArtifact(context, path.slice(artifactPrefix.length), cache)
         : (await import('./git.js')).fetchRepository(context, path, cache)
-    const found = known.get(path) ?? fetched()
+    const found = known.get(path) ?? fetchResource()
     known.set(path, found)
     return found
   }

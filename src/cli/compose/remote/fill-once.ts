@@ -4,16 +4,16 @@ import { dirname } from 'node:path'
 /**
  * Fills a directory if it is missing. It appears only when it is complete, also if several commands fill it at a time.
  */
-export async function fillOnce(place: string, fill: (draft: string) => void | Promise<void>): Promise<void> {
-  if (existsSync(place)) return
-  mkdirSync(dirname(place), { recursive: true, mode: 0o700 })
-  const draft = mkdtempSync(`${place}.`)
+export async function fillOnce(folder: string, fill: (draft: string) => void | Promise<void>): Promise<void> {
+  if (existsSync(folder)) return
+  mkdirSync(dirname(folder), { recursive: true, mode: 0o700 })
+  const draft = mkdtempSync(`${folder}.`)
   try {
     await fill(draft)
-    renameSync(draft, place)
+    renameSync(draft, folder)
   } catch (thrown) {
     // Another command may have filled it meanwhile.
-    if (!existsSync(place)) throw thrown
+    if (!existsSync(folder)) throw thrown
   } finally {
     rmSync(draft, { recursive: true, force: true })
   }

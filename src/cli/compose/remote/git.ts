@@ -21,9 +21,11 @@ export async function fetchRepository(context: Context, address: string, cache: 
   }
   try {
     const commit = await resolveCommit(found, variables, signal)
-    const place = join(cache, commit)
-    await fillOnce(place, (draft) => checkOut({ ...found, submodules: false }, commit, draft, false, variables, signal))
-    return fileIn(place, found.folder, address)
+    const checkout = join(cache, commit)
+    await fillOnce(checkout, (draft) =>
+      checkOut({ ...found, submodules: false }, commit, draft, false, variables, signal),
+    )
+    return fileIn(checkout, found.folder, address)
   } catch (thrown) {
     if (!(thrown instanceof StatusError) || thrown.kind !== ErrorKind.unsupported) throw thrown
     throw new StatusError(ErrorKind.unsupported, `${address}: install the program git, which fetches it`, {
@@ -32,11 +34,11 @@ export async function fetchRepository(context: Context, address: string, cache: 
   }
 }
 
-function fileIn(place: string, folder: string, address: string): string {
-  const path = join(place, folder)
+function fileIn(checkout: string, folder: string, address: string): string {
+  const path = join(checkout, folder)
   if (!existsSync(path)) throw invalid(`${address}: the repository has no ${folder}`)
   // Links of the repository must not lead out of it.
-  const root = realpathSync(place)
+  const root = realpathSync(checkout)
   const found = realpathSync(path)
   if (found !== root && !found.startsWith(root + sep))
     throw invalid(`${address}: ${folder} is outside of the repository`)

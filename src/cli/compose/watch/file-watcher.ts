@@ -5,7 +5,7 @@ import type { Clock, Timer } from '#base/clock.js'
 import { isInside } from './rules.js'
 
 /** Changes are reported together when nothing has changed for so long. */
-const quietMs = 500
+const debounceMs = 500
 
 export interface FileWatcherOptions {
   clock: Clock
@@ -57,7 +57,7 @@ export class FileWatcher implements Disposable {
   private open(folder: string): void {
     if (this.folders.has(folder)) return
     try {
-      const watcher = watch(folder, (_, name) => this.happened(folder, name ?? ''))
+      const watcher = watch(folder, (_, name) => this.onChange(folder, name ?? ''))
       watcher.on('error', () => this.close(folder))
       this.folders.set(folder, watcher)
     } catch (thrown) {
@@ -79,20 +79,20 @@ export class FileWatcher implements Disposable {
       }
   }
 
-  private happened(folder: string, name: string): void {
+  private onChange(folder: string, name: string): void {
     const path = join(folder, name)
     try {
       // The end of the directory itself has its own name. Another may be there by now.
       if (name === basename(folder) && !isThere(path)) {
         this.close(folder)
-        this.happened(dirname(folder), name)
+        this.onChange(dirname(folder), name)
         return
       }
       const isKnown = this.folders.has(path)
       if (isKnown && !isFolder(path)) this.close(path)
       if (!isKnown && isFolder(path)) {
         if (this.roots.some((root) => isInside(root, path))) this.observe(path, true)
-        else for (const root of this.roots) if (isInside(path, root)) this.appeared(root)
+        else for (const root of this.roots) if (isInside(path, root)) this.onParentCreated(root)
       } else this.report(path)
     } catch (thrown) {
       this.options.onError(thrown)
@@ -100,7 +100,7 @@ export class FileWatcher implements Disposable {
   }
 
   /** A directory above a path was made: perhaps the path is there now too. */
-  private appeared(root: string): void {
+  private onParentCreated(root: string): void {
     this.observeRoot(root)
     if (isFolder(root)) for (const name of namesIn(root)) this.observe(join(root, name), true)
   }
@@ -109,7 +109,7 @@ export class FileWatcher implements Disposable {
     if (!this.roots.some((root) => isInside(root, path))) return
     this.changed.add(path)
     this.timer?.cancel()
-    this.timer = this.options.clock.setTimer(quietMs, () => {
+    this.timer = this.options.clock.setTimer(debounceMs, () => {
       const files = [...this.changed]
       this.changed.clear()
       this.options.onChange(files)

@@ -53,25 +53,25 @@ export class WatchSession {
     })
     // One after the other: a later change may undo an earlier one.
     let last = ready
-    const fail = (thrown: unknown): void => this.say(`Error handling changed files: ${messageOf(thrown)}`)
+    const fail = (thrown: unknown): void => this.writeNotice(`Error handling changed files: ${messageOf(thrown)}`)
     using _watcher = new FileWatcher([...new Set(rules.map(({ path }) => path))], {
       clock: context.clock,
       isIgnored: (folder) =>
         rules.every(({ path, matches }) => !isInside(path, folder) || (path !== folder && !matches(folder))),
       onChange: (files) => {
-        last = last.then(() => this.changed(files)).catch(fail)
+        last = last.then(() => this.onFilesChanged(files)).catch(fail)
       },
       onError: fail,
     })
     await ready
-    this.say('Watch enabled')
+    this.writeNotice('Watch enabled')
     await new Promise<void>((resolve) => onAbort(signal, resolve))
     await last
   }
 
-  private async changed(files: readonly string[]): Promise<void> {
+  private async onFilesChanged(files: readonly string[]): Promise<void> {
     if (files.length > manyFiles)
-      this.say('Large batch of file changes detected. If you just switched branches, this is expected.')
+      this.writeNotice('Large batch of file changes detected. If you just switched branches, this is expected.')
     const rebuilt = new Set<string>()
     const restarted = new Set<string>()
     const synced = new Map<string, SyncedPath[]>()
@@ -88,7 +88,7 @@ export class WatchSession {
     if (rebuilt.size > 0) await this.rebuild([...rebuilt])
     for (const [service, paths] of synced) {
       if (rebuilt.has(service)) continue
-      this.say(`Syncing service ${JSON.stringify(service)} after ${paths.length} changes were detected`)
+      this.writeNotice(`Syncing service ${JSON.stringify(service)} after ${paths.length} changes were detected`)
       await syncPaths(this.context, await this.containers([service]), paths)
     }
     await this.restart([...restarted].filter((service) => !rebuilt.has(service)))
@@ -106,26 +106,26 @@ export class WatchSession {
 
   private async restart(services: readonly string[]): Promise<void> {
     if (services.length === 0) return
-    await this.replacing(async () => {
+    await this.whileReplacing(async () => {
       const containers = await this.containers(services)
       await Promise.all(containers.map(({ id }) => this.context.api.containers.restart(id)))
     })
-    this.say(`service(s) ${quoted(services)} restarted`)
+    this.writeNotice(`service(s) ${formatNames(services)} restarted`)
   }
 
   private async rebuild(services: readonly string[]): Promise<void> {
     const { context, project, report, options } = this
-    this.say(`Rebuilding service(s) ${quoted(services)} after changes were detected...`)
+    this.writeNotice(`Rebuilding service(s) ${formatNames(services)} after changes were detected...`)
     const only = onlyServices(project, services)
     try {
       for (const service of services)
         await buildService(context, project, service, { quiet: options.quiet ?? false, progress: 'plain' })
     } catch (thrown) {
-      this.say(`Build failed. Error: ${messageOf(thrown)}`)
+      this.writeNotice(`Build failed. Error: ${messageOf(thrown)}`)
       return
     }
-    this.say(`service(s) ${quoted(services)} successfully built`)
-    await this.replacing(async () => {
+    this.writeNotice(`service(s) ${formatNames(services)} successfully built`)
+    await this.whileReplacing(async () => {
       const images = await ensureImages(context, only, report, { noBuild: true, pull: 'missing' })
       const present = await this.containers(services)
       const scales = services.map(
@@ -137,7 +137,7 @@ export class WatchSession {
     })
   }
 
-  private replacing(work: () => Promise<void>): Promise<void> {
+  private whileReplacing(work: () => Promise<void>): Promise<void> {
     return this.options.during?.(work) ?? work()
   }
 
@@ -147,7 +147,7 @@ export class WatchSession {
     if (paths.length > 0) await syncPaths(this.context, await this.containers([rule.service]), paths)
   }
 
-  private say(text: string): void {
+  private writeNotice(text: string): void {
     this.options.lines.write(watchName, text)
   }
 }
@@ -167,6 +167,6 @@ function filesAt(path: string, isWanted: (file: string) => boolean): string[] {
 }
 
 /** Names as Go prints them: `["web" "db"]`. */
-function quoted(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   return `[${names.map((name) => JSON.stringify(name)).join(' ')}]`
 }

@@ -77,7 +77,7 @@ export class FakeAgent {
   heartbeat(): Promise<HeartbeatResponse> {
     return this.dispatcher.handlers.heartbeat({ sessionId: this.sessionId }, this.call())
   }
-  sayGoodbye(): Promise<HeartbeatResponse> {
+  announceShutdown(): Promise<HeartbeatResponse> {
     return this.dispatcher.handlers.heartbeat({ sessionId: this.sessionId, goodbye: true }, this.call())
   }
   report(taskId: string, status: Partial<Task['status']>): Promise<unknown> {

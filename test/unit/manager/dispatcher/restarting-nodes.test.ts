@@ -40,7 +40,7 @@ describe('a node whose daemon has said goodbye', () => {
     probes = 0
     await electLeader()
     const agent = await register()
-    await agent.sayGoodbye()
+    await agent.announceShutdown()
     agent.controller.abort()
   })
   afterEach(() => leader.stop())

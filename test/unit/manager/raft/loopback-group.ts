@@ -72,8 +72,8 @@ export class LoopbackGroup implements AsyncDisposable {
   ): Promise<LoopbackMember> {
     const identity = await this.identity(name)
     let node: RaftNode | undefined
-    let tellStarted = (): void => undefined
-    const started = new Promise<void>((resolve) => (tellStarted = resolve))
+    let resolveStarted = (): void => undefined
+    const started = new Promise<void>((resolve) => (resolveStarted = resolve))
     const server = await GrpcServer.listen(
       { address: '127.0.0.1:0', identity, isRevoked: () => false, clock: systemClock, log: this.log },
       servedMethods(
@@ -109,7 +109,7 @@ export class LoopbackGroup implements AsyncDisposable {
         ...this.options,
         ...more,
       })
-      tellStarted()
+      resolveStarted()
       const member: LoopbackMember = { name, machine, node, server, pool, address }
       this.members.set(name, member)
       return member

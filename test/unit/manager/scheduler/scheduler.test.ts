@@ -122,7 +122,7 @@ describe('the scheduler', () => {
     await using loop = schedulerLoop({ store, clock, ids, rng: seededRng(1), log: nullLogger })
     loop.start()
     await batch(store, numbers(0, 1_200), (tx, at) => tx.create('task', task(`t${at}`, { status: pending })))
-    const bringBack = (from: number, to: number): Promise<void> =>
+    const reconnectNodes = (from: number, to: number): Promise<void> =>
       batch(store, numbers(from, to), (tx, at) => {
         const node = tx.get('node', `n${at}`)
         if (node) tx.update('node', { ...node, status: { ...node.status, state: 'ready' } })
@@ -131,9 +131,9 @@ describe('the scheduler', () => {
       for (let turn = 0; turn < 20; turn++) await settle()
       return [...new Set(numbers(0, count).map((at) => store.view().tasksByNode(`n${at}`).length))]
     }
-    await bringBack(0, 10)
+    await reconnectNodes(0, 10)
     assert.deepEqual(await loads(10), [3])
-    await bringBack(10, 200)
+    await reconnectNodes(10, 200)
     assert.deepEqual(await loads(200), [3])
     await clock.advance(6_000)
     assert.deepEqual(await loads(200), [6])
