@@ -25,7 +25,7 @@ export class CommittedState {
   changes = 0
 
   constructor(
-    private readonly parts: {
+    private readonly deps: {
       nowMs: () => number
       log: (line: string) => void
       note: (line: string) => void
@@ -61,7 +61,7 @@ export class CommittedState {
       this.index = event.index
       this.source = name
     }
-    this.parts.observe?.(event, store.view())
+    this.deps.observe?.(event, store.view())
     if (event.table === 'task') {
       this.changes++
       if (event.action === 'remove') this.release(event.object.id)
@@ -77,7 +77,7 @@ export class CommittedState {
   }
 
   private serviceChanged(service: Service, old: Service | undefined): void {
-    if (!old || describeService(old) !== describeService(service)) this.parts.note(describeService(service))
+    if (!old || describeService(old) !== describeService(service)) this.deps.note(describeService(service))
     this.claimForService(service)
   }
 
@@ -87,29 +87,28 @@ export class CommittedState {
       .tasksUsing(table, id)
       .find(({ status, desiredState }) => status.state <= TaskState.running && desiredState <= TaskState.running)
     if (isEarlierVersion(spec.name) && user)
-      this.parts.violation(`${table} ${spec.name} was removed, but ${nameOf(user)} needs it`)
+      this.deps.violation(`${table} ${spec.name} was removed, but ${nameOf(user)} needs it`)
   }
 
   private taskChanged(view: ReadTx, task: Task, old: Task | undefined): void {
     const name = nameOf(task)
     if (old?.status.state !== task.status.state || old.desiredState !== task.desiredState)
-      this.parts.log(`${name}: ${taskStateName(task.status.state)}, wanted ${taskStateName(task.desiredState)}`)
+      this.deps.log(`${name}: ${taskStateName(task.status.state)}, wanted ${taskStateName(task.desiredState)}`)
     if (old) {
       const { state } = old.status
       if (task.status.state < state)
-        this.parts.violation(`${name} went from ${taskStateName(state)} back to ${taskStateName(task.status.state)}`)
+        this.deps.violation(`${name} went from ${taskStateName(state)} back to ${taskStateName(task.status.state)}`)
       if (task.desiredState < old.desiredState)
-        this.parts.violation(
+        this.deps.violation(
           `${name} is wanted ${taskStateName(task.desiredState)} after ${taskStateName(old.desiredState)}`,
         )
       if (old.nodeId !== '' && old.nodeId !== task.nodeId)
-        this.parts.violation(`${name} moved from ${old.nodeId} to ${task.nodeId}`)
+        this.deps.violation(`${name} moved from ${old.nodeId} to ${task.nodeId}`)
     }
     if ((old?.status.state ?? 0) < TaskState.assigned && task.status.state === TaskState.assigned)
       this.checkPlace(view, task)
     for (const { network, addresses } of old ? takenAttachments(old, task) : []) {
-      if (task.desiredState <= TaskState.complete)
-        this.parts.violation(`${nameOf(task)} is wanted, and lost an address`)
+      if (task.desiredState <= TaskState.complete) this.deps.violation(`${nameOf(task)} is wanted, and lost an address`)
       this.stranded.add(task.id)
       for (const address of addresses) this.free(`${network.id} ${address}`)
     }
@@ -122,9 +121,9 @@ export class CommittedState {
   private checkPlace(view: ReadTx, task: Task): void {
     const node = view.get('node', task.nodeId)
     const name = nameOf(task)
-    if (!node) return this.parts.violation(`${name} got the node ${task.nodeId}, which does not exist`)
+    if (!node) return this.deps.violation(`${name} got the node ${task.nodeId}, which does not exist`)
     if (node.status.state !== 'ready' || node.spec.availability !== 'active')
-      this.parts.violation(
+      this.deps.violation(
         `${name} got the node ${node.id}, which is ${node.status.state} and ${node.spec.availability}`,
       )
     const placed = view.tasksByNode(node.id).filter(isPlaced)
@@ -135,19 +134,19 @@ export class CommittedState {
     )
     const { nanoCpus = 0 } = node.description?.resources ?? {}
     const reserved = here.reduce((sum, { spec }) => sum + (spec.resources?.reservations?.nanoCpus ?? 0), 0)
-    if (reserved > nanoCpus) this.parts.violation(`${name} got the node ${node.id}, which has no free CPU`)
+    if (reserved > nanoCpus) this.deps.violation(`${name} got the node ${node.id}, which has no free CPU`)
     const limit = task.spec.placement?.maxReplicas ?? 0
     const replicas = here.filter(
       (other) => other.serviceId === task.serviceId && other.desiredState <= TaskState.complete,
     )
     if (limit > 0 && replicas.length > limit)
-      this.parts.violation(
+      this.deps.violation(
         `${name} got the node ${node.id}, which has ${replicas.length - 1} of at most ${limit} replicas`,
       )
     for (const constraint of task.spec.placement?.constraints ?? []) {
       const [, label = '', value] = /^node\.labels\.(\w+)==(\w+)$/.exec(constraint) ?? []
       if (value !== undefined && node.spec.labels[label] !== value)
-        this.parts.violation(`${name} got the node ${node.id}, which does not meet ${constraint}`)
+        this.deps.violation(`${name} got the node ${node.id}, which does not meet ${constraint}`)
     }
   }
 
@@ -171,9 +170,9 @@ export class CommittedState {
   private claim(claim: string, owner: string): void {
     const holder = this.owners.get(claim)
     if (holder === owner) return
-    if (holder !== undefined) this.parts.violation(`${claim} belongs to ${holder} and ${owner}`)
-    const restedMs = this.parts.nowMs() - (this.freedMs.get(claim) ?? -Infinity)
-    if (restedMs < restMsMin) this.parts.violation(`${claim} was given away again after ${restedMs} ms`)
+    if (holder !== undefined) this.deps.violation(`${claim} belongs to ${holder} and ${owner}`)
+    const restedMs = this.deps.nowMs() - (this.freedMs.get(claim) ?? -Infinity)
+    if (restedMs < restMsMin) this.deps.violation(`${claim} was given away again after ${restedMs} ms`)
     this.owners.set(claim, owner)
   }
 
@@ -184,7 +183,7 @@ export class CommittedState {
   private free(claim: string): void {
     this.owners.delete(claim)
     // Ports need no rest.
-    if (!claim.startsWith('port')) this.freedMs.set(claim, this.parts.nowMs())
+    if (!claim.startsWith('port')) this.freedMs.set(claim, this.deps.nowMs())
   }
 
   private networkChanged(view: ReadTx, id: string): void {
@@ -194,10 +193,10 @@ export class CommittedState {
       if (other.id === id || !network?.driverState) continue
       const vni = Object.values(network.driverState.options)[0]
       if (vni !== undefined && other.driverState && Object.values(other.driverState.options)[0] === vni)
-        this.parts.violation(`networks ${network.spec.name} and ${other.spec.name} have the identifier ${vni}`)
+        this.deps.violation(`networks ${network.spec.name} and ${other.spec.name} have the identifier ${vni}`)
       for (const { subnet } of other.ipam?.configs ?? [])
         if (subnets.includes(subnet))
-          this.parts.violation(`networks ${network.spec.name} and ${other.spec.name} have the subnet ${subnet}`)
+          this.deps.violation(`networks ${network.spec.name} and ${other.spec.name} have the subnet ${subnet}`)
     }
   }
 }

@@ -20,7 +20,7 @@ export class RunningContainers implements ContainerWatcher {
   constructor(
     private readonly clock: SimClock,
     private readonly memoryBytes: number,
-    private readonly parts: {
+    private readonly deps: {
       log: (line: string) => void
       violation: (what: string) => void
       /** Whether the managers could tell the host to stop something. */
@@ -37,15 +37,15 @@ export class RunningContainers implements ContainerWatcher {
   }
 
   started(host: string, container: SimContainer): void {
-    this.parts.log(`${host}: ${shortName(container)} runs`)
+    this.deps.log(`${host}: ${shortName(container)} runs`)
     const others = [...this.running.values()]
-    this.parts.started({ host, container }, others)
-    const isStranded = ({ body }: SimContainer): boolean => this.parts.isStranded(body.Labels?.[TaskLabel.taskId] ?? '')
+    this.deps.started({ host, container }, others)
+    const isStranded = ({ body }: SimContainer): boolean => this.deps.isStranded(body.Labels?.[TaskLabel.taskId] ?? '')
     const held = new Set(claimsOf(host, container))
     for (const other of others)
       for (const claim of claimsOf(other.host, other.container))
         if (held.has(claim) && !(claim.startsWith('address') && [container, other.container].some(isStranded)))
-          this.parts.violation(
+          this.deps.violation(
             `${claim} has ${shortName(other.container)} on ${other.host}, and ${shortName(container)}`,
           )
     this.running.set(container.id, { host, container })
@@ -53,13 +53,13 @@ export class RunningContainers implements ContainerWatcher {
       .filter((one) => one.host === host)
       .reduce((sum, one) => sum + (one.container.body.HostConfig?.MemoryReservation ?? 0), 0)
     if (reserved > this.memoryBytes)
-      this.parts.violation(`the containers of ${host} reserve ${reserved} bytes of memory`)
+      this.deps.violation(`the containers of ${host} reserve ${reserved} bytes of memory`)
     const twin = others.find((other) => slotOf(other.container) === slotOf(container))
     if (twin) this.expectOne(twin, { host, container })
   }
 
   ended(host: string, container: SimContainer): void {
-    this.parts.log(`${host}: ${shortName(container)} ends with ${String(container.state.ExitCode)}`)
+    this.deps.log(`${host}: ${shortName(container)} ends with ${String(container.state.ExitCode)}`)
     this.running.delete(container.id)
   }
 
@@ -67,8 +67,8 @@ export class RunningContainers implements ContainerWatcher {
   private expectOne(old: Running, young: Running): void {
     this.clock.setTimer(besideMs, () => {
       if (!this.running.has(old.container.id) || !this.running.has(young.container.id)) return
-      if (!this.parts.isReachable(old.host) || !this.parts.isReachable(young.host)) return this.expectOne(old, young)
-      this.parts.violation(`${shortName(old.container)} and ${shortName(young.container)} run in one slot for good`)
+      if (!this.deps.isReachable(old.host) || !this.deps.isReachable(young.host)) return this.expectOne(old, young)
+      this.deps.violation(`${shortName(old.container)} and ${shortName(young.container)} run in one slot for good`)
     })
   }
 }
