@@ -53,7 +53,7 @@ function validateAmounts({ nanoCpus, memoryBytes }: { nanoCpus: number; memoryBy
 
 function validateGeneric({ kind, value, count }: GenericResource): void {
   if (kind === '') throw invalid('invalid generic resource: its kind is missing, as in gpu=2')
-  // A device by its name (`vendor.com/class=name`). Other names are accepted as in Docker, but a task gets any piece.
+  // A device by its name (`vendor.com/class=name`). Other names are accepted as in Docker, but a task gets any unit.
   if (value !== undefined) return
   if (count === undefined || !Number.isSafeInteger(count) || count < 0) {
     throw invalid(`invalid argument for resource ${kind}: ${String(count)} is not a number of it`)

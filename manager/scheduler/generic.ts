@@ -1,7 +1,7 @@
 import { deviceResource, isPartOf } from '#model/device-resource.js'
 import type { GenericResource } from '#model/resources.js'
 
-/** Free generic resources of a node: counts, and named pieces. */
+/** Free generic resources of a node: counts, and named units. */
 export class GenericPool {
   private readonly counts = new Map<string, number>()
   private readonly namedUnits = new Map<string, Set<string>>()
@@ -25,7 +25,7 @@ export class GenericPool {
   }
 
   /**
-   * Takes what a task reserves: first devices by their names, then other pieces in the order of their names. There must
+   * Takes what a task reserves: first devices by their names, then other units in the order of their names. There must
    * be enough.
    */
   claim(reserved: readonly GenericResource[]): GenericResource[] {
@@ -52,7 +52,7 @@ export class GenericPool {
     return taken
   }
 
-  /** Takes the pieces that a task already has. */
+  /** Takes the units that a task already has. */
   take(held: readonly GenericResource[]): void {
     for (const { kind, value, count } of held) {
       if (value === undefined) this.counts.set(kind, (this.counts.get(kind) ?? 0) - (count ?? 0))
@@ -60,7 +60,7 @@ export class GenericPool {
     }
   }
 
-  /** The pieces, free or not, that a reservation names. Empty if any piece of its kind will do. */
+  /** The units, free or not, that a reservation names. Empty if any unit of its kind will do. */
   private named({ kind, value = '' }: GenericResource): string[] {
     const device = deviceResource(value)
     if (device?.kind !== kind) return []

@@ -21,8 +21,8 @@ export async function unlessAborted<T>(
   return await Promise.race([work, aborted])
 }
 
-/** The pieces of a stream. Throws the signal's reason at the next piece after it is aborted. */
-export async function* piecesUnlessAborted<T>(
+/** The chunks of a stream. Throws the signal's reason at the next chunk after it is aborted. */
+export async function* chunksUnlessAborted<T>(
   source: AsyncIterable<T>,
   signal: AbortSignal,
 ): AsyncGenerator<T, void, undefined> {

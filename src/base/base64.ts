@@ -16,10 +16,10 @@ export function decodeBase64(value: string, what: string, bytesMax: number): Uin
   return bytes
 }
 
-/** Four characters stand for three bytes, so pieces of this length can be decoded one by one. */
+/** Four characters stand for three bytes, so chunks of this length can be decoded one by one. */
 const chunkLength = 32 * 1024
 
-/** Decodes the first `end` characters. Buffer copies a text before it decodes it, which is cheaper in short pieces. */
+/** Decodes the first `end` characters. Buffer copies a text before it decodes it, which is cheaper in short chunks. */
 function decode(value: string, end: number): Buffer {
   if (end <= chunkLength) return Buffer.from(value.slice(0, end), 'base64')
   const bytes = Buffer.allocUnsafeSlow(Math.floor((end * 3) / 4))

@@ -1,5 +1,5 @@
 import { invalid, unavailable } from '#base/errors.js'
-import { ArchivePieces } from '#base/tar/archive-pieces.js'
+import { ArchiveChunks } from '#base/tar/archive-chunks.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { entryName, tarEntry } from '#base/tar/writer.js'
 import type { FileSync, SyncEntry } from './file-sync.js'
@@ -16,7 +16,7 @@ const waitingMax = 4
 
 /** Writes the client's files into a tar archive. */
 export class ArchiveWriter {
-  private readonly chunks = new ArchivePieces()
+  private readonly chunks = new ArchiveChunks()
   private ended = false
   private failure: Error | undefined
   /** The reader waits for a chunk, or the writer for the reader. */

@@ -4,7 +4,7 @@ import { ErrorKind, StatusError } from '#base/errors.js'
 import { StdStream, StdcopyDecoder } from '#base/stdcopy.js'
 import type { HijackedConnection } from './http.js'
 
-/** A piece of a container's output. */
+/** A chunk of a container's output. */
 export interface Output {
   stream: 'stdout' | 'stderr'
   data: Buffer

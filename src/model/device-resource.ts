@@ -33,7 +33,7 @@ export function isNumberedGpu({ kind, value }: DeviceResource): boolean {
   return kind === gpuResource && /=\d+$/.test(value)
 }
 
-/** Whether a reported piece is the device, or one of those that its name stands for (`vendor.com/class=all`). */
+/** Whether a reported unit is the device, or one of those that its name stands for (`vendor.com/class=all`). */
 export function isPartOf(unit: GenericResource, device: DeviceResource): boolean {
   if (unit.kind !== device.kind || unit.value === undefined) return false
   return unit.value === device.value || (isWholeClass(device) && isSameClass(unit.value, device.value))

@@ -4,12 +4,12 @@ import { field, message, optional, part, type ModelOf } from './schema/message.j
 
 const genericFields = message('GenericResource', {
   kind: field(1, '', text),
-  /** The name of a piece (`GPU-0`). Absent for a count. */
+  /** The name of a unit (`GPU-0`). Absent for a count. */
   value: optional(2, '', text),
   /** How many, for a count. */
   count: optional(3, '', int64),
 })
-/** A generic resource of nodes: a count, or named pieces. */
+/** A generic resource of nodes: a count, or named units. */
 export interface GenericResource extends ModelOf<typeof genericFields.fields> {}
 
 type GenericResourceJson = {

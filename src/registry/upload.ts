@@ -107,7 +107,7 @@ async function once(
   const opened = await client.ask(client.url(`${repository}/blobs/uploads/`), { method: 'POST', signal })
   dropBody(opened)
   const sent = { hash: createHash('sha256'), size: 0 }
-  const plain = watched(blob.open(), (_piece, total) => see(total))
+  const plain = watched(blob.open(), (_chunk, total) => see(total))
   const body = watched(blob.pack ? packed(plain) : plain, (chunk, total) => {
     sent.hash.update(chunk)
     sent.size = total

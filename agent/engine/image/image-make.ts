@@ -1,5 +1,5 @@
 import { rfc3339 } from '#base/clock.js'
-import { piecesUnlessAborted } from '#base/abort.js'
+import { chunksUnlessAborted } from '#base/abort.js'
 import { internal, invalid } from '#base/errors.js'
 import type { ImageConfig } from '#model/engine-api/image.js'
 import { removeTree } from '#sys/remove-tree.js'
@@ -107,7 +107,7 @@ async function blobOf(
 ): Promise<Ingested> {
   if ('digest' in layer) return layer
   if ('upper' in layer) return (await packChanges(store, layer, signal)).layer
-  return store.content.ingest(piecesUnlessAborted(await asLayer(layer, () => store.content.freeBytes()), signal))
+  return store.content.ingest(chunksUnlessAborted(await asLayer(layer, () => store.content.freeBytes()), signal))
 }
 
 interface AddLayerOptions {

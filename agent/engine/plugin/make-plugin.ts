@@ -1,4 +1,4 @@
-import { piecesUnlessAborted } from '#base/abort.js'
+import { chunksUnlessAborted } from '#base/abort.js'
 import { invalid } from '#base/errors.js'
 import type { PluginConfig } from '#model/engine-api/plugin.js'
 import { decompressArchive } from '../image/compression.js'
@@ -32,7 +32,7 @@ export async function makePlugin(
   const pins: Disposable[] = []
   const pin = { [Symbol.dispose]: () => pins.splice(0).forEach((one) => one[Symbol.dispose]()) }
   try {
-    const parts = splitPluginArchive(piecesUnlessAborted(await decompressArchive(archive), signal))
+    const parts = splitPluginArchive(chunksUnlessAborted(await decompressArchive(archive), signal))
     const blob = await store.content.ingest(packed(parts.layer))
     try {
       const given = parsePluginConfig(parts.config())

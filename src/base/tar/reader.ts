@@ -139,19 +139,19 @@ export class TarReader {
   private async stored(bytesMax: number): Promise<Buffer | undefined> {
     if (this.contentLeft === 0) return undefined
     if (this.at === this.chunk.length && !(await this.pull())) throw new TarError('the tar archive is cut off')
-    const piece = this.chunk.subarray(this.at, Math.min(this.chunk.length, this.at + bytesMax))
-    this.advance(piece.length)
-    this.contentLeft -= piece.length
-    return piece
+    const chunk = this.chunk.subarray(this.at, Math.min(this.chunk.length, this.at + bytesMax))
+    this.advance(chunk.length)
+    this.contentLeft -= chunk.length
+    return chunk
   }
 
   /** The whole content of the current entry. Throws `TarError` if it is larger than `bytesMax`. */
   async readAll(bytesMax: number, name: string): Promise<Buffer> {
     if ((this.sparse?.map.fileBytes ?? this.contentLeft) > bytesMax)
       throw new TarError(`${shown(name)} is larger than ${bytesMax} bytes`)
-    const pieces: Buffer[] = []
-    for (let piece = await this.read(); piece; piece = await this.read()) pieces.push(Buffer.from(piece))
-    return Buffer.concat(pieces)
+    const chunks: Buffer[] = []
+    for (let chunk = await this.read(); chunk; chunk = await this.read()) chunks.push(Buffer.from(chunk))
+    return Buffer.concat(chunks)
   }
 
   /** Reads the source to its end, because a digest includes what follows the archive. */
@@ -306,9 +306,9 @@ export class TarReader {
   /** The next `bytes` bytes as one buffer. Undefined at the end of the source with `endAllowed`. */
   private async take(bytes: number, endAllowed: boolean): Promise<Buffer | undefined> {
     if (this.chunk.length - this.at >= bytes) {
-      const piece = this.chunk.subarray(this.at, this.at + bytes)
+      const chunk = this.chunk.subarray(this.at, this.at + bytes)
       this.advance(bytes)
-      return piece
+      return chunk
     }
     const whole = Buffer.alloc(bytes)
     for (let filled = 0; filled < bytes; ) {

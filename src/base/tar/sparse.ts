@@ -105,11 +105,11 @@ export class SparseContent {
     const { parts, fileBytes } = this.map
     for (let part = parts[this.next]; part && this.at >= part.offset + part.bytes; part = parts[this.next]) this.next++
     const part = parts[this.next]
-    const piece =
+    const chunk =
       part && this.at >= part.offset
         ? await stored(part.offset + part.bytes - this.at)
         : zeros.subarray(0, Math.min(zeros.length, (part?.offset ?? fileBytes) - this.at))
-    this.at += piece?.length ?? 0
-    return piece?.length === 0 ? undefined : piece
+    this.at += chunk?.length ?? 0
+    return chunk?.length === 0 ? undefined : chunk
   }
 }

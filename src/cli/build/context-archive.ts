@@ -1,7 +1,7 @@
 import { closeSync, constants, openSync, readSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { errnoOf, invalid } from '#base/errors.js'
-import { ArchivePieces } from '#base/tar/archive-pieces.js'
+import { ArchiveChunks } from '#base/tar/archive-chunks.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { entryName, tarEntry } from '#base/tar/writer.js'
 import { contextFiles, type ContextFile, type ContextPart } from './context-files.js'
@@ -29,7 +29,7 @@ function* chunks(
   sent: (bytes: number) => void,
   earlier: EarlierContext | undefined,
 ): Generator<Buffer, void, undefined> {
-  const archive = new ArchivePieces()
+  const archive = new ArchiveChunks()
   // The daemon reads the Dockerfile and its rules while it receives the archive.
   const always = new Set(parts.flatMap((part) => part.always))
   for (const [name, text] of files) {
@@ -56,7 +56,7 @@ function* chunks(
 
 /** Adds the content of an open file, and closes it. */
 function* content(
-  archive: ArchivePieces,
+  archive: ArchiveChunks,
   fd: number,
   { path, stat: { size } }: ContextFile,
 ): Generator<Buffer, void, undefined> {

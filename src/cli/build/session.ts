@@ -189,7 +189,7 @@ function receive(stream: ServerHttp2Stream, receiver: SessionDeps['receivers'][n
   if (!receiver) return end(stream, Status.notFound, 'there is no such output')
   const frames = new GrpcFrameReader(messageBytesMax)
   const chunks = async function* (): AsyncGenerator<Buffer, void, undefined> {
-    // Answer after the last piece: a reader that has enough must not end the stream while data arrives.
+    // Answer after the last chunk: a reader that has enough must not end the stream while data arrives.
     for await (const data of stream.iterator({ destroyOnReturn: false }))
       for (const message of frames.push(data as Buffer)) yield readBytesField(message, field)
   }

@@ -86,7 +86,7 @@ export class LogLines {
   }
 }
 
-/** Splits output into lines. A line may come in pieces. */
+/** Splits output into lines. A line may come in chunks. */
 class Lines {
   private readonly decoder = new StringDecoder('utf8')
   private chunks: string[] = []

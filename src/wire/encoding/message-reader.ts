@@ -10,7 +10,7 @@ const recent = Array<string>(recentCount).fill('')
 
 /**
  * Reads a protobuf message, and makes equal short texts one string: thousands of tasks name the same service, node and
- * state. The reader of the library builds each of them anew from pieces, which stay in memory as such.
+ * state. The reader of the library builds each of them anew from fragments, which stay in memory as such.
  */
 export class MessageReader extends protobuf.BufferReader {
   override stringVerify(): string {

@@ -50,7 +50,7 @@ describe("the archive of a build's context", () => {
     linkSync(join(folder, 'd/größe'), join(folder, 'd/other'))
     symlinkSync('../gone', join(folder, 'd/link'))
     writeFileSync(join(folder, 'empty'), '')
-    // Larger than the pieces of the archive, and just as large as one with its header.
+    // Larger than the chunks of the archive, and just as large as one with its header.
     for (const size of [1_000_000, 262_144, 261_632]) writeFileSync(join(folder, `large-${size}`), Buffer.alloc(size))
     for (const name of ['empty', 'd/other']) utimesSync(join(folder, name), 5, 5)
     assert.deepEqual(await entries([part()], new Map([['extra/Dockerfile', 'FROM x']])), [

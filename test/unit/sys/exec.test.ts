@@ -48,7 +48,7 @@ describe('a stream that is filtered by a program', () => {
       script,
       `import { openSync } from 'node:fs'
 import { filterThrough } from ${JSON.stringify(module)}
-const all = async () => { for await (const piece of filterThrough({ program: 'cat', args: [], env: process.env }, (async function* () { yield Buffer.from('a') })())) void piece }
+const all = async () => { for await (const chunk of filterThrough({ program: 'cat', args: [], env: process.env }, (async function* () { yield Buffer.from('a') })())) void chunk }
 try { for (;;) openSync('/dev/null') } catch {}
 all().then(() => 'no error', (thrown) => thrown.message).then((text) => { process.stdout.write(text); process.exit() })\n`,
     )
