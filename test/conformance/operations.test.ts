@@ -93,7 +93,7 @@ describe('the Engine API’s definition', function () {
       return answer.body
     }
 
-    it('of containers and exec', async () => {
+    it('match the definition for containers and exec', async () => {
       const { Id: id } = (await conforms('ContainerCreate', 201, {}, '?name=web', {
         Image: 'busybox',
         Cmd: ['sleep'],
@@ -130,7 +130,7 @@ describe('the Engine API’s definition', function () {
       await conforms('ContainerPrune', 200)
     })
 
-    it('of images, networks and volumes', async () => {
+    it('match the definition for images, networks and volumes', async () => {
       daemon.deps.images.add('app:v1')
       await conforms('ImageList', 200)
       await conforms('ImageInspect', 200, { name: 'app:v1' })
@@ -216,7 +216,7 @@ describe('the Engine API’s definition', function () {
       await conforms('VolumeDelete', 204, { name: 'shared' }, '?force=true')
     })
 
-    it('of plugins', async () => {
+    it('match the definition for plugins', async () => {
       // The definition has objects for interface types. Docker sends strings, which its clients read.
       const { plugins } = daemon.deps
       const shown = plugins.add('me/folders:latest')
@@ -250,7 +250,7 @@ describe('the Engine API’s definition', function () {
       await conforms('PluginDelete', 404, { name: 'me/new' })
     })
 
-    it('of the system', async () => {
+    it('match the definition for the system', async () => {
       await conforms('SystemPing', 200)
       await conforms('SystemPingHead', 200)
       await conforms('SystemVersion', 200)
@@ -269,7 +269,7 @@ describe('the Engine API’s definition', function () {
       await conforms('SystemEvents', 200, {}, '?since=1&until=2')
     })
 
-    it('of a swarm', async () => {
+    it('match the definition for a swarm', async () => {
       for (const id of ['SwarmInspect', 'ServiceList', 'NodeList', 'TaskList', 'SecretList', 'ConfigList'])
         await conforms(id, 503)
       await conforms('SwarmInit', 200, {}, '', { ListenAddr: '0.0.0.0:2377', AdvertiseAddr: '127.0.0.1' })

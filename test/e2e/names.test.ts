@@ -52,7 +52,7 @@ describe('names on user-defined networks', function () {
     assert(!(await lookUp('two', 'schlicht')).includes(address))
   })
 
-  it('that links give on the default network follow the linked container', async () => {
+  it('a name that a link gives on the default network follows the linked container', async () => {
     await run('linking', '--link', 'plain:/db', '--link', 'plain:store')
     await host.docker('exec', 'linking', 'sh', '-c', 'echo 192.0.2.9 mine >> /etc/hosts')
     const addressesOf = async (name: string, container = 'linking'): Promise<string[]> =>
@@ -76,7 +76,7 @@ describe('names on user-defined networks', function () {
     assert.equal(await host.docker('inspect', '-f', '{{json .HostConfig.Links}}', 'linked'), 'null')
   })
 
-  it('of other containers cannot be added on the default network', async () => {
+  it('names of other containers cannot be added on the default network', async () => {
     const { code, stderr } = await host.tryDocker('network', 'connect', '--alias', 'other', 'bridge', 'two')
     assert.equal(code, 1)
     assert.match(stderr, /network-scoped aliases are only supported for user-defined networks/)

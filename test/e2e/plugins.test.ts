@@ -336,7 +336,7 @@ describe('managed plugins', function () {
     )
   })
 
-  it('that cannot be used are refused with a reason, and leave nothing', async () => {
+  it('plugins that cannot be used are refused with a reason, and leave nothing', async () => {
     const other = join(host.folder, 'other')
     await host.runOk('cp', ['-a', folder, other])
     const withConfig = async (config: Record<string, unknown>): Promise<void> => {

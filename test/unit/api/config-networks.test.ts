@@ -23,7 +23,7 @@ describe('networks with the configuration of another one', () => {
     assert.deepEqual([made?.configFrom, made?.driver.name], ['settings', 'bridge'])
   })
 
-  it('of a plugin with a global scope are created by the managers in a swarm, and on the host outside', async () => {
+  it('networks of a plugin with a global scope are created by the managers in a swarm, and on the host outside', async () => {
     await using daemon = await FakeDaemon.start()
     const api = new EngineApi(new Client({ host: daemon.host }))
     const { theControl } = daemon.deps.swarm

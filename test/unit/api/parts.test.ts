@@ -109,7 +109,7 @@ describe('the router', () => {
 })
 
 describe('errors', () => {
-  it('of each kind have an HTTP status', () => {
+  it('each kind of error has an HTTP status', () => {
     assert.equal(statusOfKind.outOfSequence, 500)
     assert.equal(statusOfKind.unavailable, 503)
     for (const status of Object.values(statusOfKind)) assert.ok(status >= 300 && status < 600)

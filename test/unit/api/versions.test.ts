@@ -27,7 +27,7 @@ describe('an API version', () => {
     assert.equal(splitVersion('/v1.24/info').version, '1.24')
   })
 
-  it('of 1.52 has no fields of a container that its networks have too', () => {
+  it('version 1.52 has no fields of a container that its networks have too', () => {
     const container = {
       Id: 'c',
       Config: { MacAddress: '02:42:ac:11:00:42', Cmd: ['sh'], OnBuild: [] },
@@ -59,13 +59,13 @@ describe('an API version', () => {
     assert.deepEqual(encodeContainer(container, '1.55', '1.51').NetworkSettings, container.NetworkSettings)
   })
 
-  it('of 1.52 leaves out what an image does not have', () => {
+  it('version 1.52 leaves out what an image does not have', () => {
     const image = { Id: 'i', Parent: '', Author: 'me', Config: { Env: [], Cmd: ['sh'], User: '', OnBuild: null } }
     assert.deepEqual(encodeImage(image, '1.52'), { Id: 'i', Author: 'me', Config: { Cmd: ['sh'] } })
     assert.equal(encodeImage(image, '1.51')['Parent'], '')
   })
 
-  it('of 1.52 writes events as JSON lines without the old fields, or in the format that the client names', () => {
+  it('version 1.52 writes events as JSON lines without the old fields, or in the format that the client names', () => {
     const event = { Type: 'container' as const, Action: 'start', Actor: { ID: 'c', Attributes: { image: 'app' } } }
     assert.deepEqual(encodeEvent(event, '1.51'), { status: 'start', id: 'c', from: 'app', ...event })
     assert.deepEqual(encodeEvent(event, '1.52'), event)
@@ -79,7 +79,7 @@ describe('an API version', () => {
     assert.equal(eventFormat('application/x-ndjson', '1.52').encode({ a: 1 }), '{"a":1}\n')
   })
 
-  it('of 1.52 counts the addresses of each subnet, up to the largest number of 64 bits', () => {
+  it('version 1.52 counts the addresses of each subnet, up to the largest number of 64 bits', () => {
     const ipam = {
       Config: [
         {

@@ -183,7 +183,7 @@ volumes: {data: {driver_opts: {type: none, o: bind, device: ${place}}}}`
     })
   })
 
-  it('of one service goes on only with the plan that was shown', async () => {
+  it('a deployment of one service goes on only with the plan that was shown', async () => {
     await deploy('services: {app: {image: "x:1", deploy: {rollback_config: {order: start-first}}}}')
     const update = (flags: string): ReturnType<typeof runLine> => run(`service update -d ${flags} shop_app`)
     const id = planId(await update('--plan --no-resolve-image --image x:2'))
@@ -198,7 +198,7 @@ volumes: {data: {driver_opts: {type: none, o: bind, device: ${place}}}}`
   })
 
   for (const kind of ['secret', 'config'])
-    it(`of a ${kind} has a plan, which holds for that content only`, async () => {
+    it(`a change of a ${kind} has a plan, which holds for that content only`, async () => {
       await run(`${kind} create key -`, 'one')
       await deploy(`services:
   app: {image: "x:1", ${kind}s: [key]}

@@ -218,7 +218,7 @@ describe('authorization plugins', () => {
     })
   })
 
-  it('that fail refuse everything, until they are disabled', async () => {
+  it('plugins that fail refuse everything, until they are disabled', async () => {
     decide = () => ({ Allow: true, Err: 'no database' })
     await assert.rejects(api.system.version(), {
       message: 'plugin guard failed with error: AuthZPlugin.AuthZReq: no database',

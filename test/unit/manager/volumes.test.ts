@@ -291,7 +291,7 @@ describe('cluster volumes', () => {
     })
   })
 
-  it('of a group stand in for one another, where their topology allows it', async () => {
+  it('volumes of a group stand in for one another, where their topology allows it', async () => {
     driver = (request) =>
       request.call === 'create'
         ? {

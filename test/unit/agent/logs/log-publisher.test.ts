@@ -108,7 +108,7 @@ describe('logs of tasks', () => {
     )
   })
 
-  it('of later tasks are followed from their first line until the subscription closes', async () => {
+  it('logs of later tasks are followed from their first line until the subscription closes', async () => {
     const early = await created('t8', 'one', 'two')
     tasks = [early]
     subscribe({ options: { stdout: true, stderr: true, follow: true, tail: 1 } })
@@ -125,7 +125,7 @@ describe('logs of tasks', () => {
     assert(!published.some((message) => message.close))
   })
 
-  it('of selected tasks are followed until these have ended', async () => {
+  it('logs of selected tasks are followed until these have ended', async () => {
     tasks = [
       await withLog('t1', 'one'),
       taskOf('t2', { status: { ...taskOf('t2').status, state: TaskState.rejected } }),

@@ -179,7 +179,7 @@ describe('an IPAM plugin of a swarm', () => {
     assert.match(swarm.error('web'), /the pool is used up/)
   })
 
-  it('of a new leader is told of all that is in use before it gives more', async () => {
+  it('the plugin of a new leader is told of all that is in use before it gives more', async () => {
     await using swarm = await Swarm.start()
     await swarm.addNetwork('lan')
     await swarm.addService('web', 'lan', 2)

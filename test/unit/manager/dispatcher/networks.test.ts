@@ -409,7 +409,7 @@ describe('the network tables of a node', () => {
     await waiting
   })
 
-  it('of many nodes get news of another node a little later, together, and at once with news of tasks', async () => {
+  it('the tables of many nodes get news of another node a little later, together, and at once with news of tasks', async () => {
     await fixture.dispatcher.stop()
     const ids = Array.from({ length: 20 }, (_, at) => `n${at}`)
     fixture = await dispatcherFixture(ids)

@@ -158,7 +158,7 @@ describe('a rolling update', () => {
     assert.deepEqual([status(manager), images(manager)], ['completed: update completed', 'b'])
   })
 
-  it('of a global service goes on under a new leader, to whom all nodes are unknown', async () => {
+  it('an update of a global service goes on under a new leader, to whom all nodes are unknown', async () => {
     await using manager = await TestManager.lead(2)
     await manager.create('web', { mode: { kind: 'global' }, task: image('a'), update: config({ delayNs: 60e9 }) })
     await manager.updateSpec('web', toImage('b'))
