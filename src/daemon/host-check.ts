@@ -12,7 +12,7 @@ import type { RuntimeChoice } from '#engine/runtime/oci-runtime.js'
 import { findProgram, knownRuntimes, versionOf } from '#engine/runtime/programs.js'
 import type { DaemonConfig } from './config.js'
 import { encryptionCheck } from '#node/encryption-check.js'
-import { oldParts } from './old-parts.js'
+import { findOutdatedComponents } from './outdated-components.js'
 import { findMeans } from './rootless/requirements.js'
 
 /** The settings that the check needs. */
@@ -118,7 +118,7 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
     ...((await selinuxEnforces())
       ? ['SELinux does not confine containers: skep gives them no labels, so they run with the label of skepd']
       : []),
-    ...oldParts({
+    ...findOutdatedComponents({
       kernel: release(),
       runtime: must(runtimes[0], 'one was found'),
       dataRoot: { path: options.dataRoot, hasFileTypes: hasFileTypes(options.dataRoot) },

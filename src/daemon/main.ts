@@ -14,7 +14,7 @@ import { enterNamespaces } from './rootless/enter.js'
 import { readHelpers } from './rootless/helpers.js'
 import { endHelpers } from './rootless/leave.js'
 import { takeSession } from './rootless/session.js'
-import { withUserPlaces } from './rootless/user-places.js'
+import { withUserPaths } from './rootless/user-paths.js'
 import { unsupportedSetting } from './unsupported-settings.js'
 import { commit, version } from '#sys/version.js'
 
@@ -68,7 +68,7 @@ async function main(words: readonly string[]): Promise<number> {
       return 0
     }
     if (args.length > 0) throw new UsageError(`"skepd" accepts no arguments: ${args.join(' ')}`)
-    const flags = isOrdinaryUser ? withUserPlaces(values, given, process.env) : values
+    const flags = isOrdinaryUser ? withUserPaths(values, given, process.env) : values
     loadAgain = () => loadConfig(flags, given)
     config = loadAgain()
     if (values.validate) {

@@ -1,5 +1,5 @@
 import type { Disk, DiskFile } from '#manager/raft/wal/disk.js'
-import { totalBytes } from '#manager/raft/wal/parts.js'
+import { totalBytes } from '#manager/raft/wal/byte-parts.js'
 import type { Rng } from '#base/rng.js'
 
 interface Inode {

@@ -2,7 +2,7 @@ import { constants, writev } from 'node:fs'
 import { mkdir, open, readdir, rename, rm, type FileHandle } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { syncFolder } from '#sys/atomic-file.js'
-import { joinShort, skipBytes } from './parts.js'
+import { joinShort, skipBytes } from './byte-parts.js'
 
 /** The file system functions that the log needs. The simulation has one that loses everything that was not synced. */
 export interface Disk {

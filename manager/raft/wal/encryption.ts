@@ -1,7 +1,7 @@
 import { must } from '#base/assert.js'
 import { StatusError } from '#base/errors.js'
 import { aesKeyBytes, aesOpen, aesSealParts, type NamedKey } from '#sys/aes-gcm.js'
-import type { Parts } from './parts.js'
+import type { Parts } from './byte-parts.js'
 
 /** Encrypts data for the disk. `context` is not stored: decrypting with another one fails. */
 export interface SealingKey {

@@ -3,7 +3,7 @@ import { StatusError } from '#base/errors.js'
 import { EntryKind, type Entry, type HardState } from '../core/message.js'
 import type { Sealer, SealingKey } from './encryption.js'
 import { findFlippedBit } from './flipped-bit.js'
-import { joinShort, totalBytes, type Parts } from './parts.js'
+import { joinShort, totalBytes, type Parts } from './byte-parts.js'
 
 /**
  * The frame of everything that the log and the snapshots write, little-endian, at a multiple of 8:

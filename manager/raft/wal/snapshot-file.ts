@@ -14,7 +14,7 @@ import {
   repairRecord,
   type FileRecord,
 } from './record.js'
-import { totalBytes } from './parts.js'
+import { totalBytes } from './byte-parts.js'
 
 /**
  * A snapshot file: `<index>-<term>.snap`, both 16 hexadecimal digits. Records as the log has them: a

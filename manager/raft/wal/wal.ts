@@ -17,7 +17,7 @@ import {
   type FileRecord,
   type SnapshotMark,
 } from './record.js'
-import { totalBytes } from './parts.js'
+import { totalBytes } from './byte-parts.js'
 import {
   damageError,
   listSegments,

@@ -1,6 +1,6 @@
 import type { PreStart, Service } from '#compose/specification.js'
 import { isShared } from './extension.js'
-import { bridgeOptions } from './parts.js'
+import { bridgeOptions } from './networks-and-data.js'
 import type { StackFile } from './load.js'
 import { nodeNetworks } from './names.js'
 import type { ImpliedNames } from './implied-names.js'

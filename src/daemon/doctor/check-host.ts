@@ -5,7 +5,7 @@ import type { HostReport } from '#model/doctor-report.js'
 import { hostname } from 'node:os'
 import { loadConfig, type DaemonConfig } from '../config.js'
 import { daemonFlags } from '../flags.js'
-import { withUserPlaces } from '../rootless/user-places.js'
+import { withUserPaths } from '../rootless/user-paths.js'
 import { hostReport } from './host-report.js'
 
 /** `skepd check-host [OPTIONS]`: how `skep doctor` checks a host whose daemon does not run. */
@@ -13,7 +13,7 @@ export async function checkHostWithoutDaemon(words: readonly string[], clock: Cl
   const { values, given } = parseFlags(daemonFlags, words, true)
   let config: DaemonConfig
   try {
-    config = loadConfig(process.getuid?.() === 0 ? values : withUserPlaces(values, given, process.env), given)
+    config = loadConfig(process.getuid?.() === 0 ? values : withUserPaths(values, given, process.env), given)
   } catch (thrown) {
     const Remedy = `correct ${values['config-file']}; "skepd --validate" checks it`
     return {

@@ -1,10 +1,10 @@
 import { lstatSync, readlinkSync, rmSync, symlinkSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { userPlaces } from './user-places.js'
+import { defaultUserPaths } from './user-paths.js'
 
 /** Where programs look for an ordinary user's Docker. Undefined unless the API has its default socket. */
 function dockerSocket(hosts: readonly string[], env: NodeJS.ProcessEnv): { path: string; target: string } | undefined {
-  const [usual = ''] = userPlaces(env).host ?? []
+  const [usual = ''] = defaultUserPaths(env).host ?? []
   if (!hosts.includes(usual)) return undefined
   const own = usual.slice('unix://'.length)
   return { path: join(dirname(own), 'docker.sock'), target: basename(own) }

@@ -6,7 +6,7 @@ import { lastId, mapsAllUsers } from '#engine/kernel/own-users.js'
 import { resolvConf } from '#daemon/rootless/name-servers.js'
 import { refuseSettings } from '#daemon/rootless/refused-settings.js'
 import { behindRoot, findMeans, namespaceRemedy } from '#daemon/rootless/requirements.js'
-import { withUserPlaces } from '#daemon/rootless/user-places.js'
+import { withUserPaths } from '#daemon/rootless/user-paths.js'
 import { daemonFlags } from '#daemon/flags.js'
 import { parseFlags } from '#base/flags.js'
 
@@ -45,13 +45,13 @@ describe('a daemon that an ordinary user starts', () => {
 
   it('has its files in the directories of its user', () => {
     const { values, given } = parseFlags(daemonFlags, ['--data-root', '/data'], true)
-    const places = withUserPlaces(values, given, { HOME: folder, XDG_RUNTIME_DIR: folder })
+    const places = withUserPaths(values, given, { HOME: folder, XDG_RUNTIME_DIR: folder })
     assert.equal(places['data-root'], '/data')
     assert.equal(places['config-file'], join(folder, '.config/skep/daemon.json'))
     assert.deepEqual(places.host, [`unix://${folder}/skep.sock`])
-    assert.throws(() => withUserPlaces(values, given, { HOME: folder }), /needs the variable XDG_RUNTIME_DIR: log in/)
+    assert.throws(() => withUserPaths(values, given, { HOME: folder }), /needs the variable XDG_RUNTIME_DIR: log in/)
     assert.throws(
-      () => withUserPlaces(values, given, { HOME: folder, XDG_RUNTIME_DIR: join(folder, 'none') }),
+      () => withUserPaths(values, given, { HOME: folder, XDG_RUNTIME_DIR: join(folder, 'none') }),
       /cannot write to .*none, the directory in XDG_RUNTIME_DIR/,
     )
   })

@@ -5,7 +5,7 @@ import { userSocketName } from '#client/host.js'
 import type { DaemonFlags } from '../flags.js'
 
 /** The default paths of an ordinary user's daemon, like the paths of Docker's rootless mode. Throws `invalid`. */
-export function userPlaces(env: NodeJS.ProcessEnv): Partial<DaemonFlags> {
+export function defaultUserPaths(env: NodeJS.ProcessEnv): Partial<DaemonFlags> {
   const home = folderIn(env, 'HOME', 'set it to the home directory')
   const runtime = folderIn(
     env,
@@ -28,9 +28,9 @@ export function userPlaces(env: NodeJS.ProcessEnv): Partial<DaemonFlags> {
 }
 
 /** Flags that were not given get the user's paths. */
-export function withUserPlaces(flags: DaemonFlags, given: ReadonlySet<string>, env: NodeJS.ProcessEnv): DaemonFlags {
-  const places = Object.entries(userPlaces(env)).filter(([name]) => !given.has(name))
-  return { ...flags, ...(Object.fromEntries(places) as Partial<DaemonFlags>) }
+export function withUserPaths(flags: DaemonFlags, given: ReadonlySet<string>, env: NodeJS.ProcessEnv): DaemonFlags {
+  const paths = Object.entries(defaultUserPaths(env)).filter(([name]) => !given.has(name))
+  return { ...flags, ...(Object.fromEntries(paths) as Partial<DaemonFlags>) }
 }
 
 function folderIn(env: NodeJS.ProcessEnv, name: string, remedy: string): string {

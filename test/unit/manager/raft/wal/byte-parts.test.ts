@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { realDisk } from '#manager/raft/wal/disk.js'
-import { joinShort, skipBytes } from '#manager/raft/wal/parts.js'
+import { joinShort, skipBytes } from '#manager/raft/wal/byte-parts.js'
 
 describe('data in parts', () => {
   const parts = fc.array(

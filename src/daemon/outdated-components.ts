@@ -1,6 +1,6 @@
 import { kernelAtLeast } from '#engine/runtime/bundle/seccomp.js'
 
-/** The versions that `oldParts` checks. */
+/** The versions that `findOutdatedComponents` checks. */
 export interface HostVersions {
   /** As in `uname -r`. */
   kernel: string
@@ -13,7 +13,7 @@ export interface HostVersions {
 const kernelMin = '5.3'
 
 /** Sentences for old parts of a host that make containers fail or unsafe, with the remedy. */
-export function oldParts({ kernel, runtime, dataRoot }: HostVersions): string[] {
+export function findOutdatedComponents({ kernel, runtime, dataRoot }: HostVersions): string[] {
   const warnings: string[] = []
   if (!kernelAtLeast(kernel, kernelMin)) {
     warnings.push(

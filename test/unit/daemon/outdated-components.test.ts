@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { oldParts, type HostVersions } from '#daemon/old-parts.js'
+import { findOutdatedComponents, type HostVersions } from '#daemon/outdated-components.js'
 import { hasFileTypes } from '#engine/kernel/file-types.js'
 
 describe('old parts of a host', () => {
@@ -8,13 +8,17 @@ describe('old parts of a host', () => {
     runtime: { name: 'crun', version: '1.8.1' },
     dataRoot: { path: '/var/lib/skep', hasFileTypes: true },
   }
-  const runc = (version: string): string => oldParts({ ...good, runtime: { name: 'runc', version } }).join()
+  const runc = (version: string): string =>
+    findOutdatedComponents({ ...good, runtime: { name: 'runc', version } }).join()
 
   it('are named with their remedy', () => {
-    assert.deepEqual(oldParts(good), [])
-    assert.match(oldParts({ ...good, kernel: '4.18.0-553.el8.x86_64' }).join(), /^Linux 4\.18.*install Linux 5\.3/)
+    assert.deepEqual(findOutdatedComponents(good), [])
     assert.match(
-      oldParts({ ...good, dataRoot: { path: '/data', hasFileTypes: false } }).join(),
+      findOutdatedComponents({ ...good, kernel: '4.18.0-553.el8.x86_64' }).join(),
+      /^Linux 4\.18.*install Linux 5\.3/,
+    )
+    assert.match(
+      findOutdatedComponents({ ...good, dataRoot: { path: '/data', hasFileTypes: false } }).join(),
       /^\/data .*mkfs\.xfs -n ftype=1/,
     )
   })
