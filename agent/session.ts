@@ -123,7 +123,7 @@ export class Session {
   }
 
   /** Resolves once there is a session. Rejects with the signal's reason, or if there will be none. */
-  async connected(signal: AbortSignal): Promise<void> {
+  async waitUntilConnected(signal: AbortSignal): Promise<void> {
     while (!this.current.connected) {
       signal.throwIfAborted()
       if (this.over) throw new StatusError('unavailable', this.current.error)
@@ -141,7 +141,7 @@ export class Session {
    * is aborted, because only heartbeats show that a connection is lost. Rejects as `connected` does.
    */
   async connection(signal: AbortSignal): Promise<ManagerConnection> {
-    await this.connected(signal)
+    await this.waitUntilConnected(signal)
     const { address, left } = must(this.last, 'a session has begun')
     return { transport: this.deps.connections.to(address), left: left.signal }
   }
@@ -167,7 +167,7 @@ export class Session {
     )
     const { signal } = limit
     for (;;) {
-      await this.connected(signal)
+      await this.waitUntilConnected(signal)
       try {
         await this.dispatcher().heartbeat({ sessionId: this.sessionId, goodbye: true }, { signal })
         return

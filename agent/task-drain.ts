@@ -5,7 +5,7 @@ import type { Logger } from '#base/log.js'
 /** The calls to the managers at the end of a task. */
 export interface DrainManagers {
   /** Resolves when there is a session with a manager. Rejects if there will be none. */
-  connected(signal: AbortSignal): Promise<void>
+  waitUntilConnected(signal: AbortSignal): Promise<void>
   /** Resolves when no node sends new connections to the task, or the managers have waited long enough. */
   awaitDrain(taskId: string, timeoutMs: number, signal: AbortSignal): Promise<void>
 }
@@ -49,7 +49,7 @@ export async function drainTask(deps: DrainDeps, taskId: string, signal: AbortSi
 /** False if the managers have to be asked again. */
 async function requestDrain({ managers, clock }: DrainDeps, taskId: string, signal: AbortSignal): Promise<boolean> {
   using connecting = new TimeLimit(clock, connectTimeoutMs, () => unavailable('no manager can be reached'), signal)
-  await managers.connected(connecting.signal)
+  await managers.waitUntilConnected(connecting.signal)
   try {
     await managers.awaitDrain(taskId, drainTimeoutMs, signal)
     return true

@@ -13,7 +13,7 @@ import { TaskError } from './controller.js'
 /** The managers' operations for attachments. All reject with `unavailable` without a session. */
 export interface AttachmentManagers {
   /** Resolves when there is a session with a manager. */
-  connected(signal: AbortSignal): Promise<void>
+  waitUntilConnected(signal: AbortSignal): Promise<void>
   attach(request: AttachNetworkRequest, signal: AbortSignal): Promise<AttachNetworkResponse>
   detach(attachmentId: string, signal: AbortSignal): Promise<void>
   rename(attachmentId: string, containerName: string, signal: AbortSignal): Promise<void>
@@ -286,7 +286,7 @@ export class AttachedNetworks implements NetworkProvider {
     try {
       const managers = await this.waitForManagers(limit.signal)
       if (managers === 'none') return undefined
-      await managers.connected(limit.signal)
+      await managers.waitUntilConnected(limit.signal)
       return await question(managers, limit.signal)
     } catch (thrown) {
       switch (kindOf(thrown)) {

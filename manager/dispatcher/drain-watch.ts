@@ -33,14 +33,14 @@ export class DrainWatch {
   }
 
   /** A stream began or ended, or a node joined or left. */
-  changed(): void {
+  onNodesChanged(): void {
     for (const wake of [...this.waiting]) wake()
   }
 
   /** The node is no longer part of the swarm. */
   forget(nodeId: string): void {
     this.lastContactMs.delete(nodeId)
-    this.changed()
+    this.onNodesChanged()
   }
 
   /** Ends all waits: the callers have to ask the next leader. */

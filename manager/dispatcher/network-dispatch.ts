@@ -58,7 +58,7 @@ export class NetworkDispatch {
       this.publishChanges(this.tables.observe(tx, event))
       if (event.table === 'node') {
         if (event.action === 'remove') this.drains.forget(event.object.id)
-        else this.drains.changed()
+        else this.drains.onNodesChanged()
       }
       if (event.table !== 'task' || !hasNetworks(event)) continue
       const feed = this.feeds.get(event.object.nodeId)
@@ -101,7 +101,7 @@ export class NetworkDispatch {
     this.recordContact(session.nodeId)
     try {
       feed.reset(this.deps.store.view())
-      this.drains.changed()
+      this.drains.onNodesChanged()
       wakeup.notify()
       while (await wakeup.wait()) {
         if (feed.isEmpty) continue
@@ -111,7 +111,7 @@ export class NetworkDispatch {
     } finally {
       feed.close()
       if (this.feeds.get(session.nodeId) === feed) this.feeds.delete(session.nodeId)
-      this.drains.changed()
+      this.drains.onNodesChanged()
     }
   }
 

@@ -123,7 +123,7 @@ export class Exchange {
   }
 
   /** Resolves when the answer was reviewed. Throws the reason if it is refused, and then it is open again. */
-  async settled(): Promise<void> {
+  async waitForReview(): Promise<void> {
     try {
       await this.reviewed
     } catch (thrown) {
@@ -192,7 +192,7 @@ export class Exchange {
       // Clients read raw bytes, so the answer has no chunks and ends with the connection.
       this.response.useChunkedEncodingByDefault = false
       this.startStream(contentType)
-      await this.settled()
+      await this.waitForReview()
       this.hijacked = true
       return {
         input: this.body,

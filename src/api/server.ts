@@ -270,10 +270,10 @@ export class ApiServer {
       exchange = make(match?.params ?? {})
       if (!match) throw notFound('page not found')
       await match.handle(exchange)
-      await exchange.settled()
+      await exchange.waitForReview()
     } catch (thrown) {
       // After a refusal, nothing was sent.
-      if (review?.refused) await exchange?.settled().catch(() => undefined)
+      if (review?.refused) await exchange?.waitForReview().catch(() => undefined)
       await this.answerError(thrown, exchange, response, `${method} ${path}`, review)
     } finally {
       this.aborts.delete(abort)

@@ -211,7 +211,7 @@ export async function startDaemon(
     await serviceManager.ready()
     return {
       reload: () =>
-        void serviceManager.reloading(() =>
+        void serviceManager.reportReload(() =>
           reload({ config, load: loadAgain, parts, authorization, engineId: id, log }),
         ),
       dumpState: async () => log.info('the state was written', { path: await dumper.write() }),
@@ -219,7 +219,7 @@ export async function startDaemon(
         withHost = await serviceManager.isHostStopping()
         const containersSeconds = withHost ? parts.engine.longestStopSeconds() : 0
         const withinMs = (Math.max(1, config['shutdown-timeout']) + containersSeconds) * 1000
-        await serviceManager.stopping(withinMs)
+        await serviceManager.reportStopping(withinMs)
         return { withHost, withinMs }
       },
       [Symbol.asyncDispose]: () => scope[Symbol.asyncDispose](),

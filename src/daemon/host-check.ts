@@ -144,13 +144,13 @@ function isChrooted(): boolean {
 /** `absent` has a sentence for each added runtime that is left out. As with dockerd, it keeps only its containers from starting. */
 async function findRuntimes(
   { defaultRuntime, addedRuntimes, environment }: HostCheckOptions,
-  note: (problem: string) => undefined,
+  recordProblem: (problem: string) => undefined,
 ): Promise<{ runtimes: HostTools['runtimes']; absent: string[] }> {
   const candidates = [
     ...addedRuntimes.map((text) => {
       const at = text.indexOf('=')
       const program = runtimeProgram(text.slice(at + 1))
-      if (at <= 0 || !program) note(`--add-runtime ${text}: name=path expected`)
+      if (at <= 0 || !program) recordProblem(`--add-runtime ${text}: name=path expected`)
       return { name: text.slice(0, at), ...(program ?? { path: '', args: [] }) }
     }),
     ...knownRuntimes.map((name) => ({ name, path: name, args: [] })),
@@ -164,7 +164,7 @@ async function findRuntimes(
     if (program !== undefined && version !== undefined) found.push({ name, path: program, args, version })
     else if (name !== defaultRuntime && !knownRuntimes.includes(name))
       absent.push(`Containers cannot use the OCI runtime ${name}: ${path} cannot be run; install it and restart skepd`)
-    else if (path.includes('/')) note(`OCI runtime ${name}: ${path} cannot be run`)
+    else if (path.includes('/')) recordProblem(`OCI runtime ${name}: ${path} cannot be run`)
   }
   // An added runtime is the default only if it is named so, or if neither crun nor runc is installed.
   const at = found.findIndex(({ name, path }) =>
@@ -172,10 +172,11 @@ async function findRuntimes(
   )
   if (at >= 0) found.unshift(...found.splice(at, 1))
   else if (defaultRuntime !== '')
-    note(
+    recordProblem(
       `OCI runtime: specified default runtime '${defaultRuntime}' does not exist; install it or give its path with --add-runtime`,
     )
-  else if (found.length === 0) note('OCI runtime: neither crun nor runc is installed; install the package crun')
+  else if (found.length === 0)
+    recordProblem('OCI runtime: neither crun nor runc is installed; install the package crun')
   return { runtimes: found, absent }
 }
 

@@ -321,7 +321,7 @@ export async function openHostParts(
   } catch (err) {
     log.error('other nodes cannot reach the data path of this one', { err })
   }
-  router?.restored()
+  router?.markRestored()
   const builder = await Builder.open({
     engine,
     store: imageStore,

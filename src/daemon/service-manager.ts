@@ -35,14 +35,14 @@ export class ServiceManager implements Disposable {
   }
 
   /** Applies a changed configuration, between the reports of its start and its end. */
-  async reloading(work: () => Promise<unknown>): Promise<void> {
+  async reportReload(work: () => Promise<unknown>): Promise<void> {
     await this.notifySystemd(`RELOADING=1\nMONOTONIC_USEC=${process.hrtime.bigint() / 1000n}`)
     await work()
     await this.notifySystemd('READY=1')
   }
 
   /** The daemon is stopping, and needs up to this time. */
-  async stopping(needsMs: number): Promise<void> {
+  async reportStopping(needsMs: number): Promise<void> {
     await this.notifySystemd(`STOPPING=1\nEXTEND_TIMEOUT_USEC=${Math.ceil(needsMs * 1000)}`)
   }
 

@@ -123,13 +123,13 @@ function images(api: EngineApi): Images {
     remove: (ref, options) => own.remove(ref, options),
     pull: async (image, options) => {
       const { name, tag, digest } = namedReference(withLatestTag(image))
-      await finished(await own.pull(name, { tag: digest || tag, ...(await transfer(name, options)) }), options)
+      await waitForProgress(await own.pull(name, { tag: digest || tag, ...(await transfer(name, options)) }), options)
     },
     push: async (image, options) => {
       const { name, tag } = namedReference(withLatestTag(image))
-      await finished(await own.push(name, { tag, ...(await transfer(name, options)) }), options)
+      await waitForProgress(await own.push(name, { tag, ...(await transfer(name, options)) }), options)
     },
-    load: async (archive: Readable, options) => finished(await own.load(archive), options),
+    load: async (archive: Readable, options) => waitForProgress(await own.load(archive), options),
     save: (refs) => own.save(refs),
   }
 }
@@ -147,7 +147,7 @@ async function authOption(image: string, given: AuthConfig | undefined): Promise
 }
 
 /** Resolves at the end of the progress. Throws the error that a line of it may contain. */
-async function finished(
+async function waitForProgress(
   progress: AsyncIterable<ImageProgress>,
   { onProgress }: Pick<TransferOptions, 'onProgress'> = {},
 ): Promise<void> {

@@ -174,7 +174,7 @@ function globExpression(pattern: string): RegExp {
     else if (char === '\\') {
       const next = pattern[++i]
       if (next === undefined) throw invalid('syntax error in pattern')
-      source += escaped(next)
+      source += escapeRegExp(next)
     } else if (char === '[') {
       const end = pattern.indexOf(']', i + 2)
       if (end < 0) throw invalid('syntax error in pattern')
@@ -182,7 +182,7 @@ function globExpression(pattern: string): RegExp {
       const inside = pattern.slice(i + (negated ? 2 : 1), end).replace(/[\\\]^]/g, '\\$&')
       source += `[${negated ? '^' : ''}${inside}]`
       i = end
-    } else source += escaped(char)
+    } else source += escapeRegExp(char)
   }
   try {
     // Several stars in a row would only make the expression slow.
@@ -192,6 +192,6 @@ function globExpression(pattern: string): RegExp {
   }
 }
 
-function escaped(char: string): string {
+function escapeRegExp(char: string): string {
   return char.replace(/[.*+?^${}()|[\]\\/]/g, '\\$&')
 }

@@ -262,7 +262,7 @@ export class LocalAgent implements AgentSide {
     if (!swarm) return
     const { clock, log } = this.deps
     const managers = {
-      connected: swarm.attachments.connected.bind(swarm.attachments),
+      waitUntilConnected: swarm.attachments.waitUntilConnected.bind(swarm.attachments),
       awaitDrain: swarm.awaitDrain.bind(swarm),
     }
     await drainTask({ managers, clock, log: log.child({ part: 'network' }) }, taskId, signal)

@@ -201,7 +201,7 @@ function createSwarmAccess(session: Session, managers: ManagerList, state: Swarm
     describeAgain: () => session.refresh(),
     awaitDrain: (taskId, timeoutMs, signal) => session.awaitDrain(taskId, timeoutMs, signal),
     attachments: {
-      connected: (signal) => session.connected(signal),
+      waitUntilConnected: (signal) => session.waitUntilConnected(signal),
       attach: async (request, signal) => session.dispatcher().attachNetwork(request, { signal }),
       detach: async (attachmentId, signal) => {
         await session.dispatcher().detachNetwork({ attachmentId }, { signal })

@@ -138,7 +138,7 @@ export class SwarmNode implements AsyncDisposable {
    * Resolves when the node's state says something: at once, except for a worker that has just started and has no session
    * yet. dockerd serves nothing until then, so scripts ask right after a restart.
    */
-  async settled(): Promise<void> {
+  async waitUntilSettled(): Promise<void> {
     if (!this.current?.manager) await this.waitForSession(this.startedMs + firstSessionWaitMs)
   }
 
@@ -532,8 +532,8 @@ export class SwarmNode implements AsyncDisposable {
   /** `managers` are asked for the unlock key. By default, the known ones. */
   private identityDeps(managers?: readonly string[]) {
     const { clock, rng, log } = this.deps
-    const known = () => this.current?.managers.bestFirst ?? managers ?? []
-    const beforeManager = (identity: TlsIdentity) => this.disk.seal(identity, known())
+    const knownManagers = () => this.current?.managers.bestFirst ?? managers ?? []
+    const beforeManager = (identity: TlsIdentity) => this.disk.seal(identity, knownManagers())
     return { files: this.identityFiles, clock, rng, log: log.child({ part: 'identity' }), beforeManager }
   }
 }

@@ -98,7 +98,7 @@ export class Authorizer {
       // Another request got a newer one.
       if (known !== undefined && known !== shown) return known
       this.deps.tokens.delete(this.key)
-      this.asking ??= this.ask(bearer, signal).finally(() => (this.asking = undefined))
+      this.asking ??= this.requestToken(bearer, signal).finally(() => (this.asking = undefined))
       return await this.asking
     }
     if (!challenges.some((challenge) => challenge.scheme === 'basic')) return undefined
@@ -114,7 +114,7 @@ export class Authorizer {
     return shown === header ? undefined : header
   }
 
-  private async ask({ parameters }: Challenge, signal: AbortSignal): Promise<string> {
+  private async requestToken({ parameters }: Challenge, signal: AbortSignal): Promise<string> {
     const realm = this.realm(parameters['realm'] as string)
     const service = parameters['service'] ?? ''
     const answer = await this.follow(
@@ -164,7 +164,7 @@ export class Authorizer {
   }
 
   private keep(body: Buffer, realm: URL): string {
-    const bad = (): Error =>
+    const badAnswerError = (): Error =>
       new ContentMismatchError(
         `failed to authorize: authorization server did not include a token in the response: ${realm.host}`,
       )
@@ -172,9 +172,9 @@ export class Authorizer {
     try {
       parsed = JSON.parse(body.toString('utf8'))
     } catch {
-      throw bad()
+      throw badAnswerError()
     }
-    if (typeof parsed !== 'object' || parsed === null) throw bad()
+    if (typeof parsed !== 'object' || parsed === null) throw badAnswerError()
     const {
       token,
       access_token: access,
@@ -183,7 +183,7 @@ export class Authorizer {
     } = parsed as Record<string, unknown>
     const value = typeof token === 'string' && token !== '' ? token : access
     // Characters that could end the header are not valid in a token.
-    if (typeof value !== 'string' || !/^[\x21-\x7e]+$/.test(value)) throw bad()
+    if (typeof value !== 'string' || !/^[\x21-\x7e]+$/.test(value)) throw badAnswerError()
     if (typeof refresh === 'string' && refresh !== '') this.refreshToken = refresh
     const lifeMs = typeof expires === 'number' && expires > 0 ? expires * 1000 : tokenLifeDefaultMs
     const header = `Bearer ${value}`

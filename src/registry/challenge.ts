@@ -36,13 +36,13 @@ export function parseChallenges(header: string | undefined): Challenge[] {
     }
     at++
     skip(' \t')
-    const value = header[at] === '"' ? quoted() : token()
+    const value = header[at] === '"' ? readQuotedString() : token()
     const last = found.at(-1)
     if (last && value !== undefined) last.parameters[word.toLowerCase()] = value
   }
   return found
 
-  function quoted(): string {
+  function readQuotedString(): string {
     let value = ''
     for (at++; at < header!.length && header![at] !== '"'; at++) {
       if (header![at] === '\\') at++

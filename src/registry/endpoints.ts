@@ -67,7 +67,7 @@ export class Endpoints {
   }
 
   /** Records how a registry was reached. */
-  reached(domain: string, endpoint: Endpoint): void {
+  recordEndpoint(domain: string, endpoint: Endpoint): void {
     if (endpoint.mirror) return
     if (endpoint.origin.startsWith('http:')) this.plain.add(domain)
     else this.plain.delete(domain)

@@ -41,7 +41,7 @@ export class Proxies {
   /** Undefined for a direct connection. */
   of(url: URL): URL | undefined {
     const proxy = url.protocol === 'https:' ? this.https : this.http
-    return proxy && !this.none && !this.excepted(url) ? proxy : undefined
+    return proxy && !this.none && !this.isExcluded(url) ? proxy : undefined
   }
 
   /** The variables with these proxies for programs. curl, and so git, reads only the lower-case names. */
@@ -70,7 +70,7 @@ export class Proxies {
       })
   }
 
-  private excepted(url: URL): boolean {
+  private isExcluded(url: URL): boolean {
     const host = url.hostname.replace(/^\[|\]$/g, '').toLowerCase()
     const version = isIP(host)
     if (host === 'localhost' || (version !== 0 && loopback.check(host, version === 4 ? 'ipv4' : 'ipv6'))) return true
@@ -88,7 +88,7 @@ loopback.addSubnet('127.0.0.0', 8, 'ipv4')
 loopback.addAddress('::1', 'ipv6')
 
 /** Without its password, for users. */
-export function shownProxy(text: string): string {
+export function redactProxy(text: string): string {
   return text.replace(/^([a-z]+:\/\/)?[^/@]*@/i, '$1xxxxx:xxxxx@')
 }
 
@@ -100,5 +100,5 @@ function proxyUrl(text: string): URL | undefined {
   } catch {
     // The error below covers it.
   }
-  throw invalid(`invalid proxy ${JSON.stringify(shownProxy(text))}: an http:// or https:// URL is expected`)
+  throw invalid(`invalid proxy ${JSON.stringify(redactProxy(text))}: an http:// or https:// URL is expected`)
 }

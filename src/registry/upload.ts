@@ -73,7 +73,7 @@ export async function uploadBlob(
   repository: string,
   blob: BlobToUpload,
   signal: AbortSignal,
-  see: (bytes: number) => void,
+  onProgress: (bytes: number) => void,
 ): Promise<Uploaded> {
   const { rng, clock } = client
   let failures = 0
@@ -81,7 +81,7 @@ export async function uploadBlob(
   const attempt = async (): Promise<Uploaded> => {
     // The registry may have it, although its answer was lost.
     if (sent && (await hasBlob(client, repository, sent.digest, signal))) return sent
-    return once(client, repository, blob, signal, see, (whole) => (sent = whole))
+    return once(client, repository, blob, signal, onProgress, (whole) => (sent = whole))
   }
   return retry(attempt, { clock, backoff: new Backoff(rng, initialMs, maximumMs), signal }, (thrown) => {
     failures++
@@ -101,14 +101,14 @@ async function once(
   repository: string,
   blob: BlobToUpload,
   signal: AbortSignal,
-  see: (bytes: number) => void,
+  onProgress: (bytes: number) => void,
   arrived: (whole: Uploaded) => void,
 ): Promise<Uploaded> {
   const opened = await client.ask(client.url(`${repository}/blobs/uploads/`), { method: 'POST', signal })
   dropBody(opened)
   const sent = { hash: createHash('sha256'), size: 0 }
-  const plain = watched(blob.open(), (_chunk, total) => see(total))
-  const body = watched(blob.pack ? packed(plain) : plain, (chunk, total) => {
+  const plain = reportChunks(blob.open(), (_chunk, total) => onProgress(total))
+  const body = reportChunks(blob.pack ? gzipChunks(plain) : plain, (chunk, total) => {
     sent.hash.update(chunk)
     sent.size = total
   })
@@ -116,7 +116,7 @@ async function once(
     'Content-Type': 'application/octet-stream',
     ...(blob.size !== undefined && !blob.pack && { 'Content-Length': String(blob.size) }),
   }
-  const patched = await client.ask(placeOf(client, opened), { method: 'PATCH', headers, body, signal })
+  const patched = await client.ask(uploadUrlOf(client, opened), { method: 'PATCH', headers, body, signal })
   dropBody(patched)
   const digest = `sha256:${sent.hash.digest('hex')}`
   if (blob.digest !== undefined && blob.digest !== digest)
@@ -124,7 +124,7 @@ async function once(
       `the layer ${blob.digest} is damaged on this host: its content has digest ${digest}. Remove the image and get it again`,
     )
   arrived({ digest, size: sent.size })
-  const end = placeOf(client, patched)
+  const end = uploadUrlOf(client, patched)
   end.searchParams.set('digest', digest)
   dropBody(await client.ask(end, { method: 'PUT', headers: { 'Content-Type': 'application/octet-stream' }, signal }))
   return { digest, size: sent.size }
@@ -167,27 +167,27 @@ export async function uploadManifest(
   return answer.headers
 }
 
-function placeOf(client: RegistryClient, answer: Answer): URL {
+function uploadUrlOf(client: RegistryClient, answer: Answer): URL {
   const { location } = answer.headers
   if (location === undefined)
     throw new ContentMismatchError(`${answer.url.host} takes an upload but does not say where`)
   return client.follow(answer, location)
 }
 
-async function* watched(
+async function* reportChunks(
   source: AsyncIterable<Uint8Array>,
-  see: (chunk: Uint8Array, total: number) => void,
+  onProgress: (chunk: Uint8Array, total: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   let total = 0
   for await (const chunk of source) {
     total += chunk.length
-    see(chunk, total)
+    onProgress(chunk, total)
     yield chunk
   }
 }
 
 /** Compresses with gzip without a time in the header, so that a layer always gives the same bytes. */
-export async function* packed(
+export async function* gzipChunks(
   source: AsyncIterable<Uint8Array>,
   level?: number,
 ): AsyncGenerator<Uint8Array, void, undefined> {

@@ -70,7 +70,7 @@ describe('registries behind a proxy', function () {
       insecure: ['registry.test:80'],
       proxies: { httpProxy: proxy.url, httpsProxy: '', noProxy: '' },
     })
-    host.registries.endpoints.reached('registry.test:80', {
+    host.registries.endpoints.recordEndpoint('registry.test:80', {
       origin: 'http://registry.test:80',
       prefix: '',
       mirror: false,

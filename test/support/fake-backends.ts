@@ -68,11 +68,11 @@ export class FakeBuild implements BuildBackend {
   grpc(connection: Duplex): Promise<void> {
     return new Promise((resolve) => connection.once('close', resolve))
   }
-  cached() {
+  listCache() {
     return Promise.resolve([{ ID: 'kept', Type: 'exec.cachemount' as const, Size: 7, Description: 'cached mount /x' }])
   }
   async prune({ matches }: Parameters<BuildBackend['prune']>[0]) {
-    const ids = (await this.cached()).filter(matches).map(({ ID }) => ID)
+    const ids = (await this.listCache()).filter(matches).map(({ ID }) => ID)
     return { ids, freedBytes: 7 * ids.length }
   }
 }
@@ -318,7 +318,7 @@ export class FakeNetworks implements NetworksBackend {
   }
   async disconnect() {}
   prunes = 0
-  pruned() {
+  publishPruneEvent() {
     this.prunes++
   }
 }
@@ -361,7 +361,7 @@ export class FakeVolumes implements VolumesBackend {
     return this.usersOf
   }
   readonly reclaimed: number[] = []
-  pruned(bytes: number) {
+  publishPruneEvent(bytes: number) {
     this.reclaimed.push(bytes)
   }
   isAnonymous(volume: Volume) {
@@ -479,7 +479,7 @@ export class FakeEvents implements EventsBackend {
   publish(event: EventMessage): void {
     for (const reader of this.readers) reader.push(event)
   }
-  past(sinceMs: number) {
+  listSince(sinceMs: number) {
     return this.remembered.filter((event) => (event.timeNano ?? 0) / 1e6 >= sinceMs)
   }
   live(signal: AbortSignal) {

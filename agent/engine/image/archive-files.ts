@@ -1,6 +1,6 @@
 import { invalid } from '#base/errors.js'
 import { TarType, TarError } from '#base/tar/header.js'
-import { shown, TarReader, type TarLimits } from '#base/tar/reader.js'
+import { quoteEntryName, TarReader, type TarLimits } from '#base/tar/reader.js'
 import { decompressArchive } from './compression.js'
 import type { ContentStore, Ingested } from './content-store.js'
 import type { Digest } from './descriptor.js'
@@ -102,7 +102,7 @@ export class ArchiveFiles implements AsyncDisposable {
           case TarType.character:
           case TarType.block:
           case TarType.fifo:
-            throw new TarError(`${shown(entry.name)} is a device or a pipe, which no image archive holds`)
+            throw new TarError(`${quoteEntryName(entry.name)} is a device or a pipe, which no image archive holds`)
         }
       }
       await reader.drain()
@@ -133,7 +133,7 @@ function cleanName(name: string, owner: string): string {
   for (const part of name.split('/')) {
     if (part === '' || part === '.') continue
     if (part === '..') {
-      if (parts.pop() === undefined) throw new TarError(`${shown(owner)} leads outside of the archive`)
+      if (parts.pop() === undefined) throw new TarError(`${quoteEntryName(owner)} leads outside of the archive`)
     } else parts.push(part)
   }
   return parts.join('/')

@@ -8,7 +8,7 @@ import { addLayer } from '../image/image-make.js'
 import type { ImageStore } from '../image/image-store.js'
 import { pluginConfigType } from '../image/registry/manifests.js'
 import { composePluginManifest, type PluginContent } from '../image/registry/plugins.js'
-import { packed } from '#registry/upload.js'
+import { gzipChunks } from '#registry/upload.js'
 import { TarError } from '#base/tar/header.js'
 import { splitPluginArchive } from './plugin-archive.js'
 import { parsePluginConfig } from './plugin-config.js'
@@ -33,7 +33,7 @@ export async function makePlugin(
   const pin = { [Symbol.dispose]: () => pins.splice(0).forEach((one) => one[Symbol.dispose]()) }
   try {
     const parts = splitPluginArchive(chunksUnlessAborted(await decompressArchive(archive), signal))
-    const blob = await store.content.ingest(packed(parts.layer))
+    const blob = await store.content.ingest(gzipChunks(parts.layer))
     try {
       const given = parsePluginConfig(parts.config())
       const added = await addLayer(store, blob, undefined, signal)

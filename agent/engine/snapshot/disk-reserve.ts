@@ -1,6 +1,6 @@
 import { statfsSync, type StatsFs } from 'node:fs'
 import { internal } from '#base/errors.js'
-import { shown } from '#base/tar/reader.js'
+import { quoteEntryName } from '#base/tar/reader.js'
 
 /** The share of the free space and of the free inodes that is left to containers and the daemon's own state. */
 const reservedShare = 0.1
@@ -49,10 +49,10 @@ export class DiskReserve {
     // File systems that make inodes on demand report none.
     const inodes = files === 0 ? Infinity : ffree - this.reservedInodes
     if (inodes <= 0)
-      throw noSpace(`${shown(name)} needs an inode, and the disk's last ${ffree} are kept for containers`)
+      throw noSpace(`${quoteEntryName(name)} needs an inode, and the disk's last ${ffree} are kept for containers`)
     if (bytes > freeBytes - this.reservedBytes)
       throw noSpace(
-        `${shown(name)} needs ${bytes} more bytes, and the disk has ${freeBytes} free, of which ${this.reservedBytes} are kept for containers`,
+        `${quoteEntryName(name)} needs ${bytes} more bytes, and the disk has ${freeBytes} free, of which ${this.reservedBytes} are kept for containers`,
       )
     this.allowedBytes = Math.min(checkEveryBytes, freeBytes - this.reservedBytes, inodes * entryBytes)
   }

@@ -2,7 +2,7 @@ import { errnoOf } from '#base/errors.js'
 import { TarError, type TarEntry } from '#base/tar/header.js'
 import { getXattr, listXattrs, overlayXattrPrefix, setXattr } from '../kernel/xattr.js'
 import { osPath, type ByteString } from './paths.js'
-import { shown } from '#base/tar/reader.js'
+import { quoteEntryName } from '#base/tar/reader.js'
 
 const isOverlayMark = (name: string): boolean =>
   name.startsWith(overlayXattrPrefix) || name.startsWith('user.fuseoverlayfs.')
@@ -20,7 +20,9 @@ export function setXattrs(path: string | Buffer, { name: file, xattrs }: TarEntr
       // Labels of another host's security module have no meaning here, but capabilities do.
       if ((code === 'ENOTSUP' || code === 'EPERM') && name !== 'security.capability') continue
       if (code === 'EINVAL' || code === 'ERANGE' || code === 'E2BIG')
-        throw new TarError(`${shown(file)}: ${shown(name)} is not an extended attribute that it can have`)
+        throw new TarError(
+          `${quoteEntryName(file)}: ${quoteEntryName(name)} is not an extended attribute that it can have`,
+        )
       throw thrown
     }
   }

@@ -26,7 +26,7 @@ import { getXattr } from '../kernel/xattr.js'
 import { copyXattrs, setXattrs } from './entry-xattrs.js'
 import { HashedFile, type HashedResult } from './hashed-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'
-import { shown } from '#base/tar/reader.js'
+import { quoteEntryName } from '#base/tar/reader.js'
 
 /**
  * The location of a file's content on this host: a whole file, or a part of the source archives that starts at `at`, as
@@ -145,7 +145,7 @@ async function writeTree(root: LayerNode, writer: LayerWriter, signal: AbortSign
       writer.add(path, node)
     } catch (thrown) {
       if (errnoOf(thrown) === 'ENAMETOOLONG')
-        throw new TarError(`${shown(path)}: the path is too long for the file system`)
+        throw new TarError(`${quoteEntryName(path)}: the path is too long for the file system`)
       throw thrown
     }
     if (node.children) levels.push(levelOf(node, path))

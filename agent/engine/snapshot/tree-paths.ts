@@ -2,7 +2,7 @@ import { errnoOf } from '#base/errors.js'
 import { HeldFolder } from './held-folder.js'
 import { osPath, type ByteString } from './paths.js'
 import { TarError } from '#base/tar/header.js'
-import { shown } from '#base/tar/reader.js'
+import { quoteEntryName } from '#base/tar/reader.js'
 
 /**
  * Paths for the kernel to what is below a directory. They are relative to it, and must not contain links. '' is the
@@ -108,7 +108,7 @@ export class SharedTree implements TreePaths {
     } catch (thrown) {
       const code = errnoOf(thrown)
       if (code === 'ELOOP' || code === 'ENOTDIR')
-        throw new TarError(`${shown(path)} is not a directory any more: others write to it at the same time`)
+        throw new TarError(`${quoteEntryName(path)} is not a directory any more: others write to it at the same time`)
       throw thrown
     }
   }

@@ -35,7 +35,7 @@ import { osPath, type ByteString } from './paths.js'
 import { PrivateTree, type TreePaths } from './tree-paths.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { TarError, TarType, type TarEntry } from '#base/tar/header.js'
-import { shown } from '#base/tar/reader.js'
+import { quoteEntryName } from '#base/tar/reader.js'
 import { isHole } from '#base/tar/sparse.js'
 import type { TimeSlice } from '#sys/time-slice.js'
 
@@ -125,10 +125,10 @@ export class TreeWriter {
       await this.make(path, entry, content)
     } catch (thrown) {
       if (errnoOf(thrown) === 'ENAMETOOLONG')
-        throw new TarError(`${shown(entry.name)}: the path is too long for the file system`)
+        throw new TarError(`${quoteEntryName(entry.name)}: the path is too long for the file system`)
       if (errnoOf(thrown) === 'EINVAL' && isInUserNamespace())
         throw new TarError(
-          `${shown(entry.name)}: the owner ${entry.uid}:${entry.gid} is not in the user namespace of skepd: give its user more ids in /etc/subuid and /etc/subgid, and restart skepd when no container runs`,
+          `${quoteEntryName(entry.name)}: the owner ${entry.uid}:${entry.gid} is not in the user namespace of skepd: give its user more ids in /etc/subuid and /etc/subgid, and restart skepd when no container runs`,
         )
       throw thrown
     }
@@ -254,7 +254,7 @@ export class TreeWriter {
     if (base.startsWith(auFsPrefix)) return
     const hidden = base.slice(whiteoutPrefix.length)
     if (hidden === '' || hidden === '.' || hidden === '..')
-      throw new TarError(`${shown(name)} is a whiteout of nothing`)
+      throw new TarError(`${quoteEntryName(name)} is a whiteout of nothing`)
     const path = parent === '' ? hidden : `${parent}/${hidden}`
     const statIfPresent = this.lstat(path)
     if (statIfPresent === undefined) {
@@ -299,7 +299,7 @@ export class TreeWriter {
     const statIfPresent = base === undefined || parent === undefined ? undefined : this.lstat(path as ByteString)
     if (!statIfPresent || statIfPresent.isDirectory() || this.whiteouts.has(path as ByteString)) {
       throw new TarError(
-        `the hard link ${shown(entry.name)} points to ${shown(entry.linkName)}, which this layer does not have`,
+        `the hard link ${quoteEntryName(entry.name)} points to ${quoteEntryName(entry.linkName)}, which this layer does not have`,
       )
     }
     return path as ByteString
@@ -367,7 +367,8 @@ export class TreeWriter {
       const next: ByteString = at === '' ? part : `${at}/${part}`
       const target = this.isFolder(next) ? undefined : this.linkAt(next)
       if (target !== undefined) {
-        if (++followed > symlinksFollowedMax) throw new TarError(`${shown(name)}: too many levels of symbolic links`)
+        if (++followed > symlinksFollowedMax)
+          throw new TarError(`${quoteEntryName(name)}: too many levels of symbolic links`)
         if (target.startsWith('/')) at = ''
         todo.push(...target.split('/').reverse())
         continue
@@ -429,5 +430,5 @@ function components(path: ByteString, owner = path): ByteString[] {
 }
 
 function outsideRootError(name: ByteString): TarError {
-  return new TarError(`${shown(name)} leads outside of the root filesystem`)
+  return new TarError(`${quoteEntryName(name)} leads outside of the root filesystem`)
 }

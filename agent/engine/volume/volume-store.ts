@@ -87,7 +87,7 @@ export class VolumeStore {
   }
 
   /** Reports that unused volumes of this size were removed. */
-  pruned(bytes: number): void {
+  publishPruneEvent(bytes: number): void {
     this.listener({ action: 'prune', name: '', attributes: { reclaimed: String(bytes) } })
   }
 

@@ -75,7 +75,7 @@ export class MessageStream {
   }
 
   /** Resolves after the signal was aborted. */
-  async ended(): Promise<void> {
+  async waitUntilEnded(): Promise<void> {
     this.wakeUp()
     await this.running
   }

@@ -152,7 +152,7 @@ export class Peer {
 
   async stop(): Promise<void> {
     this.stopping.abort(new Error('the connection is closed'))
-    await Promise.all([this.appends.ended(), this.others.ended(), ...this.snapshots])
+    await Promise.all([this.appends.waitUntilEnded(), this.others.waitUntilEnded(), ...this.snapshots])
     this.channel.close()
   }
 }

@@ -45,7 +45,7 @@ export interface BuildBackend {
   /** Serves BuildKit's API on a connection; resolves when it ends. */
   grpc(connection: Duplex): Promise<void>
   /** The cache of builds, besides images. */
-  cached(): Promise<BuildCache[]>
+  listCache(): Promise<BuildCache[]>
   /**
    * Removes matching parts of the cache that were last used before `untilMs`, the oldest first, until the limits are
    * met. With `all`, also those that belong to images.

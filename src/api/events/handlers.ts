@@ -34,7 +34,7 @@ function eventHandlers(events: EventsBackend, clock: Clock) {
     const leftMs = untilMs === undefined ? undefined : untilMs - clock.nowMs()
     const enough = new AbortController()
     // As in Docker, an end without a start includes past events.
-    const past = sinceMs === undefined && untilMs === undefined ? [] : events.past(sinceMs ?? 0)
+    const past = sinceMs === undefined && untilMs === undefined ? [] : events.listSince(sinceMs ?? 0)
     const live =
       leftMs !== undefined && leftMs <= 0 ? [] : events.live(AbortSignal.any([exchange.signal, enough.signal]))
     exchange.startStream(format.mediaType)

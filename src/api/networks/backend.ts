@@ -56,5 +56,5 @@ export interface NetworksBackend {
   trace(request: TraceRequest, node: string | undefined): Promise<ServiceTrace>
   disconnect(ref: string, container: string, force: boolean): Promise<void>
   /** Publishes an event for the removal of unused networks. */
-  pruned(): void
+  publishPruneEvent(): void
 }

@@ -197,7 +197,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
       if (isPredefined(Name ?? '') || Ingress || Name === 'docker_gwbridge' || !unused || !old || !labelled) continue
       if (await removeUnused(Id ?? '', Scope === 'swarm')) deleted.push(Name ?? '')
     }
-    networks.pruned()
+    networks.publishPruneEvent()
     exchange.json(200, { NetworksDeleted: deleted })
   }
 

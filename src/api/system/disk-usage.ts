@@ -36,7 +36,7 @@ export function diskUsageHandler({
       wanted('image') ? images.list({ all: false, filters: none, sharedSize: true, digests: true }) : undefined,
       wanted('container') ? containers.list({ all: true, size: true, filters: none }) : undefined,
       wanted('volume') ? volumes.list({ usage: true }) : undefined,
-      wanted('build-cache') ? build.cached() : undefined,
+      wanted('build-cache') ? build.listCache() : undefined,
     ])
     const found = {
       ...(layersBytes !== undefined && { layersBytes }),

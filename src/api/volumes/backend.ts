@@ -13,7 +13,7 @@ export interface VolumesBackend {
   /** The containers of each volume by its name, running or not, for the filter `dangling` and for pruning. */
   users(): Promise<ReadonlyMap<string, readonly string[]>>
   /** Publishes an event for pruned volumes with their total size. */
-  pruned(bytes: number): void
+  publishPruneEvent(bytes: number): void
   /** Whether a volume was created without a name. */
   isAnonymous(volume: Volume): boolean
 }

@@ -150,7 +150,7 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
       deleted.push(volume.Name ?? '')
       reclaimed += Math.max(0, volume.UsageData?.Size ?? 0)
     }
-    volumes.pruned(reclaimed)
+    volumes.publishPruneEvent(reclaimed)
     // The answer has no place for a warning that Docker's client would show.
     if (needs?.unanswered)
       throw unavailable(

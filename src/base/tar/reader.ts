@@ -102,20 +102,20 @@ export class TarReader {
           return this.expand(this.entry({ ...raw, type: TarType.file }, records, longName, longLink), map)
         }
         case 'x':
-          records = decodePax(await this.extended(raw))
+          records = decodePax(await this.readExtendedHeader(raw))
           break
         case 'g':
-          this.globals = this.withGlobals(await this.extended(raw))
+          this.globals = this.withGlobals(await this.readExtendedHeader(raw))
           break
         case 'L':
-          longName = untilZero(await this.extended(raw))
+          longName = untilZero(await this.readExtendedHeader(raw))
           break
         case 'K':
-          longLink = untilZero(await this.extended(raw))
+          longLink = untilZero(await this.readExtendedHeader(raw))
           break
         default:
           throw new TarError(
-            `${shown(raw.name)} is of a kind that layers cannot hold (tar type ${JSON.stringify(raw.flag)})`,
+            `${quoteEntryName(raw.name)} is of a kind that layers cannot hold (tar type ${JSON.stringify(raw.flag)})`,
           )
       }
     }
@@ -128,7 +128,7 @@ export class TarReader {
 
   /** The next part of the current entry's content, valid until the next call. Undefined at its end. */
   async read(): Promise<Buffer | undefined> {
-    return this.sparse ? this.sparse.read((bytesMax) => this.stored(bytesMax)) : this.stored(this.contentLeft)
+    return this.sparse ? this.sparse.read((bytesMax) => this.readStored(bytesMax)) : this.readStored(this.contentLeft)
   }
 
   /** The rest of the current entry's content, as `read` returns it. */
@@ -136,7 +136,7 @@ export class TarReader {
     for (let chunk = await this.read(); chunk; chunk = await this.read()) yield chunk
   }
 
-  private async stored(bytesMax: number): Promise<Buffer | undefined> {
+  private async readStored(bytesMax: number): Promise<Buffer | undefined> {
     if (this.contentLeft === 0) return undefined
     if (this.at === this.chunk.length && !(await this.pull())) throw new TarError('the tar archive is cut off')
     const chunk = this.chunk.subarray(this.at, Math.min(this.chunk.length, this.at + bytesMax))
@@ -148,7 +148,7 @@ export class TarReader {
   /** The whole content of the current entry. Throws `TarError` if it is larger than `bytesMax`. */
   async readAll(bytesMax: number, name: string): Promise<Buffer> {
     if ((this.sparse?.map.fileBytes ?? this.contentLeft) > bytesMax)
-      throw new TarError(`${shown(name)} is larger than ${bytesMax} bytes`)
+      throw new TarError(`${quoteEntryName(name)} is larger than ${bytesMax} bytes`)
     const chunks: Buffer[] = []
     for (let chunk = await this.read(); chunk; chunk = await this.read()) chunks.push(Buffer.from(chunk))
     return Buffer.concat(chunks)
@@ -224,14 +224,16 @@ export class TarReader {
     const { limits } = this
     if (++this.entries > limits.entriesMax) throw new TarError(`the archive has more than ${limits.entriesMax} entries`)
     if (entry.name.length > limits.pathBytesMax || entry.linkName.length > limits.pathBytesMax) {
-      throw new TarError(`a path of more than ${limits.pathBytesMax} bytes: ${shown(entry.name.slice(0, 60))}...`)
+      throw new TarError(
+        `a path of more than ${limits.pathBytesMax} bytes: ${quoteEntryName(entry.name.slice(0, 60))}...`,
+      )
     }
     if (entry.name.includes('\0') || entry.linkName.includes('\0'))
-      throw new TarError(`${shown(entry.name)}: a path with a zero byte`)
+      throw new TarError(`${quoteEntryName(entry.name)}: a path with a zero byte`)
     if (entry.size < 0 || !Number.isSafeInteger(entry.size))
-      throw new TarError(`${shown(entry.name)} has an impossible size`)
+      throw new TarError(`${quoteEntryName(entry.name)} has an impossible size`)
     if (![entry.uid, entry.gid].every((id) => Number.isSafeInteger(id) && id >= 0 && id <= 0xffff_fffe)) {
-      throw new TarError(`${shown(entry.name)} has an impossible owner`)
+      throw new TarError(`${quoteEntryName(entry.name)} has an impossible owner`)
     }
     // Some programs write a size for links and directories, which never have content.
     if (entry.type !== TarType.file) entry.size = 0
@@ -252,7 +254,9 @@ export class TarReader {
   private countContent({ name }: TarEntry, bytes: number): void {
     const max = this.limits.contentBytesMax
     if ((this.contentBytes += bytes) > max)
-      throw new TarError(`${shown(name)}: the content takes more than ${max} bytes: keep large files in a volume`)
+      throw new TarError(
+        `${quoteEntryName(name)}: the content takes more than ${max} bytes: keep large files in a volume`,
+      )
   }
 
   private async paxMap(name: string, records: ReadonlyMap<string, Buffer>): Promise<SparseMap> {
@@ -261,7 +265,7 @@ export class TarReader {
     if (records.get('GNU.sparse.major')?.toString('latin1') !== '1') throw oldSparse(name)
     const parts = await leadingSparseParts(async () => {
       this.contentLeft -= blockBytes
-      if (this.contentLeft < 0) throw new TarError(`${shown(name)}: damaged map of a sparse file`)
+      if (this.contentLeft < 0) throw new TarError(`${quoteEntryName(name)}: damaged map of a sparse file`)
       return this.block()
     })
     return { parts, fileBytes: Number(records.get('GNU.sparse.realsize')?.toString('latin1')) }
@@ -271,7 +275,7 @@ export class TarReader {
     return (await this.take(blockBytes, false)) ?? Buffer.alloc(0)
   }
 
-  private async extended(raw: RawHeader): Promise<Buffer> {
+  private async readExtendedHeader(raw: RawHeader): Promise<Buffer> {
     const max = this.limits.extendedHeaderBytesMax
     if (raw.size < 0 || raw.size > max)
       throw new TarError(`a tar header of ${raw.size} bytes (at most ${max} are read)`)
@@ -348,7 +352,7 @@ function number(record: Buffer | undefined, otherwise: number): number {
   if (record === undefined) return otherwise
   const value = Number(record.toString('latin1'))
   if (!Number.isFinite(value))
-    throw new TarError(`damaged tar header: ${shown(record.toString('latin1', 0, 40))} is not a number`)
+    throw new TarError(`damaged tar header: ${quoteEntryName(record.toString('latin1', 0, 40))} is not a number`)
   return value
 }
 
@@ -372,12 +376,12 @@ function untilZero(data: Buffer): string {
 
 function oldSparse(name: string): TarError {
   return new TarError(
-    `${shown(name)} is a sparse file in GNU's format 0.0, which is not read: pack it without --sparse-version`,
+    `${quoteEntryName(name)} is a sparse file in GNU's format 0.0, which is not read: pack it without --sparse-version`,
   )
 }
 
 /** A name for messages, in quotes. */
-export function shown(name: string): string {
+export function quoteEntryName(name: string): string {
   return JSON.stringify(entryPath(name))
 }
 

@@ -95,7 +95,7 @@ export function buildBackend(
     },
     session: (id, connection) => builder.sessions.serve(id, connection),
     grpc: (connection) => buildkit.serve(connection),
-    cached: () => builder.cached(),
+    listCache: () => builder.cached(),
     prune: (options) => builder.prune(options),
   }
 }

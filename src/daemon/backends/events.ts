@@ -15,7 +15,7 @@ export function eventsBackend(
 ): EventsBackend {
   return {
     // Sorted by time. Events of the same time keep their order.
-    past: (sinceMs) =>
+    listSince: (sinceMs) =>
       [...log.since(sinceMs), ...cluster.since(sinceMs)].sort((a, b) => (a.timeNano ?? 0) - (b.timeNano ?? 0)),
     live: (signal) => {
       const queue = new Queue<EventMessage>(eventsMax)

@@ -32,8 +32,8 @@ export function imagesBackend(
     inspect: (ref, options) => images.inspect(ref, options),
     attestations: (ref, options) => attestationsOf(images.store, ref, options),
     scan: (ref, platform, progress, signal) => {
-      const see = (status: string): void => progress({ id: 'database', status })
-      return scans.scan(ref, { onProgress: see, ...(platform !== undefined && { platform }) }, signal)
+      const onProgress = (status: string): void => progress({ id: 'database', status })
+      return scans.scan(ref, { onProgress, ...(platform !== undefined && { platform }) }, signal)
     },
     packages: async (ref, format, platform, signal) => {
       const { id, config } = images.store.find(ref, platform)

@@ -51,7 +51,7 @@ export function networksBackend(networks: NetworkController, engine: Engine, vie
       engine.events.publish('network', 'disconnect', id, { container: engine.find(container).id, name, type: driver })
     },
     // As in Docker, networks take no space.
-    pruned: () => engine.events.publish('network', 'prune', '', { reclaimed: '0' }),
+    publishPruneEvent: () => engine.events.publish('network', 'prune', '', { reclaimed: '0' }),
   }
 }
 

@@ -72,7 +72,7 @@ function localInfo(node: SwarmNode): SwarmInfo {
 }
 
 async function swarmInfo(node: SwarmNode): Promise<SwarmInfo> {
-  await node.settled()
+  await node.waitUntilSettled()
   const info = localInfo(node)
   const manager = node.locked ? undefined : node.membership?.manager
   if (!manager) return info

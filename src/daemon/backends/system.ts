@@ -7,7 +7,7 @@ import { isSubnet } from '#model/address-text.js'
 import type { FirewallInfo, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { CdiDevices } from '#engine/containers/cdi/registry.js'
 import { chainIds } from '#engine/image/descriptor.js'
-import { shownProxy } from '#registry/proxies.js'
+import { redactProxy } from '#registry/proxies.js'
 import { proxySettings, type DaemonConfig } from '../config.js'
 import { remoteApiWarnings } from '../api-sockets/served-addresses.js'
 import type { AuthorizationPlugins } from '../authorization.js'
@@ -122,8 +122,8 @@ function systemInfo(
       Mirrors: formatMirrors(config['registry-mirror']),
     },
     GenericResources: [],
-    HttpProxy: shownProxy(proxies.httpProxy),
-    HttpsProxy: shownProxy(proxies.httpsProxy),
+    HttpProxy: redactProxy(proxies.httpProxy),
+    HttpsProxy: redactProxy(proxies.httpsProxy),
     NoProxy: proxies.noProxy,
     Name: hostname(),
     Labels: config.label,

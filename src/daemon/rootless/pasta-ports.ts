@@ -80,7 +80,7 @@ export class PastaPorts {
   }
 
   /** Call it when the running containers have their ports. */
-  restored(): void {
+  markRestored(): void {
     this.deps.clock.setTimer(lingerMs, () => (this.isRestoring = false))
   }
 

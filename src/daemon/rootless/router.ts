@@ -9,7 +9,7 @@ import type { RootlessSession } from './session.js'
 /** The program between the namespace of a daemon without root and the host's network. */
 export interface Router extends OutsideNetwork, Disposable {
   /** Call it when the running containers have their ports. */
-  restored(): void
+  markRestored(): void
 }
 
 export function openRouter(session: RootlessSession, execRoot: string, clock: Clock, log: Logger): Router {
@@ -27,7 +27,7 @@ export function openRouter(session: RootlessSession, execRoot: string, clock: Cl
       passesLoopback: true,
       hold: ports.hold,
       forward: (protocol, hostIp, port) => ports.forward(protocol, hostIp, port),
-      restored: () => ports.restored(),
+      markRestored: () => ports.markRestored(),
       [Symbol.dispose]: () => undefined,
     }
   }
@@ -37,7 +37,7 @@ export function openRouter(session: RootlessSession, execRoot: string, clock: Cl
     passesLoopback: false,
     hold: watch.ports.hold,
     forward: watch.ports.hold,
-    restored: () => watch.ports.removeLeftovers(),
+    markRestored: () => watch.ports.removeLeftovers(),
     [Symbol.dispose]: () => watch[Symbol.dispose](),
   }
 }

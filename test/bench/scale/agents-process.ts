@@ -53,7 +53,7 @@ const calls = {
       void session.run(signal)
       const deps = { publisher: withoutLogs, clock: systemClock, rng: systemRng, log: nullLogger }
       void keepPublishing({ ...deps, connect: (wanted) => session.connection(wanted) }, signal)
-      await session.connected(signal)
+      await session.waitUntilConnected(signal)
     }
     const handshakes = new Semaphore(connectingMax)
     await Promise.all(nodes.map((node) => handshakes.run(() => connect(node), new AbortController().signal)))

@@ -198,7 +198,7 @@ export class SimHost {
       ...deps,
     })
     const drainManagers = {
-      connected: (signal: AbortSignal) => session.connected(signal),
+      waitUntilConnected: (signal: AbortSignal) => session.waitUntilConnected(signal),
       awaitDrain: (taskId: string, timeoutMs: number, signal: AbortSignal) =>
         session.awaitDrain(taskId, timeoutMs, signal),
     }

@@ -298,7 +298,7 @@ describe('the session of a node', () => {
   it('fails for waiting callers when it is ended', async () => {
     dispatchers = {}
     await start()
-    const waiting = assert.rejects(session.connected(new AbortController().signal), /the session was ended/)
+    const waiting = assert.rejects(session.waitUntilConnected(new AbortController().signal), /the session was ended/)
     await settle()
     ended.abort()
     await clock.advance(1)

@@ -13,7 +13,10 @@ describe('draining a task before it ends', () => {
   const untilAborted = (signal: AbortSignal): Promise<never> =>
     new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true }))
   const drain = (signal = new AbortController().signal): Promise<void> => {
-    const managers = { connected: (within: AbortSignal) => connected(within), awaitDrain: () => (asked++, answer()) }
+    const managers = {
+      waitUntilConnected: (within: AbortSignal) => connected(within),
+      awaitDrain: () => (asked++, answer()),
+    }
     return drainTask({ managers, clock, log: nullLogger }, 't1', signal).then(() => void (ended = true))
   }
 

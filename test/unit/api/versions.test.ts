@@ -159,7 +159,7 @@ describe('the API of 2026', () => {
       TotalCount: 1,
       Reclaimable: 7,
       TotalSize: 7,
-      Items: await daemon.deps.build.cached(),
+      Items: await daemon.deps.build.listCache(),
     })
   })
 

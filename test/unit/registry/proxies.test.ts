@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { Proxies, shownProxy } from '#registry/proxies.js'
+import { Proxies, redactProxy } from '#registry/proxies.js'
 
 describe('proxies of registries', () => {
   const settings = { httpProxy: 'plain.test:3128', httpsProxy: 'http://ann:secret@secure.test:8080', noProxy: '' }
@@ -44,7 +44,7 @@ describe('proxies of registries', () => {
       () => new Proxies({ ...settings, httpsProxy: 'ftp://ann:secret@x.test' }),
       /invalid proxy "ftp:\/\/xxxxx:xxxxx@x\.test": an http:\/\/ or https:\/\/ URL is expected/,
     )
-    assert.equal(shownProxy('http://ann:secret@x.test:1'), 'http://xxxxx:xxxxx@x.test:1')
-    assert.equal(shownProxy('http://x.test:1'), 'http://x.test:1')
+    assert.equal(redactProxy('http://ann:secret@x.test:1'), 'http://xxxxx:xxxxx@x.test:1')
+    assert.equal(redactProxy('http://x.test:1'), 'http://x.test:1')
   })
 })

@@ -6,7 +6,7 @@ import type { ImageLayer, ImageRecord } from '../../image/image-record.js'
 import type { ImageStore } from '../../image/image-store.js'
 import { makeIndex, type IndexPart } from '../../image/index-make.js'
 import { isPlain } from '../../image/registry/push.js'
-import { packed } from '#registry/upload.js'
+import { gzipChunks } from '#registry/upload.js'
 import { compressZstd } from '../../image/zstd-compress.js'
 import { digestSet, packageUrl, statementData, type Predicate } from './provenance.js'
 
@@ -15,7 +15,7 @@ const chunkBytes = 1024 * 1024
 const predicateMark = 'in-toto.io/predicate-type'
 
 const compressions = {
-  gzip: { compress: packed, mediaTypes: [MediaType.ociLayerGzip, MediaType.dockerLayerGzip] },
+  gzip: { compress: gzipChunks, mediaTypes: [MediaType.ociLayerGzip, MediaType.dockerLayerGzip] },
   zstd: { compress: compressZstd, mediaTypes: [MediaType.ociLayerZstd] },
 } as const
 

@@ -10,7 +10,7 @@ import { LayerProgress } from '../../image/registry/progress-text.js'
 import { isPlain, sendLayer } from '../../image/registry/push.js'
 import type { Registries } from '../../image/registry/registries.js'
 import { dropBody } from '#registry/transport.js'
-import { packed, uploadData } from '#registry/upload.js'
+import { gzipChunks, uploadData } from '#registry/upload.js'
 import { shortId } from '#base/short-id.js'
 import { composeCache, type CacheDocument, type CachedStep, type CacheFormat } from './cache-config.js'
 
@@ -74,7 +74,7 @@ export function writeCache(
       layer: async (layer) => {
         const pack = isPlain(layer) && !options.uncompressed
         const content = store.content.read(layer.digest)
-        const blob = await write(pack ? packed(content) : content)
+        const blob = await write(pack ? gzipChunks(content) : content)
         return { mediaType: pack ? MediaType.ociLayerGzip : layer.mediaType, ...blob }
       },
       config: document,

@@ -353,7 +353,7 @@ export class Registries implements Disposable {
     for (const [i, endpoint] of candidates.entries()) {
       try {
         const done = await work(new RegistryClient(this.client, endpoint, credentials, scopes))
-        this.endpoints.reached(domain, endpoint)
+        this.endpoints.recordEndpoint(domain, endpoint)
         return done
       } catch (thrown) {
         signal.throwIfAborted()

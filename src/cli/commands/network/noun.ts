@@ -159,10 +159,7 @@ const prune = verb({
   async run({ context, flags }) {
     if (
       !flags.force &&
-      !(await confirmed(
-        context,
-        'WARNING! This will remove all custom networks not used by at least one container.',
-      ))
+      !(await confirmed(context, 'WARNING! This will remove all custom networks not used by at least one container.'))
     )
       return 0
     const { NetworksDeleted: names } = await context.api.networks.prune(pruneFilters(context, flags.filter))

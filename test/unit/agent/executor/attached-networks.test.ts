@@ -101,7 +101,7 @@ describe('cluster networks of containers that users start', () => {
     onAttach = async (containerId) => ({ attachmentId: `a-${containerId}`, networkId: 'net' })
   })
   const managers: AttachmentManagers = {
-    connected: () => reachable,
+    waitUntilConnected: () => reachable,
     attach: ({ containerId }) => onAttach(containerId),
     detach: async (id) => void detached.push(id),
     rename: async (id, name) => {
@@ -301,7 +301,7 @@ describe('cluster networks of containers that users start', () => {
     await settle()
     attached.follow({
       ...managers,
-      connected: (late) =>
+      waitUntilConnected: (late) =>
         new Promise((_, reject) => late.addEventListener('abort', () => reject(late.reason as Error), { once: true })),
     })
     await settle()

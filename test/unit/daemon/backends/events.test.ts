@@ -49,18 +49,18 @@ describe('the events of engine and cluster', () => {
     engine.publish('container', 'die', 'c', { name: 'one' })
     await clock.advance(10)
     change('remove', 'web')
-    await eventually('all are there', () => backend.past(0).length === 4)
-    assert.deepEqual(shown(backend.past(0)), [
+    await eventually('all are there', () => backend.listSince(0).length === 4)
+    assert.deepEqual(shown(backend.listSince(0)), [
       'local start one',
       'swarm create web',
       'local die one',
       'swarm remove web',
     ])
-    assert.deepEqual(shown(backend.past(startMs + 11)), ['local die one', 'swarm remove web'])
+    assert.deepEqual(shown(backend.listSince(startMs + 11)), ['local die one', 'swarm remove web'])
     // A node that is no longer a manager still has them.
     stop.abort()
     await followed
-    assert.deepEqual([shown(backend.past(startMs + 25)), changes.subscriberCount], [['swarm remove web'], 0])
+    assert.deepEqual([shown(backend.listSince(startMs + 25)), changes.subscriberCount], [['swarm remove web'], 0])
   })
 
   it('reach clients that subscribed before this node was a manager', async () => {

@@ -66,7 +66,7 @@ describe('the registry client', () => {
     assert.equal(endpoints.isInsecure('10.2.2.3:5000'), false)
     assert.equal(endpoints.isInsecure('[::1]:5000'), true)
     assert.equal(endpoints.isInsecure('127.0.0.1.example'), false)
-    endpoints.reached('127.0.0.1:5000', endpoints.of('127.0.0.1:5000')[1] as never)
+    endpoints.recordEndpoint('127.0.0.1:5000', endpoints.of('127.0.0.1:5000')[1] as never)
     assert.deepEqual(places('127.0.0.1:5000')[0], 'http://127.0.0.1:5000 insecure')
     const refused = (settings: { mirrors?: string[]; insecure?: string[] }, why: RegExp) =>
       assert.throws(() => new Endpoints({ mirrors: [], insecure: [], ...settings }), why)
