@@ -1,7 +1,7 @@
 import { rfc3339 } from '#base/clock.js'
+import { asn1 } from './asn1.js'
 import type { Certificate } from './certificate.js'
 import { Extension } from './certificate.js'
-import { Der, Tag } from './der.js'
 
 const chainLengthMax = 8
 /** A certificate with any other critical extension is refused. */
@@ -32,7 +32,7 @@ export function requireChain(first: Certificate, rules: ChainRules): Certificate
     const root = rules.roots.find(({ x509 }) => x509.raw.equals(certificate.x509.raw))
     if (root) return root
     let failure = `no trusted authority issued the certificate of ${certificate.title}`
-    if (below >= chainLengthMax || weakAlgorithms.includes(certificate.algorithm)) return failure
+    if (below >= chainLengthMax || weakAlgorithms.includes(certificate.fields.algorithm)) return failure
     for (const issuer of [...rules.roots, ...rules.intermediates]) {
       const { x509 } = certificate
       if (visited.has(issuer) || !x509.checkIssued(issuer.x509) || !x509.verify(issuer.x509.publicKey)) continue
@@ -55,7 +55,9 @@ function problemOf(certificate: Certificate, { atMs, purpose }: ChainRules): str
   const invalid = validityProblem(certificate, atMs)
   if (invalid !== undefined) return invalid
   if (!certificate.allows(purpose)) return `the certificate of ${certificate.title} is for another purpose`
-  const unknown = [...certificate.extensions].find(([type, { isCritical }]) => isCritical && !handled.includes(type))
+  const unknown = [...certificate.fields.extensions].find(
+    ([type, { isCritical }]) => isCritical && !handled.includes(type),
+  )
   return unknown && `the certificate of ${certificate.title} has the unknown extension ${unknown[0]}`
 }
 
@@ -67,9 +69,7 @@ export function validityProblem({ fromMs, toMs, title }: Certificate, atMs: numb
 }
 
 /** `below` is the number of authorities between this one and the first certificate. */
-function mayIssue({ x509, extensions }: Certificate, below: number): boolean {
-  const constraints = extensions.get(Extension.constraints)
-  if (!x509.ca || constraints === undefined) return false
-  const length = Der.read(constraints.value).find(Tag.integer)
-  return length === undefined || length.integer() >= below
+function mayIssue(issuer: Certificate, below: number): boolean {
+  const constraints = issuer.extension(Extension.constraints, asn1().x509.BasicConstraints)
+  return issuer.x509.ca && constraints !== undefined && (constraints.pathLenConstraint ?? Infinity) >= below
 }

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { Der, Tag } from './der.js'
+import { asn1, encodedItems, parseDer, Tag } from './asn1.js'
 
 const certificatesMax = 100
 
@@ -34,50 +34,64 @@ const attributeNames: Readonly<Record<string, string>> = {
 export const certificateBlocks = (pem: string): string[] =>
   pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []
 
-/** A certificate, with the fields that `X509Certificate` of Node.js does not have. */
+/** The fields of a certificate that `X509Certificate` of Node.js does not have. */
+interface CertificateFields {
+  /** By object identifier. */
+  extensions: ReadonlyMap<string, { isCritical: boolean; value: Buffer }>
+  /** The serial number in hexadecimal. */
+  serial: string
+  /** The issuer's name in DER. */
+  issuerName: Buffer
+  /** Its own name in DER. */
+  subjectName: Buffer
+  /** The parts of its own name in order, such as `O` and `Example Inc.` */
+  subject: readonly (readonly [name: string, value: string])[]
+  /** The object identifier of the algorithm that its issuer signed it with. */
+  algorithm: string
+}
+
+function readFields(der: Buffer): CertificateFields {
+  const { tbsCertificate: body, signatureAlgorithm } = parseDer(der, asn1().x509.Certificate)
+  const listed = [...(body.extensions ?? [])]
+  const extensions = new Map(
+    listed.map((one) => [one.extnID, { isCritical: one.critical, value: Buffer.from(one.extnValue.buffer) }]),
+  )
+  if (extensions.size !== listed.length) throw new Error('it has an extension twice')
+  // The body's sequences are the algorithm, the issuer, the validity, the subject and the key.
+  const [, issuerName, , subjectName] = encodedItems(encodedItems(der)[0]).filter(([tag]) => tag === Tag.sequence)
+  if (!issuerName || !subjectName) throw new Error('it has another structure')
+  return {
+    extensions,
+    serial: Buffer.from(body.serialNumber).toString('hex'),
+    issuerName,
+    subjectName,
+    subject: [...body.subject]
+      .flatMap((set) => [...set])
+      .map(({ type, value }) => [attributeNames[type] ?? type, value.toString()] as const),
+    algorithm: signatureAlgorithm.algorithm,
+  }
+}
+
+/** An X.509 certificate. */
 export class Certificate {
   readonly fromMs: number
   readonly toMs: number
-  /** By object identifier. */
-  readonly extensions: ReadonlyMap<string, { isCritical: boolean; value: Buffer }>
-  /** The serial number in hexadecimal. */
-  readonly serial: string
-  /** The issuer's name in DER. */
-  readonly issuerName: Buffer
-  /** Its own name in DER. */
-  readonly subjectName: Buffer
-  /** The parts of its own name in order, such as `O` and `Example Inc.` */
-  readonly subject: readonly (readonly [name: string, value: string])[]
-  /** The object identifier of the algorithm that its issuer signed it with. */
-  readonly algorithm: string
+  private parsed: CertificateFields | undefined
 
   private constructor(readonly x509: X509Certificate) {
-    const whole = Der.read(x509.raw)
-    const body = whole.at(0, Tag.sequence)
-    // The version, which is the first value, may be missing.
-    const first = body.at(0).tag === Tag.inner(0) ? 1 : 0
     this.fromMs = Date.parse(x509.validFrom)
     this.toMs = Date.parse(x509.validTo)
-    this.serial = body.at(first, Tag.integer).content.toString('hex')
-    this.issuerName = body.at(first + 2, Tag.sequence).whole
-    this.subjectName = body.at(first + 4, Tag.sequence).whole
-    this.subject = body
-      .at(first + 4, Tag.sequence)
-      .items()
-      .flatMap((set) => set.items())
-      .map((pair) => {
-        const type = pair.at(0, Tag.oid).oid()
-        return [attributeNames[type] ?? type, pair.at(1).text()] as const
-      })
-    const extensions = body.find(Tag.inner(3))?.at(0, Tag.sequence).items() ?? []
-    this.extensions = new Map(
-      extensions.map((one) => [
-        one.at(0, Tag.oid).oid(),
-        { isCritical: one.at(1).tag === Tag.boolean, value: (one.find(Tag.bytes) as Der).content },
-      ]),
-    )
-    if (this.extensions.size !== extensions.length) throw new Error('it has an extension twice')
-    this.algorithm = whole.at(1, Tag.sequence).at(0, Tag.oid).oid()
+  }
+
+  /** Read on first use, so that a policy's certificates load no library when the daemon starts. Throws if damaged. */
+  get fields(): CertificateFields {
+    return (this.parsed ??= readFields(this.x509.raw))
+  }
+
+  /** The value of an extension, as one of the libraries' types. */
+  extension<T>(oid: string, type: new () => T): T | undefined {
+    const found = this.fields.extensions.get(oid)
+    return found && parseDer(found.value, type)
   }
 
   /** Reads a certificate in DER. Throws for anything else. */
@@ -94,13 +108,9 @@ export class Certificate {
 
   /** The subject's alternative names of a kind: e-mail addresses, hosts or URIs. */
   names(kind: 'email' | 'host' | 'uri'): string[] {
-    const extension = this.extensions.get(Extension.names)
-    const tag = Tag.plain({ email: 1, host: 2, uri: 6 }[kind])
-    return extension === undefined
-      ? []
-      : Der.read(extension.value)
-          .items()
-          .flatMap((name) => (name.tag === tag ? name.text() : []))
+    const field = ({ email: 'rfc822Name', host: 'dNSName', uri: 'uniformResourceIdentifier' } as const)[kind]
+    const names = this.extension(Extension.names, asn1().x509.SubjectAlternativeName) ?? []
+    return [...names].flatMap((name) => name[field] ?? [])
   }
 
   /** Whether it may be used for one of `Purpose`. A certificate that lists no purposes may be used for everything. */
@@ -110,20 +120,16 @@ export class Certificate {
   }
 
   purposes(): string[] | undefined {
-    const extension = this.extensions.get(Extension.purposes)
-    return (
-      extension &&
-      Der.read(extension.value)
-        .items()
-        .map((one) => one.oid())
-    )
+    const purposes = this.extension(Extension.purposes, asn1().x509.ExtendedKeyUsage)
+    return purposes && [...purposes]
   }
 
   /** The name that people see in errors and lists. */
   get title(): string {
     const [name] = [...this.names('email'), ...this.names('uri'), ...this.names('host')]
     return (
-      name ?? (this.subject.map(([type, value]) => `${type}=${value}`).join(', ') || 'a certificate without a name')
+      name ??
+      (this.fields.subject.map(([type, value]) => `${type}=${value}`).join(', ') || 'a certificate without a name')
     )
   }
 

@@ -2,7 +2,7 @@ import type { Digest } from '../descriptor.js'
 import { fetchReferrers } from './referrers.js'
 import type { ImageSignature } from './signature.js'
 import { fetchAttached, fetchBundles, fetchTagged, type SignatureSource } from './signatures.js'
-import { envelopeTypes, readEnvelope, type Envelope } from './notation/envelope.js'
+import type { Envelope } from './notation/envelope.js'
 
 const notationType = 'application/vnd.cncf.notary.signature'
 
@@ -14,6 +14,8 @@ export interface FoundSignatures {
 
 /** The signatures of an image's manifest, and of the index that names it. */
 export async function findSignatures(source: SignatureSource, digests: readonly Digest[]): Promise<FoundSignatures> {
+  // It loads the library for CBOR, which the daemon's start does not need.
+  const { envelopeTypes, readEnvelope } = await import('./notation/envelope.js')
   const found: FoundSignatures = { sigstore: [], notation: [] }
   for (const digest of new Set(digests)) {
     const referrers = await fetchReferrers(source.client, source.repository, digest, source.signal)

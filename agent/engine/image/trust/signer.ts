@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto'
+import { asn1 } from './asn1.js'
 import { isWithin, rootsAt, type Authorities } from './authorities.js'
 import { Certificate, Purpose } from './certificate.js'
 import { requireChain } from './certificate-chain.js'
-import { Der } from './der.js'
 import type { ImageSignature } from './signature.js'
 import { requireTimestamp } from './timestamp.js'
 import { requireLogged } from './transparency-log.js'
@@ -90,9 +90,11 @@ function requireIdentity(certificate: Certificate, { issuer, subject }: FulcioRu
   if (!names.includes(subject)) throw new Error(`it is by ${certificate.title}, not by ${subject}`)
 }
 
-function issuerOf({ extensions }: Certificate): string | undefined {
-  const [current, old] = issuerNumbers.map((number) => extensions.get(number)?.value)
-  const names = [current && Der.read(current).text(), old?.toString('utf8')].filter((name) => name !== undefined)
+function issuerOf(certificate: Certificate): string | undefined {
+  const current = certificate.extension(issuerNumbers[0], asn1().x509.DirectoryString)?.toString()
+  // The older extension has the bare text.
+  const old = certificate.fields.extensions.get(issuerNumbers[1])?.value.toString('utf8')
+  const names = [current, old].filter((name) => name !== undefined)
   return new Set(names).size === 1 ? names[0] : undefined
 }
 

@@ -1,5 +1,5 @@
+import { decode, encode, Tagged } from 'cborg'
 import { bytesOf, listOf, objectOf } from '../json-parts.js'
-import { cborList, readCbor, Tagged, type Cbor } from './cbor.js'
 
 const contentType = 'application/vnd.cncf.notary.payload.v1+json'
 const prefix = 'io.cncf.notary.'
@@ -54,7 +54,7 @@ function readJws(data: Buffer): Envelope {
 }
 
 /** Numbers of algorithms in COSE. */
-const algorithms: ReadonlyMap<Cbor | undefined, string> = new Map([
+const algorithms: ReadonlyMap<unknown, string> = new Map([
   [-7, 'ES256'],
   [-35, 'ES384'],
   [-36, 'ES512'],
@@ -63,24 +63,39 @@ const algorithms: ReadonlyMap<Cbor | undefined, string> = new Map([
   [-39, 'PS512'],
 ])
 
+/** Reads exactly one value. Throws for what signatures do not use, such as a key twice or a list without a length. */
+const readCbor = (data: Uint8Array): unknown =>
+  decode(data, {
+    useMaps: true,
+    rejectDuplicateMapKeys: true,
+    allowIndefinite: false,
+    allowUndefined: false,
+    allowBigInt: false,
+    allowInfinity: false,
+    allowNaN: false,
+    tags: Tagged.preserve(signedMessageTag, timeTag),
+  })
+
+const isBytes = (value: unknown): value is Uint8Array => value instanceof Uint8Array
+
 function readCose(data: Buffer): Envelope {
   const message = readCbor(data)
-  const parts = message instanceof Tagged && message.tag === signedMessageTag ? message.value : undefined
-  const [head, header, payload, signature] = Array.isArray(parts) ? parts : []
-  if (!(head instanceof Buffer) || !(header instanceof Map) || !(payload instanceof Buffer)) throw new Error(structure)
+  const parts: unknown = message instanceof Tagged && message.tag === signedMessageTag ? message.value : undefined
+  const [head, header, payload, signature] = listOf(parts)
+  if (!isBytes(head) || !(header instanceof Map) || !isBytes(payload)) throw new Error(structure)
   const attributes = readCbor(head)
-  if (!(attributes instanceof Map) || !(signature instanceof Buffer)) throw new Error(structure)
+  if (!(attributes instanceof Map) || !isBytes(signature)) throw new Error(structure)
   if (attributes.get(3) !== contentType) throw new Error('it is for something else than an image')
   const [chain, critical, timestamp] = [header.get(33), attributes.get(2), header.get(`${prefix}timestampSignature`)]
-  const certificates = chain instanceof Buffer ? [chain] : listOf(chain)
+  const certificates = isBytes(chain) ? [chain] : listOf(chain)
   return {
-    ...commonParts((name) => attributes.get(name), payload),
-    signed: cborList(['Signature1', head, Buffer.alloc(0), payload]),
-    signature,
+    ...commonParts((name) => attributes.get(name), Buffer.from(payload)),
+    signed: Buffer.from(encode(['Signature1', head, new Uint8Array(), payload])),
+    signature: Buffer.from(signature),
     algorithm: algorithms.get(attributes.get(1)) ?? 'unknown',
-    certificates: certificates.filter((one): one is Buffer => one instanceof Buffer),
+    certificates: certificates.filter(isBytes).map((one) => Buffer.from(one)),
     critical: listOf(critical).map(String),
-    ...(timestamp instanceof Buffer && { timestamp }),
+    ...(isBytes(timestamp) && { timestamp: Buffer.from(timestamp) }),
   }
 }
 

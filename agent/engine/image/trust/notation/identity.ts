@@ -44,7 +44,7 @@ function parseSubject(text: string, at: string): Identity {
 }
 
 /** Whether the subject of a certificate has all parts of an identity. */
-export function isIdentity({ subject }: Certificate, identity: Identity): boolean {
+export function isIdentity({ fields: { subject } }: Certificate, identity: Identity): boolean {
   return isPartOf(identity, new Map(subject))
 }
 

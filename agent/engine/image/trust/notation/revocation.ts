@@ -1,9 +1,10 @@
 import { verify } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import type { DistributionPointName, IssuingDistributionPoint } from '@peculiar/asn1-x509'
 import { messageOf } from '#base/errors.js'
+import { asn1, contentOf, encodedItems, parseDer, splitFirst, Tag } from '../asn1.js'
 import type { Certificate } from '../certificate.js'
-import { Der, Tag } from '../der.js'
 
 const listBytesMax = 16 * 1024 * 1024
 const distributionPoints = '2.5.29.31'
@@ -72,11 +73,14 @@ export class RevocationLists {
 export function requireUnrevoked(chain: readonly Certificate[], known: RevocationLists, nowMs: number): void {
   const lists = known.read()
   for (const [index, certificate] of chain.entries()) {
-    const { serial, title, extensions } = certificate
+    const { title } = certificate
+    const { serial, extensions } = certificate.fields
     const authority = chain[index + 1]
     // Nobody can revoke a root.
     if (!authority) return
-    const fitting = lists.filter((list) => list.issuer.equals(authority.subjectName) && list.isSignedBy(authority))
+    const fitting = lists.filter(
+      (list) => list.issuer.equals(authority.fields.subjectName) && list.isSignedBy(authority),
+    )
     if (fitting.some(({ revoked }) => revoked.has(serial))) throw new Error(`the certificate of ${title} was revoked`)
     if (!sources.some((source) => extensions.has(source))) continue
     if (fitting.some((list) => nowMs <= list.toMs && list.covers(certificate))) continue
@@ -88,54 +92,46 @@ export function requireUnrevoked(chain: readonly Certificate[], known: Revocatio
 
 function readList(data: Buffer): RevocationList {
   const [, encoded] = /-----BEGIN X509 CRL-----([^-]+)-----END/.exec(data.toString('latin1')) ?? []
-  const whole = Der.read(encoded === undefined ? data : Buffer.from(encoded, 'base64'))
-  const content = whole.at(0, Tag.sequence)
-  const [algorithm, signature] = [whole.at(1, Tag.sequence).at(0, Tag.oid).oid(), whole.at(2, Tag.bits).content]
+  const types = asn1().x509
+  // The library's `CertificateList` would need gigabytes for a long list, so the list is read in parts.
+  const [content, signedWith, signature] = encodedItems(encoded === undefined ? data : Buffer.from(encoded, 'base64'))
+  if (!content || !signedWith || !signature) throw new Error('it has another structure')
+  const { algorithm } = parseDer(signedWith, types.AlgorithmIdentifier)
   const hash = algorithms[algorithm]
   if (hash === undefined) throw new Error(`it is signed with the unsupported algorithm ${algorithm}`)
-  const parts = content.items()
+  const signatureBytes = Buffer.from(parseDer(signature, asn1().schema.BitString).value)
+  const parts = encodedItems(content)
   // The version, which is the first value, may be missing.
-  if (parts[0]?.tag === Tag.integer) parts.shift()
+  if (parts[0]?.[0] === Tag.integer) parts.shift()
   const [, issuer, , next, entries] = parts
-  if (!issuer || !next?.isTime()) throw new Error('it does not say when the next one comes')
-  const extensions = content.find(Tag.inner(0))?.at(0, Tag.sequence).items() ?? []
-  const oidOf = (extension: Der): string => extension.at(0, Tag.oid).oid()
-  const partition = extensions.find((one) => oidOf(one) === issuingDistributionPoint)
-  const scope = partition ? Der.read(partition.items().at(-1)?.content ?? Buffer.alloc(0)).items() : []
+  if (!issuer || !next || next[0] === Tag.sequence || next[0] === Tag.context0)
+    throw new Error('it does not say when the next one comes')
+  const listed = parts.find(([tag]) => tag === Tag.context0)
+  const extensions = listed ? [...parseDer(contentOf(listed), types.Extensions)] : []
+  const partition = extensions.find(({ extnID }) => extnID === issuingDistributionPoint)
+  const scope = partition && parseDer(partition.extnValue.buffer, types.IssuingDistributionPoint)
   // Another critical extension marks a list of changes, or something unknown: absence from such a list proves nothing.
-  const isComplete = !extensions.some((one) => one !== partition && one.at(1).tag === Tag.boolean)
-  const revoked = entries?.tag === Tag.sequence ? entries.items() : []
+  const isComplete = !extensions.some((one) => one !== partition && one.critical)
+  const revoked = entries?.[0] === Tag.sequence ? encodedItems(entries) : []
   return {
-    issuer: issuer.whole,
-    toMs: next.time(),
-    revoked: new Set(revoked.map((one) => one.at(0, Tag.integer).content.toString('hex'))),
-    // The first byte counts unused bits.
-    isSignedBy: ({ x509 }) => verify(hash, content.whole, x509.publicKey, signature.subarray(1)),
-    covers: (certificate) => isComplete && scope.every((limit) => isWithin(limit, certificate)),
+    issuer,
+    toMs: parseDer(next, types.Time).getTime().getTime(),
+    revoked: new Set(revoked.map((entry) => splitFirst(contentOf(entry)).content.toString('hex'))),
+    isSignedBy: ({ x509 }) => verify(hash, content, x509.publicKey, signatureBytes),
+    covers: (certificate) => isComplete && (!scope || isWithin(scope, certificate)),
   }
 }
 
-/** Whether a certificate meets one field of a list's `IssuingDistributionPoint` (RFC 5280, sections 5.2.5 and 6.3.3). */
-function isWithin(limit: Der, { extensions, x509 }: Certificate): boolean {
-  const namesOf = (point: Der | undefined): Buffer[] =>
-    (point?.find(Tag.inner(0))?.items() ?? []).map((one) => one.whole)
-  switch (limit.tag) {
-    case Tag.inner(0): {
-      const points = extensions.get(distributionPoints)
-      const named = points
-        ? Der.read(points.value)
-            .items()
-            .flatMap((point) => namesOf(point.find(Tag.inner(0))))
-        : []
-      return namesOf(limit).some((name) => named.some((other) => other.equals(name)))
-    }
-    // `onlyContainsUserCerts` and `onlyContainsCACerts`
-    case Tag.plain(1):
-      return !x509.ca
-    case Tag.plain(2):
-      return x509.ca
-    // The list is only for some reasons, or for other kinds or issuers of certificates.
-    default:
-      return false
-  }
+/** Whether a certificate belongs to a list's partition (RFC 5280, sections 5.2.5 and 6.3.3). */
+function isWithin(scope: IssuingDistributionPoint, certificate: Certificate): boolean {
+  // The list is only for some reasons, or for other kinds or issuers of certificates.
+  if (scope.onlySomeReasons || scope.indirectCRL || scope.onlyContainsAttributeCerts) return false
+  if (certificate.x509.ca ? scope.onlyContainsUserCerts : scope.onlyContainsCACerts) return false
+  if (!scope.distributionPoint) return true
+  const { schema, x509 } = asn1()
+  const namesOf = (point: DistributionPointName | undefined): string[] =>
+    [...(point?.fullName ?? [])].map((name) => Buffer.from(schema.AsnConvert.serialize(name)).toString('hex'))
+  const points = [...(certificate.extension(distributionPoints, x509.CRLDistributionPoints) ?? [])]
+  const named = points.flatMap(({ distributionPoint }) => namesOf(distributionPoint))
+  return namesOf(scope.distributionPoint).some((name) => named.includes(name))
 }

@@ -2,9 +2,9 @@ import { constants, verify, type KeyObject } from 'node:crypto'
 import { rfc3339 } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import type { Digest } from '../../descriptor.js'
+import { asn1, parseDer } from '../asn1.js'
 import { Certificate, Extension, Purpose } from '../certificate.js'
 import { validityProblem } from '../certificate-chain.js'
-import { Der } from '../der.js'
 import { requireTimestamp } from '../timestamp.js'
 import type { Envelope } from './envelope.js'
 import { isIdentity } from './identity.js'
@@ -103,10 +103,10 @@ function requireCodeSigning(chain: readonly Certificate[]): void {
     // The last one is a root, which signed itself.
     const issuer = chain[index + 1] ?? one
     // `checkIssued` would refuse a signer that signed its own certificate, which is allowed.
-    if (!one.issuerName.equals(issuer.subjectName) || !x509.verify(issuer.x509.publicKey))
+    if (!one.fields.issuerName.equals(issuer.fields.subjectName) || !x509.verify(issuer.x509.publicKey))
       throw new Error(`its certificates are no chain: ${issuer.title} did not issue that of ${title}`)
-    const usage = one.extensions.get(Extension.keyUsage)
-    const [, bits = 0, moreBits = 0] = usage ? Der.read(usage.value).content : []
+    const usage = one.fields.extensions.get(Extension.keyUsage)
+    const [bits = 0, moreBits = 0] = usage ? new Uint8Array(parseDer(usage.value, asn1().x509.KeyUsage).value) : []
     const isSigner = index === 0
     const isRight = isSigner
       ? !x509.ca && (bits & ~Usage.commitment) === Usage.signature && moreBits === 0

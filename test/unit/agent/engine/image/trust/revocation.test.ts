@@ -31,8 +31,12 @@ describe('revocation lists with critical extensions', () => {
   after(() => rmSync(folder, { recursive: true }))
 
   /** Checks the signer against one list that OpenSSL writes with these lines as its extensions. */
-  const check = async (extensions: string, isRevoked = false): Promise<void> => {
-    writeFileSync(path('index'), isRevoked ? 'R\t400101000000Z\t240101000000Z\t11\tunknown\t/CN=signer\n' : '')
+  const check = async (extensions: string, isRevoked = false, others = 0): Promise<void> => {
+    const serials = [...Array.from({ length: others }, (_, n) => 0x100000 + n), ...(isRevoked ? [0x11] : [])]
+    const lines = serials.map(
+      (serial) => `R\t400101000000Z\t240101000000Z\t${serial.toString(16).toUpperCase()}\tunknown\t/CN=x\n`,
+    )
+    writeFileSync(path('index'), lines.join(''))
     const settings = `[ca]\ndefault_ca=own\n[own]\ndatabase=${path('index')}\ndefault_md=sha256\n`
     writeFileSync(path('config'), `${settings}[list]\n${extensions}\n`)
     await execOk('openssl', [
@@ -48,6 +52,11 @@ describe('revocation lists with critical extensions', () => {
     await check(partition(ownPart))
     await check(partition(ownPart, 'onlyuser=TRUE'))
     await assert.rejects(check(partition(ownPart), true), /the certificate of CN=signer was revoked$/)
+  })
+
+  it('may have more entries than the library decodes at once', async () => {
+    await check(partition(ownPart), false, 6_000)
+    await assert.rejects(check(partition(ownPart), true, 6_000), /was revoked$/)
   })
 
   it('vouch for no other certificate', async () => {
