@@ -19,7 +19,7 @@ import { secureContextOf } from './secure-context.js'
 
 /** How a server's certificate is verified, and ours. */
 export interface Trust {
-  /** The same for equal content. */
+  /** Equal for settings with equal content. */
   id: string
   /** Do not verify it. */
   insecure: boolean
@@ -52,7 +52,7 @@ export interface Answer {
 
 export interface TransportOptions {
   userAgent: string
-  /** A connection without data for this long is broken. Answers to what was sent may take `uploadPatience` as long. */
+  /** A connection without data for this long is broken. Answers to what was sent may take `uploadTimeoutFactor` as long. */
   idleTimeoutMs?: number
   /** None without them. */
   proxies?: ProxySettings
@@ -60,7 +60,7 @@ export interface TransportOptions {
 
 const defaultIdleTimeoutMs = 60_000
 /** A registry may copy and check a large layer before it answers. */
-const uploadPatience = 10
+const uploadTimeoutFactor = 10
 /** Large chunks from the sockets. */
 const highWaterBytes = 512 * 1024
 
@@ -124,7 +124,7 @@ export class Transport implements Disposable {
         request.destroy(Object.assign(new Error('timeout awaiting response headers'), { code }))
       })
       if (method !== 'GET' && method !== 'HEAD')
-        request.once('finish', () => request.setTimeout(this.idleTimeoutMs * uploadPatience))
+        request.once('finish', () => request.setTimeout(this.idleTimeoutMs * uploadTimeoutFactor))
       request.once('response', (response) => {
         response.setTimeout(this.idleTimeoutMs, () =>
           response.destroy(Object.assign(new Error('the registry sent nothing for too long'), { code: stalledCode })),
