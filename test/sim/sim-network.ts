@@ -13,11 +13,11 @@ export interface Weather {
   delayMs: number
 }
 
-export const calm: Weather = { drop: 0, duplicate: 0, delayMs: 3 }
+export const noFaults: Weather = { drop: 0, duplicate: 0, delayMs: 3 }
 
 /** Carries messages between members by address, with the configured unreliability. */
 export class SimNetwork {
-  weather: Weather = calm
+  weather: Weather = noFaults
   /** Disconnected directions: "from>to" by address. */
   private readonly cuts = new Set<string>()
   private readonly receivers = new Map<string, RaftReceiver>()
@@ -41,7 +41,7 @@ export class SimNetwork {
 
   heal(): void {
     this.cuts.clear()
-    this.weather = calm
+    this.weather = noFaults
   }
 
   dialer(self: Member): PeerDialer {

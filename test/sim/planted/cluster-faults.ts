@@ -42,7 +42,7 @@ import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
 import { allocatesAtNewLeader } from '../cluster/reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from '../cluster/slow-stops.js'
-import { replaced, type PlantedFault } from './fault.js'
+import { replaceMethod, type PlantedFault } from './fault.js'
 
 /**
  * Begins with the seed that finds the fault soonest. The others follow, because the events of a seed change with the
@@ -83,7 +83,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'an address is given away again too early',
     plant: () =>
-      replaced(
+      replaceMethod(
         AddressRange.prototype,
         'release',
         () =>
@@ -95,23 +95,23 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a new leader forgets which addresses tasks have',
-    plant: () => replaced(Allocations.prototype, 'restoreAttachment', nothing),
+    plant: () => replaceMethod(Allocations.prototype, 'restoreAttachment', nothing),
     check: life(5),
   },
   {
     name: 'a port is published by two services',
-    plant: () => replaced(PortSpace.prototype, 'choose', () => () => 30_000),
+    plant: () => replaceMethod(PortSpace.prototype, 'choose', () => () => 30_000),
     check: life(123),
   },
   {
     name: 'two networks have one VXLAN identifier',
-    plant: () => replaced(VniPool.prototype, 'allocate', () => () => 4_096),
+    plant: () => replaceMethod(VniPool.prototype, 'allocate', () => () => 4_096),
     check: life(7),
   },
   {
     name: 'reports of a task are merged in the wrong order',
     plant: () =>
-      replaced(
+      replaceMethod(
         BatchWriter.prototype,
         'add',
         (original) =>
@@ -124,7 +124,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a task is counted twice on its node',
     plant: () =>
-      replaced(
+      replaceMethod(
         NodeInfo.prototype,
         'reserve',
         (original) =>
@@ -137,55 +137,55 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'what tasks reserve is not counted',
-    plant: () => replaced(NodeInfo.prototype, 'reserve', nothing),
+    plant: () => replaceMethod(NodeInfo.prototype, 'reserve', nothing),
     check: life(5),
   },
   {
     name: 'a device is given to two tasks',
-    plant: () => replaced(GenericPool.prototype, 'take', nothing),
+    plant: () => replaceMethod(GenericPool.prototype, 'take', nothing),
     check: life(6),
   },
   {
     name: 'a drained node gets new tasks',
-    plant: () => replaced(readyFilter, 'prepare', nothing),
+    plant: () => replaceMethod(readyFilter, 'prepare', nothing),
     check: life(15),
   },
   {
     name: 'constraints are ignored',
-    plant: () => replaced(constraintFilter, 'prepare', nothing),
+    plant: () => replaceMethod(constraintFilter, 'prepare', nothing),
     check: life(6),
   },
   {
     name: 'two tasks publish one port of a host',
-    plant: () => replaced(hostPortFilter, 'prepare', nothing),
+    plant: () => replaceMethod(hostPortFilter, 'prepare', nothing),
     check: life(3),
   },
   {
     name: 'a replacement that waits is never started',
-    plant: () => replaced(RestartSupervisor.prototype, 'check', nothing),
+    plant: () => replaceMethod(RestartSupervisor.prototype, 'check', nothing),
     check: life(10),
   },
   {
     name: 'an update replaces nothing',
-    plant: () => replaced(UpdateSupervisor.prototype, 'isDirty', () => () => false),
+    plant: () => replaceMethod(UpdateSupervisor.prototype, 'isDirty', () => () => false),
     check: life(10),
   },
   {
     name: 'a node is not told that its task was removed',
-    plant: () => replaced(AssignmentSet.prototype, 'taskRemoved', nothing),
+    plant: () => replaceMethod(AssignmentSet.prototype, 'taskRemoved', nothing),
     check: life(10),
   },
   {
     name: 'a silent node is taken for a living one',
-    plant: () => replaced(Heartbeats.prototype, 'sweep', nothing),
+    plant: () => replaceMethod(Heartbeats.prototype, 'sweep', nothing),
     check: life(11),
   },
   {
     name: 'a report that was lost with its session is not repeated',
     plant: () => {
       const removals = [
-        replaced(Reporter.prototype, 'compareWith', nothing),
-        replaced(
+        replaceMethod(Reporter.prototype, 'compareWith', nothing),
+        replaceMethod(
           Reporter.prototype,
           'run',
           (original) =>
@@ -201,7 +201,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'an agent does not come back after its session broke',
     plant: () =>
-      replaced(
+      replaceMethod(
         Session.prototype,
         'run',
         () =>
@@ -219,18 +219,18 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a container is not stopped with its task',
-    plant: () => replaced(ContainerController.prototype, 'stop', () => () => Promise.resolve()),
+    plant: () => replaceMethod(ContainerController.prototype, 'stop', () => () => Promise.resolve()),
     check: life(10),
   },
   {
     name: 'a container is not removed with its task',
-    plant: () => replaced(ContainerController.prototype, 'remove', () => () => Promise.resolve()),
+    plant: () => replaceMethod(ContainerController.prototype, 'remove', () => () => Promise.resolve()),
     check: life(10),
   },
   {
     name: 'the request to stop does not interrupt a task',
     plant: () =>
-      replaced(
+      replaceMethod(
         TaskManager.prototype,
         'update',
         () =>
@@ -243,7 +243,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'nodes keep the addresses of tasks that ended',
     plant: () =>
-      replaced(
+      replaceMethod(
         NetworkFeed.prototype,
         'tableChanged',
         (original) =>
@@ -255,13 +255,13 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a leader answers reads without asking whether it still leads',
-    plant: () => replaced(RaftNode.prototype, 'confirmRead', () => () => Promise.resolve()),
+    plant: () => replaceMethod(RaftNode.prototype, 'confirmRead', () => () => Promise.resolve()),
     check: readsAtReplacedLeader,
   },
   {
     name: 'a change overwrites another one that it did not see',
     plant: () =>
-      replaced(
+      replaceMethod(
         Transaction.prototype,
         'update',
         (original) =>
@@ -274,23 +274,23 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a new leader forgets which addresses rest',
-    plant: () => replaced(ReleasedAddresses.prototype, 'resting', () => () => []),
+    plant: () => replaceMethod(ReleasedAddresses.prototype, 'resting', () => () => []),
     check: allocatesAtNewLeader,
   },
   {
     name: 'a task arrives without its secrets',
-    plant: () => replaced(AssignmentSet.prototype, 'acquire', nothing),
+    plant: () => replaceMethod(AssignmentSet.prototype, 'acquire', nothing),
     check: life(12),
   },
   {
     name: 'a node keeps secrets that none of its tasks needs',
-    plant: () => replaced(AssignmentSet.prototype, 'release', nothing),
+    plant: () => replaceMethod(AssignmentSet.prototype, 'release', nothing),
     check: life(12),
   },
   {
     name: 'earlier versions of secrets and configs are never removed',
     plant: () =>
-      replaced(
+      replaceMethod(
         Transaction.prototype,
         'remove',
         (original) =>
@@ -302,13 +302,13 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a task is placed without regard to its volume',
-    plant: () => replaced(VolumeHomes.prototype, 'of', () => () => []),
+    plant: () => replaceMethod(VolumeHomes.prototype, 'of', () => () => []),
     check: life(6),
   },
   {
     name: 'a task starts on a volume that a stopping task still has',
     plant: () =>
-      replaced(
+      replaceMethod(
         StartGate.prototype,
         'obstacle',
         (original) =>
@@ -322,7 +322,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a slot is filled again while its last task still stops on another node',
     plant: () =>
-      replaced(
+      replaceMethod(
         RestartSupervisor.prototype,
         'create',
         () => (tx: Transaction, task: NewTask) => tx.create('task', task),
@@ -332,7 +332,7 @@ export const clusterFaults: readonly PlantedFault[] = [
   {
     name: 'a rejected task counts as ended while its container runs',
     plant: () =>
-      replaced(
+      replaceMethod(
         Transaction.prototype,
         'update',
         (original) =>
@@ -345,22 +345,22 @@ export const clusterFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a node that is cut off does not stop a task that asks for it',
-    plant: () => replaced(ManagerContact.prototype, 'whenCutOffFor', () => () => new Promise(() => undefined)),
+    plant: () => replaceMethod(ManagerContact.prototype, 'whenCutOffFor', () => () => new Promise(() => undefined)),
     check: stopsOnDisconnect,
   },
   {
     name: 'a restarted daemon forgets since when it is cut off',
-    plant: () => replaced(ManagerContact.prototype, 'record', nothing),
+    plant: () => replaceMethod(ManagerContact.prototype, 'record', nothing),
     check: stopsOnDisconnect,
   },
   {
     name: 'a node without a manager ignores the limit of restarts',
-    plant: () => replaced(LocalRestarts.prototype, 'hasAttemptLeft', () => () => true),
+    plant: () => replaceMethod(LocalRestarts.prototype, 'hasAttemptLeft', () => () => true),
     check: restartsWithoutManager,
   },
   {
     name: 'a promoted node does not become a manager',
-    plant: () => replaced(ManagerRole.prototype, 'change', nothing),
+    plant: () => replaceMethod(ManagerRole.prototype, 'change', nothing),
     check: life(20),
   },
 ]

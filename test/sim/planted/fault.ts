@@ -14,7 +14,7 @@ type Original = (this: unknown, ...args: unknown[]) => unknown
 type Replacement = (this: never, ...args: never[]) => unknown
 
 /** Replaces a method of a class or object, private ones too. Returns a function that restores it. */
-export function replaced(target: object, name: string, make: (original: Original) => Replacement): () => void {
+export function replaceMethod(target: object, name: string, make: (original: Original) => Replacement): () => void {
   const methods = target as Record<string, Original>
   const original = methods[name]
   if (typeof original !== 'function') throw new Error(`there is no method ${name} to plant a fault in`)

@@ -9,7 +9,7 @@ import type { Entry, Message } from '#manager/raft/core/message.js'
 import type { Ready } from '#manager/raft/core/ready.js'
 import { replay } from '#test/unit/manager/raft/core/transcript.js'
 import { CoreGroup, coreGroups } from '../core-group.js'
-import { replaced, type PlantedFault } from './fault.js'
+import { replaceMethod, type PlantedFault } from './fault.js'
 
 /**
  * Begins with the group that finds the fault soonest. The others follow, because the events of a seed change with the
@@ -27,7 +27,7 @@ const transcript = (name: string) => (): void => {
 }
 
 const inReady = (change: (ready: Ready) => Ready) => () =>
-  replaced(
+  replaceMethod(
     Raft.prototype,
     'ready',
     (original) =>
@@ -56,7 +56,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'answers leave before the disk has what they promise',
     plant: () =>
-      replaced(
+      replaceMethod(
         RaftState.prototype,
         'send',
         (original) =>
@@ -71,7 +71,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'a commit of an old term, by counting',
     plant: () =>
-      replaced(
+      replaceMethod(
         Raft.prototype,
         'step',
         (original) =>
@@ -89,7 +89,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'a lease read without a quorum',
     plant: () =>
-      replaced(
+      replaceMethod(
         Raft.prototype,
         'readIndex',
         (original) =>
@@ -104,7 +104,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'a new leader answers reads before it knows what is committed',
     plant: () =>
-      replaced(
+      replaceMethod(
         PendingReads.prototype,
         'postpone',
         () =>
@@ -116,13 +116,13 @@ export const raftFaults: readonly PlantedFault[] = [
   },
   {
     name: 'a vote for a member with a shorter log',
-    plant: () => replaced(RaftLog.prototype, 'isUpToDate', () => () => true),
+    plant: () => replaceMethod(RaftLog.prototype, 'isUpToDate', () => () => true),
     check: group(2, 5),
   },
   {
     name: 'two votes in one term',
     plant: () =>
-      replaced(
+      replaceMethod(
         Raft.prototype,
         'step',
         (original) =>
@@ -136,7 +136,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'entries are appended behind others than the leader’s',
     plant: () =>
-      replaced(
+      replaceMethod(
         RaftLog.prototype,
         'maybeAppend',
         (original) =>
@@ -149,7 +149,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'a follower keeps entries that the leader replaced',
     plant: () =>
-      replaced(
+      replaceMethod(
         RaftLog.prototype,
         'maybeAppend',
         (original) =>
@@ -163,7 +163,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'a heartbeat commits entries that the follower may not have',
     plant: () =>
-      replaced(
+      replaceMethod(
         RaftState.prototype,
         'send',
         (original) =>
@@ -176,7 +176,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'silent members do not count for the quorum',
     plant: () =>
-      replaced(
+      replaceMethod(
         Raft.prototype,
         'step',
         (original) =>
@@ -191,7 +191,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'an entry is applied twice',
     plant: () =>
-      replaced(
+      replaceMethod(
         RaftLog.prototype,
         'appliedTo',
         (original) =>
@@ -204,7 +204,7 @@ export const raftFaults: readonly PlantedFault[] = [
   {
     name: 'the log is cut behind its snapshot',
     plant: () =>
-      replaced(
+      replaceMethod(
         RaftLog.prototype,
         'compact',
         (original) =>

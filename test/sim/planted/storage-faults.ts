@@ -10,7 +10,7 @@ import { createTestStore } from '#test/support/memory-cluster.js'
 import { service } from '#test/support/objects.js'
 import { MemoryDisk } from '../memory-disk.js'
 import { SimGroup } from '../sim-group.js'
-import { replaced, type PlantedFault } from './fault.js'
+import { replaceMethod, type PlantedFault } from './fault.js'
 
 /** A manager alone loses power after some writes. Each acknowledged one must be there again. */
 async function losesPower(): Promise<void> {
@@ -58,7 +58,7 @@ export const storageFaults: readonly PlantedFault[] = [
   {
     name: 'a change is acknowledged before it is committed',
     plant: () =>
-      replaced(
+      replaceMethod(
         RaftNode.prototype,
         'propose',
         (original) =>
@@ -72,7 +72,7 @@ export const storageFaults: readonly PlantedFault[] = [
   {
     name: 'the log is not synced',
     plant: () =>
-      replaced(
+      replaceMethod(
         Wal.prototype,
         'append',
         (original) =>
@@ -86,13 +86,13 @@ export const storageFaults: readonly PlantedFault[] = [
   {
     name: 'what a failed sync left in memory is trusted',
     plant: () =>
-      replaced(
+      replaceMethod(
         Wal.prototype,
         'continueAt',
         (original) =>
           async function (this: Wal, last: SegmentName, tail: SegmentContent) {
             // The old file stays in place of its copy.
-            const restore = replaced(MemoryDisk.prototype, 'rename', () => () => Promise.resolve())
+            const restore = replaceMethod(MemoryDisk.prototype, 'rename', () => () => Promise.resolve())
             await (original.call(this, last, tail) as Promise<void>).finally(restore)
           },
       ),
@@ -101,7 +101,7 @@ export const storageFaults: readonly PlantedFault[] = [
   {
     name: 'a snapshot is cut early',
     plant: () =>
-      replaced(
+      replaceMethod(
         MemoryStore.prototype,
         'snapshot',
         (original) =>
