@@ -13,7 +13,7 @@ import { SessionStream } from './session-stream.js'
 
 const textBytesMax = 4 * 1024 * 1024
 const linksMax = 8
-/** Not a valid name of a named context. */
+/** This name cannot clash with a named context, because it is not valid as the name of one. */
 const dockerfileFolder = '@dockerfile'
 
 /** The client's files, for the builder. */

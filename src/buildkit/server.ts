@@ -19,7 +19,7 @@ const connectionsMax = 256
 
 const identity = (data: Buffer): Buffer => data
 
-/** Other needs of the protocol. */
+/** The dependencies of the BuildKit server besides the builder. */
 export interface BuildKitDeps {
   backend: BuildKitBackend
   clock: Clock

@@ -344,7 +344,7 @@ describe('names in containers', function () {
     assert.equal((await ask('tasks.web', 'A', { additionals: [option] })).answers?.length, 40)
   })
 
-  it('that do not exist are distinguished from missing records', async () => {
+  it('names that do not exist are distinguished from missing records', async () => {
     const asked = await upstream(one, () => ({
       flags: codes.noSuchName,
       authorities: [
@@ -369,7 +369,7 @@ describe('names in containers', function () {
     assert.equal(codeOf(await ask('web', 'A', { flags: 4 << 11 })), codes.notImplemented)
   })
 
-  it('of one part are left to search domains when the container asks for dots', async () => {
+  it('names of one part are left to search domains when the container asks for dots', async () => {
     const asked = await upstream(one, (query) => ({
       answers: [address(query.questions?.[0]?.name ?? '', '203.0.113.7')],
     }))

@@ -275,7 +275,7 @@ describe('network and IPAM plugins', () => {
     assert.equal(plugin.methods().at(-1), 'FreeNetwork')
   })
 
-  it('that hang, refuse or answer nonsense get a clear error, and leave nothing', async () => {
+  it('plugins that hang, refuse or answer nonsense get a clear error, and leave nothing', async () => {
     const refused = async (faults: Faults, act: () => Promise<unknown>, reason: RegExp): Promise<void> => {
       plugin.faults = faults
       await assert.rejects(act, reason)

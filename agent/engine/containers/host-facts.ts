@@ -23,7 +23,7 @@ export function readHostFacts(): HostFacts {
   }
 }
 
-/** One for each CPU that has one. */
+/** The `thermal_throttle` directory of each CPU that has one. */
 export function thermalFolders(cpuRoot: string): string[] {
   const numbers = readdirSync(cpuRoot).flatMap((name) => /^cpu(\d+)$/.exec(name)?.[1] ?? [])
   return numbers

@@ -47,7 +47,7 @@ export async function flushPendingSave({ store }: Pick<EngineContext, 'store'>, 
   await store.save(container).catch(() => undefined)
 }
 
-/** Its record will be removed. */
+/** Cancels a pending save, for a container whose record will be removed. */
 export function cancelPendingSave(context: Pick<EngineContext, 'paths'>, container: Container): void {
   container.lateSave?.cancel()
   container.lateSave = undefined

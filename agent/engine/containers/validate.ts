@@ -34,7 +34,7 @@ export function validateConfig(config: ContainerConfig, hostConfig: HostConfig):
   if (Buffer.byteLength(Hostname) > hostnameMax) {
     throw invalid(`hostname ${JSON.stringify(Hostname.slice(0, 100))} is too long (maximum ${hostnameMax} bytes)`)
   }
-  // They stand in /etc/hosts.
+  // Both names are written to /etc/hosts.
   if (/[\s#\p{Cc}]/u.test(Hostname + Domainname)) {
     throw invalid(`invalid hostname format: ${JSON.stringify([Hostname, Domainname].filter(Boolean).join('.'))}`)
   }

@@ -258,7 +258,7 @@ function allSilent(stuck: readonly Member[]): StatusError {
 
 /** Runs the program that arrives through descriptor 3. */
 const reader = "eval(require('node:fs').readFileSync(3, 'utf8'))"
-/** It never holds much data, so memory is freed early. */
+/** A file process never holds much data, so memory is freed early. */
 const nodeFlags = ['--max-semi-space-size=1', '--no-deprecation']
 
 /**

@@ -7,11 +7,11 @@ const stirMax = 2
 
 /** Called with the state of a working process. */
 export interface SilenceListener {
-  /** It was idle for a second or two: waiting jobs get another process. */
+  /** The process was idle for a second or two: waiting jobs get another process. */
   onQuiet: () => void
-  /** It continued. */
+  /** The process is working again. */
   onActive: () => void
-  /** It was idle for the whole time. */
+  /** The process was idle for the whole time. */
   onSilent: () => void
 }
 

@@ -40,7 +40,7 @@ export async function pruneImages(
     const parts = [record, ...store.otherPlatforms(record.id)]
     if (parts.some(({ id }) => store.childrenOf(id).length > 0)) continue
     for (const name of names) await untag(store, record.id, name, removed)
-    // It was named apart from an index, with which it is removed.
+    // The image also had a name of its own, but belongs to an index and is removed with that index.
     if (store.hiddenImages().has(record.id)) continue
     for (const part of parts) {
       await deleteRecord(store, part, removed)

@@ -50,7 +50,7 @@ export async function removeImage(
     checkConflict(store, users, record, { ...using, ownNamesGo: true })
     for (const name of store.namesOf(id)) await untag(store, id, name, removed)
   }
-  // It was named apart from an index, which keeps it.
+  // The image had a name of its own, but also belongs to an index, which keeps it.
   if (removed.length > 0 && store.hiddenImages().has(id)) return removed
   await removeWithAncestors(store, users, record, options, removed)
   const { layers } = await store.collect()

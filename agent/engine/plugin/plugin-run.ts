@@ -161,7 +161,7 @@ export class PluginRun {
     await notifyCollector(deps, { name: record.name, path: socketPath(deps.paths, record) }, call)
   }
 
-  /** It keeps running without this daemon. */
+  /** Stops reading the plugin's output. The plugin keeps running without this daemon. */
   releaseOutput(): void {
     this.output?.destroy()
     this.output = undefined

@@ -64,7 +64,7 @@ export class ZipReader implements Disposable {
   static async open(path: string): Promise<ZipReader> {
     const file = openSync(path, 'r')
     try {
-      // One for the list at the end and one for the files, so that both read ahead.
+      // One reader for the list at the end and one for the files, so that both read ahead.
       const [headers, contents] = [new SyncReader(file), new SyncReader(file)]
       const archive = await fromRandomAccessReaderPromise(headers, fstatSync(file).size, { autoClose: false })
       return new ZipReader(file, contents, archive)

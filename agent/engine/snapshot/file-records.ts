@@ -20,7 +20,7 @@ export interface FileBucket<T> extends Bucket<T> {
   isPending(key: string): boolean
 }
 
-/** More files are written faster with everything else on their file system. */
+/** Above this number of files, syncing their whole file system is faster than syncing each file. */
 const singleFilesMax = 32
 
 /** Makes files durable. */

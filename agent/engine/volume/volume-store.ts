@@ -448,7 +448,7 @@ export class VolumeStore {
     try {
       if (await (await this.plugins.find(driver)).get(name)) return record
     } catch {
-      // Nobody knows.
+      // The plugin could not say whether the volume exists, so the record is kept.
       return record
     }
     const users = this.usersOf(name)

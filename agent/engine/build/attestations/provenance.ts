@@ -27,7 +27,7 @@ export interface BuildOrigin {
 /** A predicate of in-toto (github.com/in-toto/attestation). */
 export interface Predicate {
   type: string
-  /** Or its JSON, because a scanner's may be large. */
+  /** The content as an object, or as JSON bytes because a scanner's output may be large. */
   content: object | Uint8Array
 }
 

@@ -17,7 +17,7 @@ interface Node {
   mtimeSeconds: number
   /** The position of a file's content in the archive. Undefined if it has gaps. */
   at: number | undefined
-  /** It has several names. */
+  /** Set if the file has several names (hard links). */
   linked?: true
   /** Set if there are any. */
   details?: Pick<TarEntry, 'device' | 'xattrs'>

@@ -111,7 +111,7 @@ export class BuildArgs {
 /** The ARGs that one stage declares. */
 export class StageArgs {
   private readonly declared: Map<string, string | undefined>
-  /** Also those that an ENV has replaced. */
+  /** All declared arguments, including the ones that an ENV has replaced. */
   private readonly everDeclared: Set<string>
 
   constructor(

@@ -16,7 +16,7 @@ interface Part {
   /** `linux/arm64` */
   platform: string
   files: ResultFiles
-  /** They replace files of the same name. */
+  /** Whether these files replace other files of the same name. */
   replace?: boolean
 }
 

@@ -12,7 +12,7 @@ const gpus: readonly { kind: (typeof gpuDeviceKinds)[number]; drivers: string[];
   },
   { kind: 'amd.com/gpu', drivers: ['amd'], capabilities: ['gpu', 'amd'] },
 ]
-/** More than any host has. */
+/** More GPUs than any host has. */
 const gpusMax = 1024
 /** A node tells the managers about no more devices than this. */
 const offeredMax = 1024

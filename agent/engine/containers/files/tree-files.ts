@@ -25,7 +25,7 @@ export interface TreePlan {
   root: string
   /** The process whose `/` it is, for a running container. */
   process?: ProcessIdentity
-  /** Its users, if they are others on the host. */
+  /** The mapping of the container's users, if they have other ids on the host. */
   users?: IdMapping
   /**
    * The mounts of a stopped container: `subpath` of `path` below the host's directory `source`. `users` is set where

@@ -114,7 +114,7 @@ async function hubOf(context: EngineContext, container: Container): Promise<Atta
     try {
       await hub.connect(context.paths.bundle(container.id))
     } catch (thrown) {
-      // It is just ending: there is no more output.
+      // The container is just ending: there is no more output.
       hub.end()
       if (container.hub === hub) container.hub = undefined
       if (container.isUp) throw thrown

@@ -289,7 +289,7 @@ const startWithOutputTimeoutMs = 1000
 function finish(context: EngineContext, container: Container, session: ExecSession, exitCode: number): void {
   if (session.status === 'ended') return
   context.moveWarmer.onMoved()
-  // Its file goes.
+  // Read the process id now, because its file is about to be removed.
   session.pid = execPid(context, session)
   session.status = 'ended'
   session.markBegun()

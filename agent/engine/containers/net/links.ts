@@ -129,7 +129,7 @@ export function variablesOf(name: string, alias: string, address: string, config
     `${prefix}_NAME=${name}`,
     ...(config.Env ?? []).flatMap((entry) => {
       const key = entry.split('=', 1)[0]
-      // They belong to the image, not to its service.
+      // HOME and PATH belong to the image, not to the service that it offers.
       return !entry.includes('=') || key === 'HOME' || key === 'PATH' ? [] : [`${prefix}_ENV_${entry}`]
     }),
   ]

@@ -24,7 +24,7 @@ export interface Moment {
 export interface SamplerDeps {
   clock: Clock
   openReader(container: Container): UsageReader
-  /** One for all containers of a pass. */
+  /** Called once for all containers that are sampled together. */
   moment(): Moment
   makeSample(
     container: Container,

@@ -26,7 +26,7 @@ interface Stream {
   /** Its path for the plugin. */
   file: string
   socket: Socket
-  /** That of the socket. */
+  /** The file descriptor of the socket. */
   fd: number
   plugin: FoundPlugin
   /** Its path on this host. */

@@ -33,7 +33,7 @@ export function delegatedGroup(): string | undefined {
 
 function ownGroup(): string | undefined {
   const path = /^0::(\/.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1]
-  // It is outside of what this process sees.
+  // Such a path is outside of the cgroups that this process sees.
   return path?.startsWith('/..') ? undefined : path
 }
 

@@ -5,7 +5,7 @@ import { readIfPresent } from '#sys/files.js'
 import type { CgroupMode } from './mode.js'
 import { cgroupRoot } from './root.js'
 
-/** Less than a grace period, which takes at least two ticks of the kernel. */
+/** Shorter than an RCU grace period, which takes at least two ticks of the kernel. */
 const repeatPeriodMs = 5
 /** The time from a request until its runtime has moved the process, on a busy host. */
 const moveExpectedWithinMs = 60

@@ -98,7 +98,7 @@ function ownOrigin(): ProcessOrigin {
  * controllers, and in newer releases the unified one beside it too.
  */
 function unitHierarchies({ isService, groups, root }: ProcessOrigin): { mounted: string; path: string }[] {
-  // Others in the unit of a script or a login session are not ours.
+  // Other processes in the unit of a script or a login session are not ours.
   if (!isService) return []
   const unified = groups.includes(':name=systemd:') ? join(root, 'unified') : root
   return groups.split('\n').flatMap((line) => {
