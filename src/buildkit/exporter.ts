@@ -155,12 +155,12 @@ export async function exportImage(
 
 async function keepImage(work: Work): Promise<Answer> {
   const { backend, job, image, config, names, attributes } = work
-  const done = (what: string): Promise<void> =>
+  const reportComplete = (what: string): Promise<void> =>
     job.sendStatus(job.progress.translate({ id: what, status: 'export complete', progressDetail: {} }))
-  await done(`writing image ${image}`)
+  await reportComplete(`writing image ${image}`)
   for (const name of names) {
     await backend.tag(image, name)
-    await done(`naming to ${name}`)
+    await reportComplete(`naming to ${name}`)
   }
   // The local store identifies an image by its configuration, a registry by its manifest.
   const answer = { 'containerimage.digest': image, 'containerimage.config.digest': config, ...imageName(names) }

@@ -210,7 +210,7 @@ export class BuildRun {
     last: (builder: StageBuilder, emit: Emit) => Promise<void>,
     limit: Semaphore | null = this.limit,
   ): StageRun {
-    const work = async (): Promise<StageBuilder> => {
+    const buildStage = async (): Promise<StageBuilder> => {
       const builder = await this.build(stage, run, firstStep, emit)
       await last(builder, emit)
       await builder.finish()
@@ -219,7 +219,7 @@ export class BuildRun {
     }
     const build = async (): Promise<StageBuilder> => {
       try {
-        return await (limit ? limit.run(work, this.signal) : work())
+        return await (limit ? limit.run(buildStage, this.signal) : buildStage())
       } catch (thrown) {
         const error = this.signal.aborted ? 'context canceled' : solveMessageOf(thrown)
         if (!this.failed.signal.aborted) this.firstFailure = thrown

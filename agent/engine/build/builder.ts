@@ -239,7 +239,7 @@ export class Builder implements Disposable {
       {
         deps: this.deps,
         contexts: this.contexts,
-        ended: ({ held }) => {
+        onRunEnd: ({ held }) => {
           this.steps.markUsed(held.steps)
           this.gc.schedule()
         },

@@ -32,7 +32,7 @@ interface DockerfileBuildDeps {
   deps: BuildDeps
   contexts: KnownContexts
   /** Called when a run has ended, whether it failed or not. */
-  ended(run: BuildRun): void
+  onRunEnd(run: BuildRun): void
   /** Called with each result. */
   keepFacts(imageId: string, facts: KnownBuild): void
 }
@@ -222,7 +222,7 @@ export class DockerfileBuild {
       try {
         image = await run.image()
       } finally {
-        builder.ended(run)
+        builder.onRunEnd(run)
       }
       const facts = await run.facts()
       const mounts = dockerfile.stages.flatMap(({ instructions }) => instructions.flatMap((one) => one.mounts))

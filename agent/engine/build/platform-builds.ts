@@ -44,10 +44,10 @@ export async function runForPlatforms<T>(
   const output = steps ? undefined : new OrderedOutput(emit, platforms.length)
   const builds = platforms.map(async (platform = '', n) => {
     const channel = output?.channel(n)
-    const own: Emit = (message) =>
+    const emitForPlatform: Emit = (message) =>
       channel ? channel(withPlatform(message, platform)) : emit(withOwnLane(message, platform))
     try {
-      return await build(platform, own, either)
+      return await build(platform, emitForPlatform, either)
     } catch (thrown) {
       failed.abort(thrown)
       throw thrown

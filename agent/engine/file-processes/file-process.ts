@@ -10,7 +10,7 @@ export class FileProcess {
   /** Resolves when the kernel has ended it. */
   readonly ended: Promise<void>
   /** The last path that it used. */
-  place = ''
+  mountPoint = ''
   isKilled = false
   private readonly answers: AsyncGenerator<unknown, void, undefined>
   /** Always wait for a message, so that its end is noticed even without work. */
@@ -36,7 +36,7 @@ export class FileProcess {
   }
 
   send(request: Request): void {
-    this.place = ''
+    this.mountPoint = ''
     this.child.writer(0).write(encodeFrame(request))
   }
 
@@ -46,7 +46,7 @@ export class FileProcess {
     if (value === undefined) return undefined
     this.pending = this.nextAnswer()
     const answer = value as Answer
-    if (answer.kind === 'at') this.place = answer.place
+    if (answer.kind === 'at') this.mountPoint = answer.place
     return answer
   }
 

@@ -71,7 +71,7 @@ export class FileProcessPool implements AsyncDisposable {
       const member = await this.take()
       const { last, silent } = yield* this.runJob(member, work, job, args)
       if (last.kind !== 'turned back') return resultOf(last)
-      const other = silent.find(({ process }) => process.place === last.place)
+      const other = silent.find(({ process }) => process.mountPoint === last.place)
       if (other?.isGivenUp) throw noAnswer(work.path, last.place)
       // Another job is already checking whether it answers.
       await other?.quiet?.over
@@ -121,7 +121,7 @@ export class FileProcessPool implements AsyncDisposable {
     try {
       work.signal?.throwIfAborted()
       using _listener = onAbort(work.signal, () => process.kill())
-      process.send({ job, args, silent: silent.map((one) => one.process.place) })
+      process.send({ job, args, silent: silent.map((one) => one.process.mountPoint) })
       for (;;) {
         const answer = await this.answer(member, work)
         if (answer.kind === 'piece') yield answer.piece
@@ -156,7 +156,7 @@ export class FileProcessPool implements AsyncDisposable {
           member.isGivenUp = true
           endQuiet(member)
           process.kill()
-          reject(noAnswer(path, process.place, silenceMs))
+          reject(noAnswer(path, process.mountPoint, silenceMs))
         },
       }
       const watch = watchSilence(this.clock, process.pid, silenceMs, listener, this.options.activity ?? activityOf)
@@ -249,7 +249,7 @@ function noAnswer(path: string, mountPoint: string, silenceMs?: number): StatusE
 }
 
 function allSilent(stuck: readonly Member[]): StatusError {
-  const mountPoints = [...new Set(stuck.map(({ process }) => process.place))]
+  const mountPoints = [...new Set(stuck.map(({ process }) => process.mountPoint))]
   return new StatusError(
     'exhausted',
     `too many places do not answer: bring their disks or file servers back, or unmount them: ${mountPoints.slice(0, 8).join(', ')}`,

@@ -69,35 +69,35 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
   ) {}
 
   unpack(layer: LayerFile, onProgress: (bytes: number) => void, signal: AbortSignal): Promise<AppliedLayer> {
-    return this.perform({ kind: 'layer', layer }, signal, onProgress) as Promise<AppliedLayer>
+    return this.runJob({ kind: 'layer', layer }, signal, onProgress) as Promise<AppliedLayer>
   }
 
   unpackContext(build: ContextJob, signal: AbortSignal): Promise<void> {
-    return this.perform({ kind: 'unpackContext', build }, signal) as Promise<void>
+    return this.runJob({ kind: 'unpackContext', build }, signal) as Promise<void>
   }
 
   copy(build: CopyJob, signal: AbortSignal): Promise<void> {
-    return this.perform({ kind: 'copy', build }, signal) as Promise<void>
+    return this.runJob({ kind: 'copy', build }, signal) as Promise<void>
   }
 
   copyToLayer(build: LayerCopyJob, signal: AbortSignal): Promise<WrittenLayer | undefined> {
-    return this.perform({ kind: 'copyToLayer', build }, signal) as Promise<WrittenLayer | undefined>
+    return this.runJob({ kind: 'copyToLayer', build }, signal) as Promise<WrittenLayer | undefined>
   }
 
   packLayer(job: PackJob, signal: AbortSignal): Promise<PackedArchive> {
-    return this.perform({ kind: 'packLayer', job }, signal) as Promise<PackedArchive>
+    return this.runJob({ kind: 'packLayer', job }, signal) as Promise<PackedArchive>
   }
 
   measureLayer(changes: LayerChanges, signal: AbortSignal): Promise<PackedLayer> {
-    return this.perform({ kind: 'measureLayer', changes }, signal) as Promise<PackedLayer>
+    return this.runJob({ kind: 'measureLayer', changes }, signal) as Promise<PackedLayer>
   }
 
   describe(build: DescribeJob, signal: AbortSignal): Promise<Described> {
-    return this.perform({ kind: 'describe', build }, signal) as Promise<Described>
+    return this.runJob({ kind: 'describe', build }, signal) as Promise<Described>
   }
 
   mergeLayer(build: { root: string; layers: readonly string[] }, signal: AbortSignal): Promise<void> {
-    return this.perform({ kind: 'mergeLayer', build }, signal) as Promise<void>
+    return this.runJob({ kind: 'mergeLayer', build }, signal) as Promise<void>
   }
 
   /**
@@ -107,7 +107,7 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
   async removeTree(path: string): Promise<void> {
     if (!this.closed && this.idleThread())
       try {
-        await this.perform({ kind: 'removeTree', path }, new AbortController().signal)
+        await this.runJob({ kind: 'removeTree', path }, new AbortController().signal)
         return
       } catch {
         // The thread may have ended with the daemon. What is left goes here, or the error is reported again.
@@ -121,7 +121,7 @@ export class FileThreads implements LayerUnpacker, LayerPacker, BuildFiles, Asyn
     await Promise.all([...this.threads].map(({ worker }) => worker.terminate()))
   }
 
-  private async perform(
+  private async runJob(
     job: FileJob,
     signal: AbortSignal,
     onProgress: (bytes: number) => void = () => undefined,

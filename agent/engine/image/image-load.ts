@@ -103,7 +103,7 @@ async function unpackImage(
       digest: layer.digest,
       diffId: layer.diffId,
       // A shared layer was committed with the first image.
-      arrived: async () =>
+      waitForArchive: async () =>
         Promise.resolve(store.content.has(layer.digest) ? store.content.path(layer.digest) : file.path),
       size: layer.size,
     }

@@ -10,7 +10,7 @@ export interface LayerSource {
   digest: Digest
   diffId: Digest
   /** The path of the archive if it exists. */
-  arrived(): Promise<string>
+  waitForArchive(): Promise<string>
   /** Called with the number of unpacked bytes. */
   onProgress?(bytes: number): void
 }
@@ -47,7 +47,7 @@ export async function unpackLayers(
       const draft = await snapshots.draft()
       const parent = chain[i - 1]
       drafts.set(i, { draft, chainId, diffId: layer.diffId, sizeBytes: 0, ...(parent !== undefined && { parent }) })
-      const path = await layer.arrived()
+      const path = await layer.waitForArchive()
       either.throwIfAborted()
       const file = { path, folder: draft.folder, diffId: layer.diffId, verified: layer.digest }
       const applied = await unpacker.unpack(file, (bytes) => layer.onProgress?.(bytes), either)

@@ -37,7 +37,7 @@ export class MountNamespace implements Disposable {
    * of mounts with the current one. Throws `SystemCallError` if the kernel refuses: before Linux 5.2, in a user
    * namespace, and if the root is the initial RAM file system.
    */
-  static reaching(paths: readonly string[]): MountNamespace {
+  static createForPaths(paths: readonly string[]): MountNamespace {
     const files = new Map(paths.map((path) => [path, fileAt(path)]))
     const wanted = [...files].flatMap(([path, file]) => (file === undefined ? [] : [path, realpathSync(path)]))
     const targets = [...new Set(['/', ...listMounts().map(({ target }) => target)])]

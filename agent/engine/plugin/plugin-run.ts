@@ -317,12 +317,12 @@ function processesIn(
   id: string,
 ): { process: ProcessIdentity | undefined; conmon: ProcessIdentity | undefined } {
   const folder = paths.bundle(id)
-  const found = (file: string): ProcessIdentity | undefined => {
+  const readProcess = (file: string): ProcessIdentity | undefined => {
     const pid = existsSync(folder) ? readPid(join(folder, file)) : undefined
     const process = pid === undefined ? undefined : identify(pid)
     return process && isAlive(process) && belongsTo(process.pid, id) ? process : undefined
   }
-  return { process: found('pid'), conmon: found('conmon.pid') }
+  return { process: readProcess('pid'), conmon: readProcess('conmon.pid') }
 }
 
 /** Undefined if somebody listens there, otherwise the system's error. */

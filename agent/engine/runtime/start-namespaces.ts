@@ -67,7 +67,7 @@ export class StartNamespaces implements Disposable {
     if (this.common) return this.common.namespace
     this.common = { timer: this.clock.setTimer(mountChoiceLifetimeMs, () => this[Symbol.dispose]()) }
     const groups = listMounts().flatMap(({ target }) => (target.startsWith(`${cgroupRoot}/`) ? [target] : []))
-    return (this.common.namespace = MountNamespace.reaching([...systemPaths, ...groups, ...this.paths]))
+    return (this.common.namespace = MountNamespace.createForPaths([...systemPaths, ...groups, ...this.paths]))
   }
 
   private forOneStart(namespace: MountNamespace, own: readonly string[]): StartNamespace {

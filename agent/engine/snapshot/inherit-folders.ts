@@ -22,7 +22,9 @@ export async function inheritFolders(
   lowers: readonly string[],
 ): Promise<void> {
   const own = byteString(folder)
-  const merged = new Map<ByteString, Found[]>([['', lowers.map((lower) => found(byteString(lower))).filter(isFolder)]])
+  const merged = new Map<ByteString, Found[]>([
+    ['', lowers.map((lower) => statEntry(byteString(lower))).filter(isFolder)],
+  ])
   const slice = new TimeSlice()
 
   /** The directories of lower layers that are visible at `path`, topmost first. */
@@ -33,7 +35,7 @@ export async function inheritFolders(
     const above = path.slice(0, Math.max(0, slash))
     const visible: Found[] = []
     for (const parent of hidesLower(above === '' ? own : `${own}/${above}`) ? [] : findInLowers(above)) {
-      const here = found(`${parent.path}/${path.slice(slash + 1)}`)
+      const here = statEntry(`${parent.path}/${path.slice(slash + 1)}`)
       // A file, link or whiteout hides what is below it.
       if (here ? !here.stat.isDirectory() : hasWhiteoutFile(parent.path, path.slice(slash + 1))) break
       if (here) visible.push(here)
@@ -51,7 +53,7 @@ export async function inheritFolders(
   }
 }
 
-function found(path: ByteString): Found | undefined {
+function statEntry(path: ByteString): Found | undefined {
   const stat = lstatSync(osPath(path), { throwIfNoEntry: false })
   return stat && { path, stat }
 }

@@ -19,7 +19,7 @@ import { errnoOf } from '#base/errors.js'
 import { makeNode, NodeKind, unpackDevice } from '../kernel/mknod.js'
 import { openPathOnly } from '../kernel/files.js'
 import { getXattr, listXattrs, overlayXattrPrefix, setXattr } from '../kernel/xattr.js'
-import { below, inFolder, pathInFolder } from './folder-bytes.js'
+import { withPathBelow, inFolder, pathInFolder } from './folder-bytes.js'
 
 const slash = Buffer.from('/')
 
@@ -50,7 +50,7 @@ export async function copyIntoEmpty(source: string, folder: string, part: string
   const names = part.split('/').filter((name) => name !== '')
   const root = await open(folder, constants.O_RDONLY | constants.O_DIRECTORY)
   try {
-    await below(
+    await withPathBelow(
       root,
       names.map((name) => Buffer.from(name)),
       (path) =>
@@ -86,7 +86,7 @@ const timeErrorNs = 1_000_000n
 async function removeMade({ root, made }: Copy): Promise<void> {
   for (const one of made.reverse()) {
     // The directory is not empty, or is gone, because others use it too.
-    await below(root, one.at, async (path) => {
+    await withPathBelow(root, one.at, async (path) => {
       const present = await lstat(path, { bigint: true })
       if (present.ino !== one.inode) return
       if (present.isDirectory()) return rmdir(path)
@@ -130,7 +130,7 @@ async function copyEntry(
   const inode = `${stat.dev}:${stat.ino}`
   const first = stat.nlink > 1n ? copy.linked.get(inode) : undefined
   if (first) {
-    await below(copy.root, first, (present) => link(present, to))
+    await withPathBelow(copy.root, first, (present) => link(present, to))
     recordCreated(copy, at, await lstat(to, { bigint: true })).modifiedNs = stat.mtimeNs
     return
   }

@@ -18,13 +18,13 @@ export async function inFolder<T>(path: Buffer, act: (folder: FileHandle) => Pro
 }
 
 /** Opens the directories for a list of names, one after another. */
-export function below<T>(
+export function withPathBelow<T>(
   folder: FileHandle,
   [name = Buffer.from('.'), ...rest]: readonly Buffer[],
   act: (path: Buffer) => Promise<T>,
 ): Promise<T> {
   const path = pathInFolder(folder, name)
-  return rest.length === 0 ? act(path) : inFolder(path, (next) => below(next, rest, act))
+  return rest.length === 0 ? act(path) : inFolder(path, (next) => withPathBelow(next, rest, act))
 }
 
 /** Each level keeps a directory open. */

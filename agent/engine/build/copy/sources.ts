@@ -271,7 +271,7 @@ async function addAll(
   slice: TimeSlice,
   signal: AbortSignal,
 ): Promise<void> {
-  const inside = (name: ByteString): ByteString => `${folder}/${name.replace(/^\/+/, '')}`.replace(/^\/+/, '')
+  const toPathInFolder = (name: ByteString): ByteString => `${folder}/${name.replace(/^\/+/, '')}`.replace(/^\/+/, '')
   const read = async (): Promise<Buffer | undefined> => {
     signal.throwIfAborted()
     const pause = slice.pause()
@@ -283,8 +283,8 @@ async function addAll(
       signal.throwIfAborted()
       // As in Docker, the entry `./` of an archive leaves the target's owner and mode alone.
       if (isRootEntry(entry)) continue
-      entry.name = inside(entry.name)
-      if (entry.type === TarType.link) entry.linkName = inside(entry.linkName)
+      entry.name = toPathInFolder(entry.name)
+      if (entry.type === TarType.link) entry.linkName = toPathInFolder(entry.linkName)
       await writer.add(change(entry), read)
     }
   } catch (thrown) {

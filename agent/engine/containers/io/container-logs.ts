@@ -131,7 +131,7 @@ export class ContainerLogs {
       })
     if (!client) return this.source(container, restarts)
     const source = this.files(container, restarts)
-    const sent = async (): Promise<void> => {
+    const waitUntilSent = async (): Promise<void> => {
       const shipper = container.isOver ? this.known.get(container.id)?.shipper : undefined
       if (shipper)
         await withTimeout(clock, lastLinesTimeoutMs, shipper.waitUntilDone(), () => new Error()).catch(() => undefined)
@@ -140,11 +140,11 @@ export class ContainerLogs {
     return {
       ...source,
       async *fromPlugin({ follow, ...wanted }, signal) {
-        await sent()
+        await waitUntilSent()
         using end = follow && !source.writer.ended ? endOf(source.writer) : undefined
         yield* readPluginLog(
           client,
-          { ...wanted, info, ...(end && { followUntil: end.ended.then(sent) }) },
+          { ...wanted, info, ...(end && { followUntil: end.ended.then(waitUntilSent) }) },
           clock,
           signal,
         )

@@ -110,9 +110,10 @@ function compileFilters(context: EngineContext, filters: ListFilters): (containe
     if (!/^-?\d+$/.test(code)) throw invalid(`invalid filter 'exited=${code}': a number expected`)
     return Number(code)
   })
-  const created = (key: string): number[] => filters.get(key).map((ref) => findOr(context, key, ref).record.createdMs)
-  const before = created('before')
-  const since = created('since')
+  const listCreationTimes = (key: string): number[] =>
+    filters.get(key).map((ref) => findOr(context, key, ref).record.createdMs)
+  const before = listCreationTimes('before')
+  const since = listCreationTimes('since')
   const ancestors = filters.get('ancestor')
   const ancestorIds = new Set(ancestors.map((ref) => idOfImage(context, ref)))
   const isTask = filters.flag('is-task')

@@ -33,11 +33,11 @@ export async function downloadLayer(
   const { digest } = layer
   // Another pull already downloads it: wait, and download it here only if that fails.
   for (let other = arriving.get(digest); other; other = arriving.get(digest)) {
-    line.say('Waiting')
+    line.reportStatus('Waiting')
     await waitUntilSettled(other, signal)
   }
-  if (store.content.has(digest)) return line.say('Download complete')
-  if (deps.downloads.full) line.say('Waiting')
+  if (store.content.has(digest)) return line.reportStatus('Download complete')
+  if (deps.downloads.full) line.reportStatus('Waiting')
   const arrival = receive(deps, client, repository, layer, line, signal)
   arriving.set(digest, arrival)
   try {
@@ -57,14 +57,14 @@ async function receive(
 ): Promise<void> {
   const ingested = await deps.downloads.run(() => download(deps, client, repository, layer, line, signal), signal)
   // The next download may start while this one is being made durable.
-  line.say('Verifying Checksum')
+  line.reportStatus('Verifying Checksum')
   try {
     await ingested.commit()
   } catch (thrown) {
     await ingested.discard()
     throw thrown
   }
-  line.say('Download complete')
+  line.reportStatus('Download complete')
 }
 
 async function download(
@@ -76,7 +76,7 @@ async function download(
   signal: AbortSignal,
 ): Promise<Ingested> {
   const reportRetry = (delayMs: number): void =>
-    line.say(`Retrying in ${Math.max(1, Math.round(delayMs / 1000))} second${delayMs >= 1500 ? 's' : ''}`)
+    line.reportStatus(`Retrying in ${Math.max(1, Math.round(delayMs / 1000))} second${delayMs >= 1500 ? 's' : ''}`)
   const blob = downloadBlob(
     client,
     { repository, digest, size, attemptsMax: deps.attemptsMax, retrying: reportRetry },

@@ -86,7 +86,7 @@ export async function pullPluginContent(
     const lines = resolved.manifest.layers.map(
       (layer) => new LayerProgress(progress, store.clock, shortId(layer.digest), layer.size),
     )
-    for (const line of lines) line.say('Pulling fs layer')
+    for (const line of lines) line.reportStatus('Pulling fs layer')
     const layers: ImageLayer[] = []
     let chainId: string | undefined
     for (const [i, layer] of resolved.manifest.layers.entries()) {
@@ -98,7 +98,7 @@ export async function pullPluginContent(
       pins.push(added.pin)
       layers.push({ ...added.layer, mediaType: layer.mediaType })
       chainId = chainId === undefined ? added.layer.diffId : digestOf(`${chainId} ${added.layer.diffId}`)
-      line.say('Pull complete')
+      line.reportStatus('Pull complete')
     }
     await Promise.all([store.content.write(configData), store.content.write(resolved.data)])
     progress({ status: `Digest: ${resolved.top.digest}` })
@@ -145,16 +145,16 @@ export async function pushPlugin(
   signal: AbortSignal,
 ): Promise<void> {
   const lines = layers.map((layer) => new LayerProgress(progress, store.clock, shortId(layer.digest), layer.size))
-  for (const line of lines) line.say('Preparing')
+  for (const line of lines) line.reportStatus('Preparing')
   for (const [i, { digest, size }] of layers.entries()) {
     const line = must(lines[i], 'every layer has its line')
     if (await hasBlob(client, path, digest, signal)) {
-      line.say('Layer already exists')
+      line.reportStatus('Layer already exists')
       continue
     }
     const blob = { open: () => store.content.read(digest), pack: false, digest, size }
     await limit.run(() => uploadBlob(client, path, blob, signal, (bytes) => line.at('Pushing', bytes)), signal)
-    line.say('Pushed')
+    line.reportStatus('Pushed')
   }
   if (!(await hasBlob(client, path, config, signal)))
     await uploadData(client, path, await store.content.readAll(config, documentBytesMax), signal)

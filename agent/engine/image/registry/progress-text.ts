@@ -28,7 +28,7 @@ export class LayerProgress {
     private readonly total: number,
   ) {}
 
-  say(status: string): void {
+  reportStatus(status: string): void {
     this.progress({ status, progressDetail: {}, id: this.id })
   }
 

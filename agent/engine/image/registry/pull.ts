@@ -174,7 +174,7 @@ async function pullLayers(
     ),
   )
   layers.forEach((layer, i) =>
-    lines.get(layer.digest)?.say(isPresent(layer, i) ? 'Already exists' : 'Pulling fs layer'),
+    lines.get(layer.digest)?.reportStatus(isPresent(layer, i) ? 'Already exists' : 'Pulling fs layer'),
   )
   layers.forEach((layer, i) => {
     if (coming.has(layer.digest) || isPresent(layer, i)) return
@@ -188,7 +188,7 @@ async function pullLayers(
     return {
       digest: layer.digest,
       diffId: layer.diffId,
-      arrived: async () => {
+      waitForArchive: async () => {
         await coming.get(layer.digest)
         return store.content.path(layer.digest)
       },
@@ -200,14 +200,14 @@ async function pullLayers(
   const unpacking = unpackLayers(store.snapshots, store.layerWork, sources, either, ({ digest }, unpacked) => {
     if (!unpacked) return
     unfinished.delete(digest)
-    lines.get(digest)?.say('Pull complete')
+    lines.get(digest)?.reportStatus('Pull complete')
   })
   unpacking.catch((thrown: unknown) => failed.abort(thrown))
   // Clean up only after everything has ended.
   await Promise.allSettled([unpacking, ...coming.values()])
   signal.throwIfAborted()
   if (failed.signal.aborted) throw failed.signal.reason
-  for (const digest of unfinished) lines.get(digest)?.say('Pull complete')
+  for (const digest of unfinished) lines.get(digest)?.reportStatus('Pull complete')
 }
 
 /** Throws `internal` if the disk has too little space, before anything is written. */

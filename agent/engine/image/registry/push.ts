@@ -121,12 +121,12 @@ async function sendImages(
       new LayerProgress(progress, store.clock, shortId(layer.diffId), layer.size),
     ]),
   )
-  for (const line of lines.values()) line.say('Preparing')
+  for (const line of lines.values()) line.reportStatus('Preparing')
   const sent = new Map<Digest, Descriptor>()
   const work = [...distinct.values()].map(async (layer) => {
     try {
       const line = lines.get(layer.diffId) as LayerProgress
-      if (deps.uploads.full) line.say('Waiting')
+      if (deps.uploads.full) line.reportStatus('Waiting')
       sent.set(layer.diffId, await deps.uploads.run(() => sendLayer(deps, client, layer, name, line, either), either))
     } catch (thrown) {
       failed.abort(thrown)
@@ -215,13 +215,13 @@ export async function sendLayer(
     return { mediaType, digest, size }
   }
   if (target && (await isInRegistry())) {
-    line.say('Layer already exists')
+    line.reportStatus('Layer already exists')
     return rememberBlob(target)
   }
   if (target && known?.digest === target.digest) {
     for (const source of sourcesOf(memory, layer.diffId, name.domain, path)) {
       if (!(await tryToMountBlob(client, path, source, target.digest, signal))) continue
-      line.say(`Mounted from ${source}`)
+      line.reportStatus(`Mounted from ${source}`)
       return rememberBlob(target)
     }
   }
@@ -231,7 +231,7 @@ export async function sendLayer(
     ...(!pack && { digest: layer.digest, size: layer.size }),
   }
   const { digest, size } = await uploadBlob(client, path, blob, signal, (bytes) => line.at('Pushing', bytes))
-  line.say('Pushed')
+  line.reportStatus('Pushed')
   return rememberBlob({ mediaType: pack ? MediaType.dockerLayerGzip : layer.mediaType, digest, size })
 }
 
