@@ -347,8 +347,8 @@ export class BuildRun {
   }
 
   private getOrMakeSource(key: string, make: () => Promise<CopySource>): Promise<CopySource> {
-    const findLocalImages = this.sources.get(key)
-    if (findLocalImages) return findLocalImages
+    const present = this.sources.get(key)
+    if (present) return present
     const made = make()
     this.sources.set(key, made)
     made.catch(() => this.sources.delete(key))
@@ -445,10 +445,10 @@ export class BuildRun {
   ): Promise<ImageRecord> {
     const { store } = this.deps
     const wanted = platform === undefined || platform === '' ? undefined : formatPlatform(parsePlatform(platform))
-    const findLocalImages = store.lookUp(name, wanted)
-    if (findLocalImages && (!this.options.pull || store.isIdReference(name))) {
+    const present = store.lookUp(name, wanted)
+    if (present && (!this.options.pull || store.isIdReference(name))) {
       if (isBase) await emit(stepEvent({ cached: true }))
-      return findLocalImages
+      return present
     }
     if (this.options.onlyCached) throw new NotCachedError()
     let pending: Promise<void> = Promise.resolve()

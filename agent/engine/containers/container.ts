@@ -54,8 +54,8 @@ export class Container {
   /** The number of ended runs and failed starts since the daemon's start, which identifies a run. */
   endedRuns = 0
   private readonly operations = new Sequencer()
-  private readonly exitListeners = new Set<(exitNotice: ExitNotice, final: boolean) => void>()
-  private readonly removalListeners = new Set<(exitNotice: ExitNotice, error?: string) => void>()
+  private readonly exitListeners = new Set<(notice: ExitNotice, final: boolean) => void>()
+  private readonly removalListeners = new Set<(notice: ExitNotice, error?: string) => void>()
 
   constructor(readonly record: ContainerRecord) {}
 
@@ -94,26 +94,26 @@ export class Container {
   }
 
   /** `final` is false if a restart follows. Returns a function that removes the listener. */
-  onExit(listener: (exitNotice: ExitNotice, final: boolean) => void): () => void {
+  onExit(listener: (notice: ExitNotice, final: boolean) => void): () => void {
     this.exitListeners.add(listener)
     return () => this.exitListeners.delete(listener)
   }
 
   /** `error` is set if the removal failed. */
-  onRemoval(listener: (exitNotice: ExitNotice, error?: string) => void): () => void {
+  onRemoval(listener: (notice: ExitNotice, error?: string) => void): () => void {
     this.removalListeners.add(listener)
     return () => this.removalListeners.delete(listener)
   }
 
   announceExit(final: boolean): void {
     this.endedRuns++
-    const exitNotice = this.exitNotice()
-    for (const listener of [...this.exitListeners]) listener(exitNotice, final)
+    const notice = this.exitNotice()
+    for (const listener of [...this.exitListeners]) listener(notice, final)
   }
 
   announceRemoval(error?: string): void {
-    const exitNotice = this.exitNotice()
-    for (const listener of [...this.removalListeners]) listener(exitNotice, error)
+    const notice = this.exitNotice()
+    for (const listener of [...this.removalListeners]) listener(notice, error)
     this.removalListeners.clear()
   }
 

@@ -85,7 +85,7 @@ async function planDocker(
 ): Promise<PlannedImage[]> {
   const list = await readJson(archive, manifestFile)
   if (!Array.isArray(list)) throw invalid('the image archive is damaged: manifest.json is not a list of images')
-  const planImage: PlannedImage[] = []
+  const planned: PlannedImage[] = []
   for (const one of list as unknown[]) {
     const layerNames = isObject(one) ? (one['Layers'] ?? []) : undefined
     const configName = isObject(one) ? one['Config'] : undefined
@@ -100,7 +100,7 @@ async function planDocker(
     const names = tags.map((tag) => withDefaultTag(parseReference(tag)))
     // This file has only the image for the platform of the host that saved it.
     const entry = layout.find(({ images }) => images.some(({ manifest }) => describes(manifest, configFile, files)))
-    planImage.push(
+    planned.push(
       (entry && planEntry(archive, entry, names, wanted)) ??
         plan(
           configFile,
@@ -111,26 +111,26 @@ async function planDocker(
         ),
     )
   }
-  return planImage
+  return planned
 }
 
 function planLayout(archive: ArchiveFiles, layout: readonly LayoutEntry[], wanted: WantedPlatforms): PlannedImage[] {
-  const planImage: PlannedImage[] = []
+  const planned: PlannedImage[] = []
   for (const entry of layout) {
     if (entry.images.length === 0 && entry.missing !== undefined) archive.blob(entry.missing)
     const image = planEntry(archive, entry, namesOf(entry.descriptor), wanted)
     if (!image) continue
-    const same = planImage.find(
+    const same = planned.find(
       ({ id, index }) => id === image.id && index?.descriptor.digest === image.index?.descriptor.digest,
     )
     if (same) same.names.push(...image.names)
-    else planImage.push(image)
+    else planned.push(image)
   }
   // Some tools write the images for all platforms side by side, without names.
   const runsHere = ({ config }: PlannedImage): boolean =>
     wanted.platforms.some((platform) => platformPreference(platform, config) > 0)
-  const unnamed = planImage.filter(({ names }) => names.length === 0)
-  return unnamed.some(runsHere) ? planImage.filter((image) => image.names.length > 0 || runsHere(image)) : planImage
+  const unnamed = planned.filter(({ names }) => names.length === 0)
+  return unnamed.some(runsHere) ? planned.filter((image) => image.names.length > 0 || runsHere(image)) : planned
 }
 
 /** Undefined if there is no image for the wanted platforms. */

@@ -195,10 +195,10 @@ const patternValueCharactersMax = 4096
 
 /** Converts a shell pattern with `*` and `?` to a regular expression. */
 function shellPattern(pattern: string, greedy: boolean): string {
-  return pattern.replace(/\\(.)|([*?])|([^\\*?]+)/gs, (_, readEscaped?: string, wild?: string, plain?: string) => {
+  return pattern.replace(/\\(.)|([*?])|([^\\*?]+)/gs, (_, escaped?: string, wild?: string, plain?: string) => {
     if (wild === '*') return greedy ? '.*' : '.*?'
     if (wild === '?') return '.'
-    return (readEscaped ?? plain ?? '').replace(/[.*+?^${}()|[\]\\/-]/g, '\\$&')
+    return (escaped ?? plain ?? '').replace(/[.*+?^${}()|[\]\\/-]/g, '\\$&')
   })
 }
 

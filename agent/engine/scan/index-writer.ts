@@ -115,14 +115,14 @@ function writeIndex(lines: DividedLines, path: string, about: Omit<IndexDescript
   try {
     let offset = 0
     const table: Buffer[] = []
-    for (const readSortedParts of lines.readSortedParts()) {
+    for (const sorted of lines.readSortedParts()) {
       const groups: Buffer[] = []
-      for (let at = 0; at < readSortedParts.length; ) {
-        const hash = readSortedParts[at]?.slice(0, 2 * hashBytes) ?? ''
+      for (let at = 0; at < sorted.length; ) {
+        const hash = sorted[at]?.slice(0, 2 * hashBytes) ?? ''
         const first = at
-        while (readSortedParts[at]?.startsWith(hash)) at++
+        while (sorted[at]?.startsWith(hash)) at++
         // A record may be in several files of the database.
-        const unique = [...new Set(readSortedParts.slice(first, at))]
+        const unique = [...new Set(sorted.slice(first, at))]
         const group = Buffer.from(unique.map((line) => `${line.slice(2 * hashBytes)}\n`).join(''))
         groups.push(group)
         table.push(tableEntry(hash, offset, group.length))

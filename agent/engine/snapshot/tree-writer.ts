@@ -256,11 +256,11 @@ export class TreeWriter {
     if (hidden === '' || hidden === '.' || hidden === '..')
       throw new TarError(`${quoteEntryName(name)} is a whiteout of nothing`)
     const path = parent === '' ? hidden : `${parent}/${hidden}`
-    const statIfPresent = this.lstat(path)
-    if (statIfPresent === undefined) {
+    const present = this.lstat(path)
+    if (present === undefined) {
       this.mark(whiteoutFile(path), () => makeNode(this.os(path), NodeKind.character, 0, { major: 0, minor: 0 }))
       this.whiteouts.add(path)
-    } else if (statIfPresent.isDirectory()) {
+    } else if (present.isDirectory()) {
       // A whiteout concerns only lower layers. This layer's own files stay.
       this.makeOpaque(path)
       this.unlisted.delete(path)
@@ -296,8 +296,8 @@ export class TreeWriter {
     const base = parts.pop()
     const parent = base === undefined ? undefined : this.existingFolder(parts, entry.name)
     const path = parent === '' ? base : `${parent}/${base}`
-    const statIfPresent = base === undefined || parent === undefined ? undefined : this.lstat(path as ByteString)
-    if (!statIfPresent || statIfPresent.isDirectory() || this.whiteouts.has(path as ByteString)) {
+    const present = base === undefined || parent === undefined ? undefined : this.lstat(path as ByteString)
+    if (!present || present.isDirectory() || this.whiteouts.has(path as ByteString)) {
       throw new TarError(
         `the hard link ${quoteEntryName(entry.name)} points to ${quoteEntryName(entry.linkName)}, which this layer does not have`,
       )

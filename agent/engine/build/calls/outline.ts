@@ -110,12 +110,12 @@ function table(head: string[], needs: Needs, row: (need: Needs[number]) => strin
   return needs.length === 0 ? '' : alignedRows([head, ...needs.map(row)], 3)
 }
 
-function jsonOf([name, { lines, value, description, required: toRequiredRow }]: Needs[number]): unknown {
+function jsonOf([name, { lines, value, description, required }]: Needs[number]): unknown {
   return {
     name,
     ...(description !== undefined && { description }),
     ...(value !== undefined && value !== '' && { value }),
-    ...(toRequiredRow === true && { required: toRequiredRow }),
+    ...(required === true && { required }),
     location: locationOf(lines),
   }
 }

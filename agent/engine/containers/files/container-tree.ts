@@ -44,8 +44,8 @@ export function openContainerTree(
         })
         return
       }
-      await new Promise<void>((done, logFailure) => {
-        openStopped(context, container, ref, rootOnly, done).then(resolve, logFailure)
+      await new Promise<void>((done, failed) => {
+        openStopped(context, container, ref, rootOnly, done).then(resolve, failed)
       })
     }
     container.exclusive(work).catch(reject)

@@ -85,12 +85,12 @@ export async function startExec(
       join(folder, 'process.json'),
       JSON.stringify(await processSpec(context, container, session.request, size)),
     )
-    const useIfAttached = session.request.Tty
+    const attached = session.request.Tty
       ? await startOnTerminal(context, container, session, folder)
       : await startOnPipes(context, container, session, folder, options.detached)
     publish(context, container, session, `exec_start: ${(session.request.Cmd ?? []).join(' ')}`)
     session.markBegun()
-    return useIfAttached
+    return attached
   } catch (thrown) {
     finish(context, container, session, thrown instanceof RuntimeError ? thrown.exitCode : 126)
     throw toStatusError(thrown)

@@ -12,7 +12,7 @@ import { withSwapLimit } from '../resource-changes.js'
 /** The client's settings with the daemon's defaults. Throws `invalid`. */
 export function hostDefaults(context: EngineContext, asked: HostConfig): HostConfig {
   const ulimits = asked.Ulimits ?? []
-  const findJoinedContainer = new Set(ulimits.map((limit) => limit.Name))
+  const named = new Set(ulimits.map((limit) => limit.Name))
   return {
     ...withSwapLimit(asked),
     PidsLimit: (asked.PidsLimit ?? 0) > 0 ? (asked.PidsLimit as number) : null,
@@ -27,7 +27,7 @@ export function hostDefaults(context: EngineContext, asked: HostConfig): HostCon
     LogConfig: logConfig(context, asked),
     // Store the name, so that another default only affects later containers.
     Runtime: runtimeName(context, asked),
-    Ulimits: [...ulimits, ...context.settings.defaultUlimits.filter((limit) => !findJoinedContainer.has(limit.Name))],
+    Ulimits: [...ulimits, ...context.settings.defaultUlimits.filter((limit) => !named.has(limit.Name))],
     PortBindings: asked.PortBindings ?? {},
     ...(context.settings.noNewPrivileges &&
       securityFlag(asked, 'no-new-privileges') === undefined && {
