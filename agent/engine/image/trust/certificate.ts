@@ -11,7 +11,7 @@ export const Extension = {
   purposes: '2.5.29.37',
 } as const
 
-/** What a certificate may be used for (`extKeyUsage`). */
+/** The purposes that a certificate may be used for (`extKeyUsage`). */
 export const Purpose = { codeSigning: '1.3.6.1.5.5.7.3.3', timestamping: '1.3.6.1.5.5.7.3.8' } as const
 const anyPurpose = '2.5.29.37.0'
 

@@ -16,7 +16,7 @@ export interface Envelope {
   signature: Buffer
   /** The algorithm's name in JWS, such as `ES256`. */
   algorithm: string
-  /** The signer's certificate in DER, then that of its issuer, up to the root's. */
+  /** The signer's certificate in DER, then its issuer's certificate, up to the root's. */
   certificates: readonly Buffer[]
   /** The digest of the signed manifest. */
   digest: unknown

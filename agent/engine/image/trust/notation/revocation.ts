@@ -36,7 +36,9 @@ interface RevocationList {
   covers(certificate: Certificate): boolean
 }
 
-/** The revocation lists in a folder. A file that changed is read again, because lists are replaced every few days. */
+/**
+ * The revocation lists in a directory. A file that changed is read again, because lists are replaced every few days.
+ */
 export class RevocationLists {
   private known = new Map<string, { stamp: string; list: RevocationList }>()
 
@@ -48,7 +50,7 @@ export class RevocationLists {
     try {
       names = readdirSync(this.folder)
     } catch {
-      // The folder is only there if somebody needs it.
+      // The directory is only there if somebody needs it.
       names = []
     }
     const current: typeof this.known = new Map()
