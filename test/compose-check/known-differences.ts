@@ -16,6 +16,14 @@ export function losesData({ before, docker, skep }: Outcomes): boolean {
   return subtract(kept, marks(skep.state)).length > 0
 }
 
+/** Whether the only difference is that skep still has some named volumes, each of them with a reason. */
+function keepsOnlyVolumes(lines: readonly string[], hasReason: (volume: string) => boolean): boolean {
+  return lines.every((line) => {
+    const [, volume] = /^only skep: volume (\S+) \{/.exec(line) ?? []
+    return volume !== undefined && hasReason(volume)
+  })
+}
+
 export const knownDifferences: readonly KnownDifference[] = [
   {
     // At the first error docker compose cancels the calls that are under way, so chance decides which take effect.
@@ -31,6 +39,32 @@ export const knownDifferences: readonly KnownDifference[] = [
       step.verb === 'run' &&
       docker.output.includes('Recreated') &&
       lines.every((line) => / mounts .* at \/(data|cache)|: volume /.test(line)),
+  },
+  {
+    // docker compose also removes the unused volumes of the dependencies, and without the file those of all services.
+    // A database's volume must not go with `down -v web`.
+    name: 'down -v SERVICE keeps the volumes of other services',
+    explains: ({ step: { verb, words, file }, before, skep }, lines) => {
+      const named = words.filter((word) => Object.hasOwn(file.services, word))
+      const isOfOthers = (volume: string): boolean =>
+        words[0] === '-p'
+          ? !before.some((line) => line.includes(` mounts ${volume} at `) && !skep.state.includes(line))
+          : Object.entries(file.services).some(
+              ([name, { volumes = [] }]) =>
+                !named.includes(name) &&
+                volumes
+                  .map((text) => text.split(':')[0] ?? '')
+                  .some((key) => volume === (file.volumes[key]?.name ?? `p_${key}`)),
+            )
+      return verb === 'down' && named.length > 0 && keepsOnlyVolumes(lines, isOfOthers)
+    },
+  },
+  {
+    // docker compose removes whichever volume has the name. One that somebody made by hand, or that another project
+    // made, holds data that this project cannot make again.
+    name: 'down -v keeps a volume that the project did not create',
+    explains: ({ skep }, lines) =>
+      keepsOnlyVolumes(lines, (volume) => skep.output.includes(`Volume ${volume} is kept: project`)),
   },
   {
     // docker compose connects containers to a replaced network without their aliases, so that the names of their

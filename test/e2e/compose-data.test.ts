@@ -97,6 +97,59 @@ networks: {default: {name: shared, labels: {owner: "$OWNER"}}}`)
       assert.match((await host.api('GET', path)).body, /"owner":"first"/)
   })
 
+  it('removes with a named service only its own volumes and image', async () => {
+    await host.docker('tag', 'busybox', 'of-db')
+    await host.docker('tag', 'busybox', 'of-web')
+    write(`
+services:
+  db: {image: of-db, volumes: [data:/data, shared:/shared]}
+  web: {image: of-web, depends_on: [db], volumes: [cache:/cache, shared:/shared]}
+volumes: {data: {}, shared: {}, cache: {}}`)
+    const volumesLeft = (): Promise<boolean[]> =>
+      Promise.all(['data', 'shared', 'cache'].map((key) => exists(`/volumes/${project}_${key}`)))
+    await compose('create')
+    await compose('rm -f db')
+    await compose('down -v --rmi all web')
+    assert.deepEqual(await volumesLeft(), [true, true, false])
+    assert.deepEqual([await exists('/images/of-db/json'), await exists('/images/of-web/json')], [true, false])
+    write('services: {web: {image: busybox, volumes: [cache:/cache]}}\nvolumes: {cache: {}}')
+    await compose('create')
+    await compose(`-p ${project} down -v web`)
+    assert.deepEqual(await volumesLeft(), [true, true, false])
+  })
+
+  it('keeps a volume that the project did not create, and says so', async () => {
+    await host.docker('volume', 'create', 'restored')
+    write('services: {db: {image: busybox, volumes: [data:/data]}}\nvolumes: {data: {name: restored}}')
+    assert.match((await tryCompose('down -v')).stderr, /Volume restored is kept/)
+    assert.ok(await exists('/volumes/restored'))
+  })
+
+  it('finishes a replacement that failed half-way, with the name and the anonymous volume', async () => {
+    const file = (more: string): string => `services: {db: {${server}, profiles: [extra], volumes: [/data]${more}}}`
+    write(file(''))
+    await compose('up -d db')
+    const volumes = await volumesOf('db')
+    write(file(', pre_stop: [{command: "false"}]'))
+    assert.equal((await tryCompose('up -d db')).code, 1)
+    // A service that is named is killed, also if its profile is not active.
+    assert.match((await tryCompose('kill db')).stderr, /Killed/)
+    await compose('up -d db')
+    assert.deepEqual([await statusOf('db'), await volumesOf('db')], ['running', volumes])
+  })
+
+  it('runs post_start in run, and ends with the code of the command if a hook fails', async () => {
+    write(`
+services:
+  app:
+    image: busybox
+    command: [sh, -c, 'until [ -e /ready ]; do sleep 0.1; done; exit 3']
+    post_start: [{command: touch /ready}, {command: "false"}]`)
+    const { code, stderr } = await tryCompose('run --rm -T app')
+    assert.match(stderr, /post_start of service app did not finish/)
+    assert.equal(code, 3)
+  })
+
   it('takes no service that run --no-deps leaves out for an orphan', async () => {
     write(`services: {db: {${server}}, app: {image: busybox, depends_on: [db]}}`)
     await compose('up -d db')

@@ -135,8 +135,9 @@ export class Converger {
     const kept = await Promise.all(
       sorted.slice(0, count).map(async (one): Promise<Wanted> => {
         if (mustReplace(one)) return this.replace(name, service, one, hash)
-        if (one.running) report.show(`Container ${one.name}`, 'Running')
-        return { id: one.id, name: one.name, service: name, isNew: false, running: one.running }
+        const ownName = await this.finishReplacement(one, containerName(this.project, name, service, one.number))
+        if (one.running) report.show(`Container ${ownName}`, 'Running')
+        return { id: one.id, name: ownName, service: name, isNew: false, running: one.running }
       }),
     )
     const next = Math.max(0, ...present.map(({ number }) => number)) + 1
@@ -170,6 +171,13 @@ export class Converger {
     await context.api.containers.rename(id, ownName)
     report.show(what, 'Recreated')
     return { id, name: ownName, service: name, isNew: true, running: false }
+  }
+
+  /** Renames a container that an interrupted replacement left under its temporary name. Returns its name. */
+  private async finishReplacement({ id, name }: ProjectContainer, ownName: string): Promise<string> {
+    if (/^[0-9a-f]{12}_(.+)$/.exec(name)?.[1] !== ownName) return name
+    await this.context.api.containers.rename(id, ownName)
+    return ownName
   }
 
   /** The container of a service that others share namespaces or volumes with. */

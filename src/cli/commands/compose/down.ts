@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { groupBy } from '#base/group.js'
 import type { Project } from '#compose/project.js'
+import type { Service } from '#compose/specification.js'
 import { imageName, labelOf } from '../../compose/names.js'
 import { containersOf, isOrphan, servicesOf, type ProjectContainer } from '../../compose/observed.js'
 import { dependenciesOf, reversed, withDependencies } from '../../compose/order.js'
@@ -49,7 +50,7 @@ export const down = composeVerb({
       context.stderr.write(`None of the services ${args.join(', ')} has a container in project "${name}".\n`)
       return
     }
-    // A service is removed with its dependency.
+    // The services that depend on a named one go with it.
     const chosen = withDependencies(reversed(dependenciesOf(services)), args.length > 0 ? named : Object.keys(services))
     const wanted = present.filter(({ service }) => chosen.has(service))
     await removeContainers(context, wanted, report, { timeout: flags.timeout, volumes: flags.volumes, project })
@@ -59,23 +60,32 @@ export const down = composeVerb({
     )
     await removeContainers(context, orphans, report, { timeout: flags.timeout })
     await endProviders(context, project, args, 'down', report)
-    const removed = await Promise.all([
+    const volumes = !flags.volumes
+      ? []
+      : project
+        ? await declaredVolumes(context, project, args.length > 0 ? chosen : undefined)
+        : await labelledVolumes(context, name, wanted, args.length > 0)
+    const [networks] = await Promise.all([
       removeNetworks(context, name, report, project),
-      flags.volumes ? removeVolumes(context, report, await volumesOf(context, name, project, wanted)) : 0,
+      ...volumes.map((volume) =>
+        removeUnlessInUse(report, `Volume ${volume}`, () => context.api.volumes.remove(volume)),
+      ),
     ])
-    const images = rmi === undefined || !project || args.length > 0 ? [] : imagesOf(project, rmi)
+    const images = rmi === undefined || !project ? [] : imagesOf(project, chosen, rmi)
     await Promise.all(
       images.map((image) => removeUnlessInUse(report, `Image ${image}`, () => context.api.images.remove(image))),
     )
-    if (wanted.length + orphans.length + removed.reduce((sum, count) => sum + count, 0) === 0)
+    if (wanted.length + orphans.length + networks + volumes.length + images.length === 0)
       context.stderr.write(`Warning: No resource found to remove for project ${JSON.stringify(name)}.\n`)
   },
 })
 
 /** The images of the services: all, or only those that have no name of their own. */
-function imagesOf(project: Project, which: 'local' | 'all'): string[] {
+function imagesOf(project: Project, services: ReadonlySet<string>, which: 'local' | 'all'): string[] {
   const names = Object.entries(project.services).flatMap(([service, config]) =>
-    which === 'all' || (config.image === undefined && config.build) ? [imageName(project, service, config)] : [],
+    services.has(service) && (which === 'all' || (config.image === undefined && config.build))
+      ? [imageName(project, service, config)]
+      : [],
   )
   return [...new Set(names)]
 }
@@ -100,22 +110,49 @@ export async function removeNetworks(
   return networks.length
 }
 
-/** The names of the volumes that `down -v` removes: those that the files name now, except for external ones. */
-async function volumesOf(
+/**
+ * The volumes that `down -v` removes: those that the project made, under the names that the files give them now. With
+ * `only`, the volumes that these services have to themselves: a database's must not go with a service that uses it.
+ */
+async function declaredVolumes(
+  { api, stderr }: Context,
+  project: Project,
+  only: ReadonlySet<string> | undefined,
+): Promise<string[]> {
+  const others = Object.entries({ ...project.disabled, ...project.services }).filter(
+    ([name]) => only?.has(name) === false,
+  )
+  const keysOfOthers = new Set(others.flatMap(([, service]) => volumeKeysOf(service)))
+  const declared = Object.entries(project.volumes)
+  const kept = new Set(
+    declared.flatMap(([key, { name, external }]) => (external === true || keysOfOthers.has(key) ? name : [])),
+  )
+  const names = new Set(declared.map(([, { name }]) => name))
+  return (await api.volumes.list()).flatMap(({ Name: name = '', Labels: labels }) => {
+    if (!names.has(name) || kept.has(name)) return []
+    if (labels?.[labelOf.project] === project.name) return name
+    stderr.write(
+      `Volume ${name} is kept: project "${project.name}" did not create it. Remove it with "skep volume rm".\n`,
+    )
+    return []
+  })
+}
+
+function volumeKeysOf({ volumes = [], pre_start: hooks = [] }: Service): string[] {
+  return [...volumes, ...hooks.flatMap((hook) => hook.volumes ?? [])].flatMap(({ source }) => source ?? [])
+}
+
+/** The volumes that `down -v` removes without the files. If services are named, only those that `containers` mounted. */
+async function labelledVolumes(
   { api, stderr }: Context,
   name: string,
-  project: Project | undefined,
   containers: readonly ProjectContainer[],
+  namesServices: boolean,
 ): Promise<string[]> {
-  if (project) {
-    const declared = Object.values(project.volumes)
-    const external = new Set(declared.flatMap((volume) => (volume.external === true ? volume.name : [])))
-    const names = new Set(declared.map((volume) => volume.name))
-    return (await api.volumes.list()).flatMap(({ Name: one = '' }) => (names.has(one) && !external.has(one) ? one : []))
-  }
-  // Without the files, labels tell. Of several volumes with one key, only the one that was mounted is the current one.
   const found = await api.volumes.list({ label: [`${labelOf.project}=${name}`] })
   const mounted = new Set(containers.flatMap(({ summary }) => (summary.Mounts ?? []).map((mount) => mount.Name)))
+  if (namesServices) return found.flatMap(({ Name: one = '' }) => (mounted.has(one) ? one : []))
+  // Of several volumes with one key, only the one that was mounted is the current one.
   return [...groupBy(found, ({ Labels: labels }) => labels?.[labelOf.volume] ?? '').values()].flatMap((volumes) =>
     volumes.flatMap(({ Name: one = '' }) => {
       if (volumes.length === 1 || mounted.has(one)) return one
@@ -123,9 +160,4 @@ async function volumesOf(
       return []
     }),
   )
-}
-
-async function removeVolumes({ api }: Context, report: Report, names: readonly string[]): Promise<number> {
-  await Promise.all(names.map((name) => removeUnlessInUse(report, `Volume ${name}`, () => api.volumes.remove(name))))
-  return names.length
 }

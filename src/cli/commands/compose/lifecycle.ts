@@ -161,10 +161,11 @@ const kill = onContainers(
     'remove-orphans': flag.bool('Remove containers for services not defined in the Compose file'),
     signal: flag.string('SIGNAL to send to the container', { short: 's', default: 'SIGKILL' }),
   },
-  async ({ context, containers, report, flags, project }) => {
+  async ({ context, containers, report, flags, project, services }) => {
     const withOrphans = flags['remove-orphans'] || isOn(context.environment, 'COMPOSE_REMOVE_ORPHANS')
     const running = containers.filter(
-      (one) => one.running && (withOrphans || !project || Object.hasOwn(project.services, one.service)),
+      (one) =>
+        one.running && (withOrphans || services.length > 0 || !project || Object.hasOwn(project.services, one.service)),
     )
     if (running.length === 0) context.stderr.write('No container to kill\n')
     await each(running, report, ['Killing', 'Killed'], ({ id }) => context.api.containers.kill(id, flags.signal))

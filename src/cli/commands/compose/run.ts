@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { posix, resolve } from 'node:path'
-import { invalid } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { splitWords } from '#base/words.js'
 import { parseVolume, type VolumeMount } from '#compose/mounts.js'
@@ -12,6 +12,7 @@ import { containerRequest } from '../../compose/container-request.js'
 import { Converger } from '../../compose/converge.js'
 import { handleOrphans } from '../../compose/create.js'
 import { copyData } from '../../compose/files.js'
+import { runHooks } from '../../compose/hooks.js'
 import { ensureImages } from '../../compose/images.js'
 import { joined, labelOf, serviceLabels } from '../../compose/names.js'
 import { containersOf } from '../../compose/observed.js'
@@ -170,15 +171,24 @@ export const run = composeVerb({
     }
     const { Id: id = '' } = await api.containers.create(body, { name: ownName })
     await copyData(api, id, service, project)
+    // A short command ends before its hooks do, so their failure must not replace its exit code.
+    const postStart = (): Promise<void> =>
+      runHooks(context, { container: id, name: ownName, service: name }, service.post_start).catch(
+        (thrown: unknown) => {
+          context.stderr.write(`WARNING: post_start of service ${name} did not finish: ${messageOf(thrown)}\n`)
+        },
+      )
     if (attached)
       return runAttached(
         context,
         id,
         { ...body, Tty: tty },
         { 'sig-proxy': true, 'detach-keys': undefined, rm: flags.rm },
+        postStart,
       )
     await api.containers.start(id)
     stdout.write(`${ownName}\n`)
+    await postStart()
     return 0
   },
 })

@@ -55,12 +55,13 @@ async function startDetached(context: Context, id: string): Promise<number> {
   return 0
 }
 
-/** Starts a container, attached to it, and returns its exit code. */
+/** Starts a container, attached to it, and returns its exit code. `afterStart` runs while its output is shown. */
 export async function runAttached(
   context: Context,
   id: string,
   body: Pick<CreateBody, 'AttachStdin' | 'AttachStdout' | 'AttachStderr' | 'Tty'>,
   flags: Pick<RunFlags, 'sig-proxy' | 'detach-keys' | 'rm'>,
+  afterStart?: () => Promise<void>,
 ): Promise<number> {
   const { api } = context
   const {
@@ -98,7 +99,8 @@ export async function runAttached(
     context.stdout.write(`${id}\n`)
     return 0
   }
-  if ((await session) === 'detached') return 0
+  const [end] = await Promise.all([session, afterStart?.()])
+  if (end === 'detached') return 0
   return exitCodeOf(context, await wait.exit)
 }
 
