@@ -92,11 +92,13 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     // docker compose fails to replace a network if a container of one of its services is not in it yet, and to rename
-    // one that other containers use. skep connects those that were in it, and leaves the old network to the others.
+    // one that other containers use, even orphans that it is about to remove. skep connects those that were in it, and
+    // leaves the old network to the others.
     name: 'a changed network does not stop the command',
     explains: ({ docker, skep }) =>
       docker.code === 1 &&
       (docker.output.includes('is not connected to network') ||
-        (docker.output.includes('has active endpoints') && skep.output.includes('Resource is still in use'))),
+        (docker.output.includes('has active endpoints') &&
+          (skep.code === 0 || skep.output.includes('Resource is still in use')))),
   },
 ]
