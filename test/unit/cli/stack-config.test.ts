@@ -146,7 +146,7 @@ describe('stack config', () => {
       'services:',
       '  web:',
       '    image: x',
-      '    ports: ["80-81:80"]',
+      '    ports: [{target: 80, mode: mesh}]',
       '    volumes: [{type: npipe, source: a, target: /b}]',
       '  db: {command: x}',
       'configs:',
