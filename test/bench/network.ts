@@ -15,7 +15,7 @@ import type { Figure } from './report.js'
 import { SkepEngine } from './skep-engine.js'
 import { rounded, summarise } from './statistics.js'
 
-export interface NetworkBenchGiven {
+export interface NetworkBenchDeps {
   daemon: string
   peer: boolean
 }
@@ -31,8 +31,8 @@ const handPort = 8090
  * virtual IP and the task's own address, published ports on the task's node and on another one, plain DNAT rules and
  * the peer's published port. Then measures the cost of large tables. All of one kind take turns, in both orders.
  */
-export async function benchNetwork(context: BenchContext, given: NetworkBenchGiven): Promise<Figure[]> {
-  return [...(await benchDataPath(context, given)), ...(await benchNetworkScale(context))]
+export async function benchNetwork(context: BenchContext, deps: NetworkBenchDeps): Promise<Figure[]> {
+  return [...(await benchDataPath(context, deps)), ...(await benchNetworkScale(context))]
 }
 
 /** A measurement that can be repeated. Its result is a rate, so more is better. */
@@ -41,7 +41,7 @@ interface Rate {
   measure: () => Promise<number>
 }
 
-async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBenchGiven): Promise<Figure[]> {
+async function benchDataPath(context: BenchContext, { daemon, peer }: NetworkBenchDeps): Promise<Figure[]> {
   const lab = await Lab.create({ hosts: peer ? 4 : 2, daemon: [daemon] })
   const tools = new NetworkTools(lab.folder)
   const skep = lab.hosts.slice(0, 2).map((host) => new SkepEngine(host))

@@ -21,7 +21,7 @@ const sshOptions = [
 ].flatMap((option) => ['-o', option])
 
 /** An emulated processor is 20 to 500 times slower than a real one, by what else the computer does. */
-const patienceMs = 60 * 60_000
+const guestTimeoutMs = 60 * 60_000
 
 /** Writes the files of a folder to a disk of all guests. The guests mount it at /mnt when they start. */
 export async function writeFilesDisk(folder: string): Promise<void> {
@@ -68,7 +68,7 @@ export class Guest {
     await eventually(
       'the guest accepts commands',
       async () => machine.exitCode !== null || (await this.run('true')).code === 0,
-      { timeoutMs: patienceMs, everyMs: 500 },
+      { timeoutMs: guestTimeoutMs, everyMs: 500 },
     )
     if (machine.exitCode !== null) throw new Error(`QEMU ended: ${readFileSync(this.path('qemu'), 'utf8')}`)
     // What the guest knows of the disk may be older than its files.
@@ -98,7 +98,7 @@ export class Guest {
 
   /** Waits until the machine is off, after `poweroff` in it. */
   async off(): Promise<void> {
-    await eventually('the guest is off', () => !this.isRunning, { timeoutMs: patienceMs, everyMs: 500 })
+    await eventually('the guest is off', () => !this.isRunning, { timeoutMs: guestTimeoutMs, everyMs: 500 })
     this.tunnel?.kill()
     this.tunnel = undefined
   }
@@ -131,7 +131,7 @@ export class Guest {
       rmSync(socket, { force: true })
       this.tunnel = spawn('ssh', ['-N', '-L', `${socket}:/run/skep.sock`, ...this.login], { stdio: 'ignore' })
     }
-    await eventually('the tunnel is open', () => existsSync(socket), { timeoutMs: patienceMs })
+    await eventually('the tunnel is open', () => existsSync(socket), { timeoutMs: guestTimeoutMs })
     const env = { ...process.env, DOCKER_HOST: `unix://${socket}` }
     return (await execOk(skep, words, { env })).trim()
   }
@@ -143,7 +143,7 @@ export class Guest {
     let text = ''
     socket.on('data', (data: Buffer) => (text += data.toString('utf8')))
     const prompts = (count: number): Promise<unknown> =>
-      eventually('QEMU answers', () => text.split('(qemu) ').length > count, { timeoutMs: patienceMs })
+      eventually('QEMU answers', () => text.split('(qemu) ').length > count, { timeoutMs: guestTimeoutMs })
     await prompts(1)
     socket.write(`${command}\n`)
     await prompts(2)

@@ -26,7 +26,7 @@ export interface HttpAnswer {
   body: string
 }
 
-export interface LabHostGiven {
+export interface LabHostDeps {
   /** The host's number on the underlay. */
   n: number
   labFolder: string
@@ -51,9 +51,9 @@ export class LabHost {
   /** The daemon's program and its first arguments. */
   private installed: readonly string[]
 
-  constructor(private readonly given: LabHostGiven) {
-    const { n, labFolder, underlay } = given
-    this.installed = given.daemon
+  constructor(private readonly deps: LabHostDeps) {
+    const { n, labFolder, underlay } = deps
+    this.installed = deps.daemon
     this.ipv4 = ipv4Of(n)
     this.ipv6 = ipv6Of(n)
     this.folder = join(labFolder, `h${n}`)
@@ -63,7 +63,7 @@ export class LabHost {
   }
 
   get n(): number {
-    return this.given.n
+    return this.deps.n
   }
 
   get name(): string {
@@ -83,7 +83,7 @@ export class LabHost {
   }
   /** The daemon's parent cgroup for containers. */
   get cgroupParent(): string {
-    return `/${this.given.cgroupName}/${this.name}`
+    return `/${this.deps.cgroupName}/${this.name}`
   }
 
   /** Starts a program on this host. The process id is that of the program itself. */
@@ -220,10 +220,10 @@ export class LabHost {
 
   /** Disconnects the host from the underlay. */
   cutOff(): void {
-    this.given.underlay.setPort(this.n, false)
+    this.deps.underlay.setPort(this.n, false)
   }
   heal(): void {
-    this.given.underlay.setPort(this.n, true)
+    this.deps.underlay.setPort(this.n, true)
   }
 }
 
