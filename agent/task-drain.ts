@@ -1,5 +1,5 @@
 import { delay, type Clock, TimeLimit } from '#base/clock.js'
-import { ErrorKind, kindOf, unavailable } from '#base/errors.js'
+import { kindOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 
 /** The calls to the managers at the end of a task. */
@@ -61,4 +61,4 @@ async function requestDrain({ managers, clock }: DrainDeps, taskId: string, sign
 }
 
 /** The session broke, or its manager no longer leads and does not know it. */
-const passing = new Set<string>([ErrorKind.unavailable, ErrorKind.notFound, ErrorKind.cancelled])
+const passing = new Set<string>(['unavailable', 'notFound', 'cancelled'])

@@ -1,6 +1,6 @@
 import { Client, credentials, Metadata, type ServiceError } from '@grpc/grpc-js'
 import type { Clock, Timer } from '#base/clock.js'
-import { errnoOf, ErrorKind, internal, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { errnoOf, internal, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { errorKinds } from '#base/grpc-status.js'
 import { holdSocket } from '#engine/kernel/files.js'
 import { answerBytesMax, type CsiMethod } from './messages.js'
@@ -93,7 +93,7 @@ export class CsiConnection implements Disposable {
   private errorOf(method: string, { code, details }: ServiceError): StatusError {
     const said = details.slice(0, messageLengthMax)
     return new StatusError(
-      errorKinds.get(code) ?? ErrorKind.internal,
+      errorKinds.get(code) ?? 'internal',
       `driver ${this.name}: ${method}: ${said === '' ? `failed with code ${code}` : said}`,
     )
   }

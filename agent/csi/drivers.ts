@@ -1,6 +1,6 @@
 import { isAbsolute, join } from 'node:path'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, invalid, kindOf, notFound } from '#base/errors.js'
+import { invalid, kindOf, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { csiDriversMax, isSameDriver, type CsiDriver } from '#model/csi.js'
 import { findPlugin, pluginFolders, pluginNames, type PluginFolders } from '#engine/plugin-protocol/plugin-discovery.js'
@@ -102,7 +102,7 @@ export class CsiDrivers {
       }
     } catch (err) {
       // It runs elsewhere, and only its controller part is here.
-      if (kindOf(err) === ErrorKind.unsupported && controller) return withoutNode
+      if (kindOf(err) === 'unsupported' && controller) return withoutNode
       this.deps.log.debug('a storage driver does not answer', { driver: name, err })
       return undefined
     }

@@ -1,5 +1,5 @@
 import { type Clock, TimeLimit } from '#base/clock.js'
-import { ErrorKind, kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { kindOf, messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { unlessAborted } from '#base/abort.js'
 import type { Network } from '#model/network.js'
@@ -137,7 +137,7 @@ export class AttachedNetworks implements NetworkProvider {
       // This host is in no swarm.
       return attached ?? (await controller.connect(containerId, ref, settings))
     } catch (thrown) {
-      if (kindOf(thrown) === ErrorKind.unavailable) this.stranded.add(containerId)
+      if (kindOf(thrown) === 'unavailable') this.stranded.add(containerId)
       throw thrown
     }
   }
@@ -223,7 +223,7 @@ export class AttachedNetworks implements NetworkProvider {
     try {
       await this.containers?.disconnect(held.containerId, held.networkId)
     } catch (thrown) {
-      if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+      if (kindOf(thrown) !== 'notFound') throw thrown
     }
     this.forget(held)
   }
@@ -290,16 +290,16 @@ export class AttachedNetworks implements NetworkProvider {
       return await question(managers, limit.signal)
     } catch (thrown) {
       switch (kindOf(thrown)) {
-        case ErrorKind.forbidden:
+        case 'forbidden':
           throw new StatusError(
-            ErrorKind.forbidden,
+            'forbidden',
             `Could not attach to network ${ref}: rpc error: code = PermissionDenied desc = ${messageOf(thrown)}`,
             { cause: thrown },
           )
-        case ErrorKind.notFound:
-          throw new StatusError(ErrorKind.notFound, `network ${ref} not found`, { cause: thrown })
-        case ErrorKind.deadline:
-        case ErrorKind.unavailable:
+        case 'notFound':
+          throw new StatusError('notFound', `network ${ref} not found`, { cause: thrown })
+        case 'deadline':
+        case 'unavailable':
           throw unavailable(`Could not attach to network ${ref}: ${messageOf(thrown)}`, thrown)
         default:
           throw thrown instanceof StatusError
@@ -331,7 +331,7 @@ export class AttachedNetworks implements NetworkProvider {
     try {
       return this.deps.controller.find(ref)
     } catch (thrown) {
-      if (kindOf(thrown) === ErrorKind.notFound) return undefined
+      if (kindOf(thrown) === 'notFound') return undefined
       throw thrown
     }
   }

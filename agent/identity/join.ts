@@ -1,5 +1,5 @@
 import { delay, type Clock } from '#base/clock.js'
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import type { Availability, NodeRole } from '#model/node.js'
 import { currentRelease } from '#model/release.js'
 import { createCsr } from '#pki/csr.js'
@@ -153,11 +153,7 @@ export async function requestCertificate(
 }
 
 /** Failures that say nothing about the certificate itself. */
-const askedAgain: ReadonlySet<string> = new Set<ErrorKind>([
-  ErrorKind.unavailable,
-  ErrorKind.exhausted,
-  ErrorKind.deadline,
-])
+const askedAgain: ReadonlySet<string> = new Set<ErrorKind>(['unavailable', 'exhausted', 'deadline'])
 
 /** Repeats the request until the certificate is issued, also after a change of the leader or the end of the manager. */
 async function certificateOf(ca: () => Client<CaMethods>, nodeId: string, clock: Clock, signal: AbortSignal) {

@@ -1,5 +1,5 @@
 import { assert } from '#base/assert.js'
-import { conflict, ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { conflict, invalid, StatusError } from '#base/errors.js'
 import { AddressRange } from '#model/address-range.js'
 import type { IpamConfig } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
@@ -73,10 +73,7 @@ export class Subnet {
     if (address !== undefined) return address
     const { usedCount, restingCount } = this.addresses
     const resting = restingCount > 0 ? `, ${restingCount} to be free again within ${addressRestMs / 1000} s` : ''
-    throw new StatusError(
-      ErrorKind.exhausted,
-      `${noFreeAddressIn(prefixText(this.block))} (${usedCount} in use${resting})`,
-    )
+    throw new StatusError('exhausted', `${noFreeAddressIn(prefixText(this.block))} (${usedCount} in use${resting})`)
   }
 
   /** Reserves a certain address. Throws `conflict` if it has another owner. */
@@ -297,7 +294,7 @@ export class Ipam {
     const up = hosts.filter(({ down }) => !down)
     if (up.length < hosts.length) return this.freeSubnet(up, length, own)
     throw new StatusError(
-      ErrorKind.exhausted,
+      'exhausted',
       `could not find an available subnet of /${length || this.subnetSize} in the default address pools (${this.pools.join(', ')})${describeConflicts(this.pools, hosts)}: remove unused networks, or give the network a subnet of its own`,
     )
   }
@@ -310,7 +307,7 @@ export class Ipam {
     if (!found && up.length < hosts.length) return this.freeIpv6Subnet(up, length, own)
     if (!found)
       throw new StatusError(
-        ErrorKind.exhausted,
+        'exhausted',
         `could not find an available IPv6 subnet in ${text}${describeConflicts([text], hosts)}: give the network a subnet of its own`,
       )
     return found

@@ -1,4 +1,4 @@
-import { ErrorKind, internal, kindOf, notFound } from '#base/errors.js'
+import { internal, kindOf, notFound } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
 import {
   askedIpam,
@@ -31,7 +31,7 @@ export interface IpamPlugin {
 const serialOption = 'com.docker.network.ipam.serial'
 
 /** The plugin has answered, and said no or nonsense. Other errors mean that it is missing or silent. */
-export const isRefusal = (thrown: unknown): boolean => kindOf(thrown) === ErrorKind.internal
+export const isRefusal = (thrown: unknown): boolean => kindOf(thrown) === 'internal'
 
 export const noLeases: Leases = { pools: [], addresses: [] }
 

@@ -1,4 +1,4 @@
-import { conflict, ErrorKind, StatusError } from '#base/errors.js'
+import { conflict, StatusError } from '#base/errors.js'
 import { defaults } from '#model/defaults.js'
 import { PublishMode, type PortConfig, type Protocol } from '#model/service.js'
 
@@ -85,7 +85,7 @@ export class PortSpace {
       return publishedPort
     }
     throw new StatusError(
-      ErrorKind.exhausted,
+      'exhausted',
       `no port from ${this.first} to ${this.last} is free for service ${owner.name}: name a published port, or remove services that publish some`,
     )
   }

@@ -1,4 +1,4 @@
-import { conflict, ErrorKind, StatusError } from '#base/errors.js'
+import { conflict, StatusError } from '#base/errors.js'
 
 /** Networks outside of the swarm may use the numbers below. */
 export const vniFirst = 4096
@@ -27,7 +27,7 @@ export class VniPool {
       return vni
     }
     throw new StatusError(
-      ErrorKind.exhausted,
+      'exhausted',
       `no VXLAN network identifier is free (${this.owners.size} in use): remove unused networks`,
     )
   }

@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { ErrorKind, invalid, StatusError, unavailable } from '#base/errors.js'
+import { invalid, StatusError, unavailable } from '#base/errors.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { TokenRotation } from '#model/control.js'
 import { parseCertificate, splitPem } from '#pki/root-ca.js'
@@ -30,8 +30,7 @@ export class ClusterControl {
     const rootCa = await nextRootCa(before, spec, this.deps.clock.nowMs())
     return this.deps.store.update((tx) => {
       const cluster = clusterOf(tx)
-      if (cluster.meta.version !== before.meta.version)
-        throw new StatusError(ErrorKind.outOfSequence, 'update out of sequence')
+      if (cluster.meta.version !== before.meta.version) throw new StatusError('outOfSequence', 'update out of sequence')
       const { joinTokens, digest } = cluster.rootCa
       const mint = () => this.deps.secrets.mintJoinToken(digest)
       const changed: Cluster = {

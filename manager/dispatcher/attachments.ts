@@ -1,7 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import { isIP } from 'node:net'
 import type { Clock } from '#base/clock.js'
-import { conflict, ErrorKind, invalid, notFound, StatusError } from '#base/errors.js'
+import { conflict, invalid, notFound, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { NodeId, TaskId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
@@ -52,7 +52,7 @@ export class Attachments {
       const present = tx.tasksByNode(nodeId).filter(({ spec }) => spec.attachment)
       if (present.length >= attachmentsPerNodeMax)
         throw new StatusError(
-          ErrorKind.exhausted,
+          'exhausted',
           `node ${nodeId} has ${present.length} containers attached to networks, the most there can be`,
         )
       // An earlier attachment of the same container was not released, but the node says that it is over.
@@ -123,7 +123,7 @@ export class Attachments {
         if (err !== '' && asksForAddresses && isAllocated(view, task)) throw conflict(err)
         if (!(await events.takeAll())) {
           signal.throwIfAborted()
-          throw new StatusError(ErrorKind.deadline, err !== '' ? err : 'no address was allocated in time')
+          throw new StatusError('deadline', err !== '' ? err : 'no address was allocated in time')
         }
         view = store.view()
       }
@@ -141,8 +141,7 @@ export class Attachments {
 function attachmentOf(tx: ReadTx, nodeId: string, id: string): Task | undefined {
   const task = tx.get('task', id)
   if (task && !task.spec.attachment) throw invalid(`task ${id} is not a network attachment`)
-  if (task && task.nodeId !== nodeId)
-    throw new StatusError(ErrorKind.forbidden, `attachment ${id} belongs to another node`)
+  if (task && task.nodeId !== nodeId) throw new StatusError('forbidden', `attachment ${id} belongs to another node`)
   return task
 }
 
@@ -154,7 +153,7 @@ function isAllocated(view: ReadTx, { spec }: Task): boolean {
 function attachable(tx: ReadTx, ref: string): Network {
   const network = resolveNetwork(tx, ref)
   if (!network.spec.attachable)
-    throw new StatusError(ErrorKind.forbidden, `network ${network.spec.name} not manually attachable`)
+    throw new StatusError('forbidden', `network ${network.spec.name} not manually attachable`)
   return network
 }
 

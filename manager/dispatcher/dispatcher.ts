@@ -1,5 +1,5 @@
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, kindOf, notFound, StatusError, unavailable } from '#base/errors.js'
+import { kindOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -416,7 +416,7 @@ export class Dispatcher {
         else this.observe(batch)
       } catch (thrown) {
         if (stopped.aborted) return
-        if (kindOf(thrown) !== ErrorKind.exhausted)
+        if (kindOf(thrown) !== 'exhausted')
           this.deps.log.error('the dispatcher failed and restarts from the store', { err: thrown })
         events.close()
         events = this.deps.store.watch(concernsDispatcher)

@@ -38,15 +38,15 @@ export class NodeQuestions {
     signal: AbortSignal | undefined,
   ): Promise<Uint8Array> {
     if ([...this.open.values()].filter((one) => one.nodeId === nodeId).length >= openMax) {
-      throw new StatusError(ErrorKind.exhausted, `node ${nodeId} is asked ${openMax} things already: try again later`)
+      throw new StatusError('exhausted', `node ${nodeId} is asked ${openMax} things already: try again later`)
     }
-    if (signal?.aborted) throw new StatusError(ErrorKind.cancelled, 'the question was cancelled')
+    if (signal?.aborted) throw new StatusError('cancelled', 'the question was cancelled')
     const id = this.ids.objectId()
     let end: (failure: StatusError) => void = () => undefined
     const timer = this.clock.setTimer(answerWaitMs, () =>
-      end(new StatusError(ErrorKind.deadline, `node ${nodeId} did not answer within ${answerWaitMs / 1000} s`)),
+      end(new StatusError('deadline', `node ${nodeId} did not answer within ${answerWaitMs / 1000} s`)),
     )
-    using _cancel = onAbort(signal, () => end(new StatusError(ErrorKind.cancelled, 'the question was cancelled')))
+    using _cancel = onAbort(signal, () => end(new StatusError('cancelled', 'the question was cancelled')))
     try {
       return await new Promise<Uint8Array>((resolve, reject) => {
         end = reject
@@ -85,9 +85,9 @@ export class NodeQuestions {
     const open = this.open.get(id)
     if (open?.nodeId !== nodeId) return
     if (errorKind !== '')
-      open.reject(new StatusError(errorKind in ErrorKind ? (errorKind as ErrorKind) : ErrorKind.internal, error))
+      open.reject(new StatusError(errorKind in ErrorKind ? (errorKind as ErrorKind) : 'internal', error))
     else if (body.length > bodyBytesMax)
-      open.reject(new StatusError(ErrorKind.exhausted, `the answer of node ${nodeId} is over ${bodyBytesMax} bytes`))
+      open.reject(new StatusError('exhausted', `the answer of node ${nodeId} is over ${bodyBytesMax} bytes`))
     else open.resolve(body)
   }
 

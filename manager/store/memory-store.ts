@@ -1,6 +1,6 @@
 import { assert } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { TurnBudget } from '#base/turn-budget.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
@@ -31,7 +31,7 @@ const turnBudgetMs = 24
 export class TransactionTooLargeError extends StatusError {
   constructor(bytes: number, bytesMax: number) {
     super(
-      ErrorKind.invalid,
+      'invalid',
       `the change takes ${bytes} bytes, more than the ${bytesMax} that one transaction may have: split it, or make its objects smaller`,
     )
   }

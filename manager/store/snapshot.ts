@@ -1,4 +1,4 @@
-import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError } from '#base/errors.js'
 import type { ChangeCodec, ReleasedAddress, StoreAction, StoreChange } from './change.js'
 import { Draft, emptyState, tableNames, type State } from './state.js'
 import type { TableName } from './store.js'
@@ -99,5 +99,5 @@ function record(data: Uint8Array): [length: Uint8Array, data: Uint8Array] {
 }
 
 function damageError(why: string, cause?: unknown): StatusError {
-  return new StatusError(ErrorKind.internal, `the snapshot of the store is damaged: ${why}`, { cause })
+  return new StatusError('internal', `the snapshot of the store is damaged: ${why}`, { cause })
 }

@@ -1,6 +1,6 @@
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -171,7 +171,7 @@ export class StoreLoop implements AsyncDisposable {
 
   private async recover(thrown: unknown): Promise<void> {
     if (this.stopped) return
-    const level = kindOf(thrown) === ErrorKind.unavailable ? 'debug' : 'error'
+    const level = kindOf(thrown) === 'unavailable' ? 'debug' : 'error'
     this.deps.log[level](`${this.handler.name}: failed and will try again`, { err: thrown })
     await delay(this.deps.clock, this.backoff.nextMs(), this.aborter.signal).catch(() => undefined)
     if (!this.stopped) this.resubscribe()

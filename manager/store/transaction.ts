@@ -1,4 +1,4 @@
-import { conflict, ErrorKind, notFound, StatusError } from '#base/errors.js'
+import { conflict, notFound, StatusError } from '#base/errors.js'
 import type { StoreAction } from './change.js'
 import { declarations, Draft, type State } from './state.js'
 import type { TableName, Tables, WriteTx } from './store.js'
@@ -42,7 +42,7 @@ export class Transaction extends View implements WriteTx {
     const current = this.get(table, object.id)
     if (!current) throw notFound(`${declarations[table].kind} ${object.id} not found`)
     if (current.meta.version !== object.meta.version) {
-      throw new StatusError(ErrorKind.outOfSequence, 'update out of sequence')
+      throw new StatusError('outOfSequence', 'update out of sequence')
     }
     const meta = { version: this.provisionalVersion, createdAtMs: current.meta.createdAtMs, updatedAtMs: this.nowMs }
     const updated = declarations[table].stored(object, meta, current)
@@ -102,6 +102,6 @@ export class Transaction extends View implements WriteTx {
   }
 
   private checkOpen(): void {
-    if (!this.open) throw new StatusError(ErrorKind.internal, 'a transaction was written to after it ended')
+    if (!this.open) throw new StatusError('internal', 'a transaction was written to after it ended')
   }
 }

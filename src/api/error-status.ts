@@ -1,20 +1,20 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf, type ErrorKind } from '#base/errors.js'
 
 /** The HTTP status for each kind of error. Defined only here. */
 export const statusOfKind: Record<ErrorKind, number> = {
-  [ErrorKind.invalid]: 400,
-  [ErrorKind.unauthorized]: 401,
-  [ErrorKind.forbidden]: 403,
-  [ErrorKind.notFound]: 404,
-  [ErrorKind.conflict]: 409,
-  [ErrorKind.notModified]: 304,
-  [ErrorKind.outOfSequence]: 500,
-  [ErrorKind.exhausted]: 429,
-  [ErrorKind.unavailable]: 503,
-  [ErrorKind.deadline]: 504,
-  [ErrorKind.cancelled]: 499,
-  [ErrorKind.unsupported]: 501,
-  [ErrorKind.internal]: 500,
+  invalid: 400,
+  unauthorized: 401,
+  forbidden: 403,
+  notFound: 404,
+  conflict: 409,
+  notModified: 304,
+  outOfSequence: 500,
+  exhausted: 429,
+  unavailable: 503,
+  deadline: 504,
+  cancelled: 499,
+  unsupported: 501,
+  internal: 500,
 }
 
 /** The HTTP status for anything thrown. */

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders, IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http'
 import { PassThrough, type Duplex, type Readable } from 'node:stream'
 import { createWebSocketStream, WebSocketServer, type WebSocket } from 'ws'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { discardedBytesMax, readJson } from './body.js'
 import type { Check } from '#model/json-check.js'
 import { Query } from './query.js'
@@ -289,4 +289,4 @@ function writeTo(sink: ServerResponse | Duplex, chunk: Uint8Array | string): Pro
   })
 }
 
-const clientGone = () => new StatusError(ErrorKind.cancelled, 'the client closed the connection')
+const clientGone = () => new StatusError('cancelled', 'the client closed the connection')

@@ -10,7 +10,7 @@ import { Socket, type AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { TLSSocket } from 'node:tls'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.js'
+import { StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
@@ -85,7 +85,7 @@ export class ApiServer {
 
   /** Stops listening, aborts current requests and closes all connections. */
   async close(): Promise<void> {
-    this.closing = new StatusError(ErrorKind.unavailable, 'the daemon is shutting down')
+    this.closing = new StatusError('unavailable', 'the daemon is shutting down')
     for (const abort of this.aborts) abort.abort(this.closing)
     const closed = this.servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve())))
     for (const socket of this.sockets) socket.destroy()
@@ -237,8 +237,7 @@ export class ApiServer {
     this.aborts.add(abort)
     if (this.closing) abort.abort(this.closing)
     const onClose = () => {
-      if (!response.writableFinished)
-        abort.abort(new StatusError(ErrorKind.cancelled, 'the client closed the connection'))
+      if (!response.writableFinished) abort.abort(new StatusError('cancelled', 'the client closed the connection'))
     }
     ;(given.connection?.socket ?? response).once('close', onClose)
     response.on('error', () => undefined)
@@ -290,10 +289,10 @@ export class ApiServer {
     review?: Review,
   ): Promise<void> {
     const kind = kindOf(thrown)
-    if (kind === ErrorKind.internal) this.options.logger.error(`${what} failed`, { err: thrown })
+    if (kind === 'internal') this.options.logger.error(`${what} failed`, { err: thrown })
     if (response.headersSent || (exchange && !exchange.open)) {
       // It is too late for a status. A broken connection shows the client that the answer is incomplete.
-      if (exchange && kind !== ErrorKind.cancelled) exchange.abortResponse()
+      if (exchange && kind !== 'cancelled') exchange.abortResponse()
       else response.end()
       return
     }

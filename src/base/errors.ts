@@ -1,6 +1,7 @@
 /**
  * The error catalogue. Every failure that a caller can react to is a `StatusError` with one of these kinds. HTTP and
- * gRPC each map a kind to a status in one place.
+ * gRPC each map a kind to a status in one place. The project writes a kind as a string, `'notFound'`; the object is for
+ * users of the client library, and to list the kinds.
  */
 export const ErrorKind = {
   /** The request is wrong, and repeating it cannot succeed. HTTP 400. */
@@ -51,7 +52,7 @@ export function messageOf(thrown: unknown): string {
 
 /** The kind of anything that was thrown. `internal` for everything but a `StatusError`. */
 export function kindOf(thrown: unknown): ErrorKind {
-  return thrown instanceof StatusError ? thrown.kind : ErrorKind.internal
+  return thrown instanceof StatusError ? thrown.kind : 'internal'
 }
 
 /** The `code` of a Node.js system error (`ENOENT`, `EEXIST`, ...), or undefined. */
@@ -61,9 +62,8 @@ export function errnoOf(thrown: unknown): string | undefined {
 }
 
 /** Each creates an error of the kind in its name. `cause` is the original error, if any. */
-export const invalid = (message: string, cause?: unknown) => new StatusError(ErrorKind.invalid, message, { cause })
-export const notFound = (message: string, cause?: unknown) => new StatusError(ErrorKind.notFound, message, { cause })
-export const conflict = (message: string, cause?: unknown) => new StatusError(ErrorKind.conflict, message, { cause })
-export const unavailable = (message: string, cause?: unknown) =>
-  new StatusError(ErrorKind.unavailable, message, { cause })
-export const internal = (message: string, cause?: unknown) => new StatusError(ErrorKind.internal, message, { cause })
+export const invalid = (message: string, cause?: unknown) => new StatusError('invalid', message, { cause })
+export const notFound = (message: string, cause?: unknown) => new StatusError('notFound', message, { cause })
+export const conflict = (message: string, cause?: unknown) => new StatusError('conflict', message, { cause })
+export const unavailable = (message: string, cause?: unknown) => new StatusError('unavailable', message, { cause })
+export const internal = (message: string, cause?: unknown) => new StatusError('internal', message, { cause })

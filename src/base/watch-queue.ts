@@ -1,5 +1,5 @@
 import { Queue } from './queue.js'
-import { ErrorKind, StatusError } from './errors.js'
+import { StatusError } from './errors.js'
 
 /** One subscription to a `WatchQueue`. Iterate over it, and close it afterwards. */
 export interface Subscription<T> extends AsyncIterable<T>, Disposable {
@@ -26,7 +26,7 @@ export class WatchQueue<T> {
       if (!subscriber.accept(event)) continue
       if (!subscriber.queue.push(event)) {
         this.subscribers.delete(subscriber)
-        subscriber.queue.close(new StatusError(ErrorKind.exhausted, 'the reader of this watch is too slow'))
+        subscriber.queue.close(new StatusError('exhausted', 'the reader of this watch is too slow'))
       }
     }
   }

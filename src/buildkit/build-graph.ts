@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type {
   BuildGraph,
   FileAction,
@@ -64,10 +64,10 @@ function operationOf({ source, exec, file, merge, diff, build, passthrough }: Op
   if (merge) return { kind: 'merge', inputs: (merge.inputs ?? []).map(({ input }) => input ?? 0) }
   if (diff) return { kind: 'diff', lower: diff.lower?.input ?? 0, upper: diff.upper?.input ?? 0 }
   if (passthrough) return { kind: 'passthrough', outputs: passthrough.outputs ?? [] }
-  if (!build) throw new StatusError(ErrorKind.unsupported, 'a compiled graph has a step of an unknown kind')
+  if (!build) throw new StatusError('unsupported', 'a compiled graph has a step of an unknown kind')
   const input = build.inputs?.[graphFile]?.input
   if (build.builder !== -1 || input === undefined || input === null)
-    throw new StatusError(ErrorKind.unsupported, 'a nested build needs a compiled graph as its input')
+    throw new StatusError('unsupported', 'a nested build needs a compiled graph as its input')
   return { kind: 'build', input, path: build.attrs?.['llb.filename'] || graphFile }
 }
 
@@ -100,7 +100,7 @@ function requireInputs(operation: GraphOperation, count: number): void {
 function commandOf(exec: buildkit.control.IExecOp): GraphCommand {
   if (exec.security)
     throw new StatusError(
-      ErrorKind.unsupported,
+      'unsupported',
       "a command with more than a container's usual rights (security.insecure) is not allowed by this builder",
     )
   const { meta } = exec
@@ -131,7 +131,7 @@ function commandOf(exec: buildkit.control.IExecOp): GraphCommand {
 
 function mountOf(mount: buildkit.control.IMount): GraphMount {
   const type = mountTypes[mount.mountType ?? 0]
-  if (!type) throw new StatusError(ErrorKind.unsupported, 'a compiled graph has a mount of an unknown type')
+  if (!type) throw new StatusError('unsupported', 'a compiled graph has a mount of an unknown type')
   const { id, uid, gid, mode, optional } = mount.secretOpt ?? mount.sshOpt ?? {}
   return {
     ...{ type, input: mount.input ?? 0, output: mount.output ?? 0, selector: mount.selector ?? '' },
@@ -173,7 +173,7 @@ function changeOf({ copy, mkfile, mkdir, rm, symlink }: buildkit.control.IFileAc
       ...{ kind: 'rm', path: rm.path ?? '' },
       ...{ mayBeMissing: rm.allowNotFound ?? false, wildcards: rm.allowWildcard ?? false },
     }
-  if (!copy) throw new StatusError(ErrorKind.unsupported, 'a compiled graph has an action of an unknown kind')
+  if (!copy) throw new StatusError('unsupported', 'a compiled graph has an action of an unknown kind')
   const mode = copy.mode ?? 0
   return {
     ...{ ...common, kind: 'copy', from: copy.src ?? '', to: copy.dest ?? '' },

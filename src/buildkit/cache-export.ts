@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
+import { invalid, messageOf, StatusError } from '#base/errors.js'
 import type { BuildKitBackend, CacheForm, CacheTarget, PushedImage } from './backend.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { writeBlob } from './content-store.js'
@@ -18,7 +18,7 @@ export function requireCaches(caches: Caches): void {
     const { ref = '', dest = '' } = attrs ?? {}
     if (type !== 'inline' && type !== 'registry' && type !== 'local')
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         `--cache-to type=${type ?? ''} is not supported: use registry, local or inline`,
       )
     if (type === 'registry' && ref === '') throw invalid('--cache-to type=registry needs a ref')
@@ -90,13 +90,13 @@ function formOf(attributes: Attributes): CacheForm {
   if (mode !== 'min' && mode !== 'max') throw invalid(`invalid --cache-to mode=${mode}: min or max is expected`)
   if (compression !== 'gzip' && compression !== 'uncompressed')
     throw new StatusError(
-      ErrorKind.unsupported,
+      'unsupported',
       `--cache-to compression=${compression} is not supported: use gzip or uncompressed`,
     )
   for (const name of ['compression-level', 'force-compression'])
     if (attributes[name] !== undefined && attributes[name] !== 'false')
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         `--cache-to ${name} is not supported: layers that are compressed stay as they are, and others get gzip`,
       )
   const ociMediaTypes = yesNo(attributes, 'oci-mediatypes', true)

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { BuildKitBackend, CacheImport } from './backend.js'
 import { readBlob } from './content-store.js'
 
@@ -36,7 +36,7 @@ export function cacheSource(type: string, attributes: Readonly<Record<string, un
   }
   if (type !== 'local')
     throw new StatusError(
-      ErrorKind.unsupported,
+      'unsupported',
       `--cache-from type=${type} is not supported: use a registry (type=registry) or a directory (type=local)`,
     )
   if (typeof folder !== 'string' || folder === '') throw invalid('--cache-from type=local needs a src')

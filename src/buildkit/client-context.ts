@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { BuildOptions } from '#model/engine-api/build.js'
 import type { BuildKitBackend, ClientSession } from './backend.js'
@@ -53,7 +53,7 @@ export async function clientContext(
   const { context, filename, namedFolders } = plan
   if (context.kind !== 'local' && namedFolders.size > 0)
     throw new StatusError(
-      ErrorKind.unsupported,
+      'unsupported',
       'directories of the client as named contexts need the main context to be a directory of the client too',
     )
   if (context.kind === 'remote')

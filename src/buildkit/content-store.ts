@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { ClientSession } from './backend.js'
 import { buildkit } from './gen/buildkit.js'
 import { SessionStream } from './session-stream.js'
@@ -77,7 +77,7 @@ export async function writeBlob(
     await answered
   } catch (thrown) {
     // The client has this blob already.
-    if (kindOf(thrown) !== ErrorKind.conflict || digest === '') throw thrown
+    if (kindOf(thrown) !== 'conflict' || digest === '') throw thrown
   } finally {
     stream.close()
   }

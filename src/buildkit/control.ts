@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net'
 import { rfc3339, type Clock } from '#base/clock.js'
-import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
+import { invalid, messageOf, StatusError } from '#base/errors.js'
 import type { BuildCache } from '#model/engine-api/image.js'
 import type { BuildKitBackend } from './backend.js'
 import { exportCaches, requireCaches, wantsAllStages, wantsInlineCache } from './cache-export.js'
@@ -156,11 +156,11 @@ export function workerOf(
 function requireSupported(request: buildkit.control.SolveRequest): void {
   if (request.sourcePolicy.length > 0 || request.sourcePolicySession !== '')
     throw new StatusError(
-      ErrorKind.unsupported,
+      'unsupported',
       'policies about the sources of a build are not supported by this daemon: without them, build with --policy disabled=true',
     )
   if (request.proxyNetwork)
-    throw new StatusError(ErrorKind.unsupported, 'a proxy for the network of builds is not supported by this daemon')
+    throw new StatusError('unsupported', 'a proxy for the network of builds is not supported by this daemon')
   requireCaches(request.cache?.exports ?? [])
 }
 

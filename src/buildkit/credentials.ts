@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import type { BuildKitBackend } from './backend.js'
 import { buildkit } from './gen/buildkit.js'
@@ -26,7 +26,7 @@ export async function clientCredentials(
     // Without a user name, it is a token from the registry.
     return username === '' ? { identitytoken: secret } : { username, password: secret }
   } catch (thrown) {
-    if (kindOf(thrown) === ErrorKind.unsupported) return {}
+    if (kindOf(thrown) === 'unsupported') return {}
     throw thrown
   }
 }

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
+import { invalid, messageOf, StatusError } from '#base/errors.js'
 import type { BuildMessage, ResultAdditions } from '#model/engine-api/build.js'
 import { readCompression } from '#model/layer-compression.js'
 import type { BuildKitBackend, PushedImage } from './backend.js'
@@ -87,25 +87,24 @@ const notDone: Readonly<Record<string, (value: string) => boolean>> = {
 
 /** Throws `unsupported` for an unknown exporter, before the build starts. */
 export function requireExporters(wanted: readonly Export[]): void {
-  if (wanted.length > exportsMax)
-    throw new StatusError(ErrorKind.unsupported, `a build has at most ${exportsMax} outputs`)
+  if (wanted.length > exportsMax) throw new StatusError('unsupported', `a build has at most ${exportsMax} outputs`)
   for (const { type, attributes } of wanted) {
     const exporter = exporters[type]
     if (!exporter)
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         `the exporter ${type} is not supported: use image, local, tar, docker or oci`,
       )
     if (isTrue(attributes['push'] ?? 'false') && namesOf(attributes).length === 0)
       throw invalid('an image needs a name to be pushed')
     if (namesOf(attributes).length > namesMax) throw invalid(`an image is given at most ${namesMax} names`)
     if (type !== 'local' && type !== 'oci' && attributes['tar'] === 'false')
-      throw new StatusError(ErrorKind.unsupported, `--output type=${type},tar=false is not supported: use type=oci`)
+      throw new StatusError('unsupported', `--output type=${type},tar=false is not supported: use type=oci`)
     additionsOf(attributes, {}, true)
     readCompression(attributes)
     for (const [name, value] of Object.entries(attributes)) {
       if (notDone[name]?.(value) === true)
-        throw new StatusError(ErrorKind.unsupported, `--output ${name}=${value} is not supported`)
+        throw new StatusError('unsupported', `--output ${name}=${value} is not supported`)
     }
   }
 }

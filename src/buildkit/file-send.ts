@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf } from '#base/errors.js'
+import { invalid, kindOf } from '#base/errors.js'
 import type { BuiltFile } from '#model/built-file.js'
 import type { BuiltFiles, ClientSession } from './backend.js'
 import { modeOf, PacketType } from './file-mode.js'
@@ -41,7 +41,7 @@ export async function sendArchive(
     if (!whole) throw invalid('cannot send the result to the client: it ended before it had all')
   } catch (thrown) {
     // The client has the same file already.
-    if (kindOf(thrown) !== ErrorKind.conflict) throw thrown
+    if (kindOf(thrown) !== 'conflict') throw thrown
   } finally {
     stream.close()
   }

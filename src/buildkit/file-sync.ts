@@ -1,5 +1,5 @@
 import { must } from '#base/assert.js'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { ClientSession } from './backend.js'
 import { hasBit, ModeBit, PacketType } from './file-mode.js'
 import { buildkit } from './gen/buildkit.js'
@@ -97,7 +97,7 @@ export class FileSync {
         throw invalid(`the client sends a packet of type ${packet.type} among the entries of ${this.name}`)
       if (!packet.stat) return found
       if (id >= entriesMax)
-        throw new StatusError(ErrorKind.exhausted, `the directory ${this.name} has more than ${entriesMax} entries`)
+        throw new StatusError('exhausted', `the directory ${this.name} has more than ${entriesMax} entries`)
       const entry = entryOf(packet.stat, id)
       if (entry) found.push(entry)
     }
@@ -182,7 +182,7 @@ export class FileSync {
     content.bytes += data.length
     this.receivedBytes += data.length
     if (this.receivedBytes > bytesMax)
-      throw new StatusError(ErrorKind.exhausted, `the directory ${this.name} has more than ${bytesMax} bytes`)
+      throw new StatusError('exhausted', `the directory ${this.name} has more than ${bytesMax} bytes`)
     if (data.length > 0) content.chunks.push(data)
     else content.complete = true
     if (content.bytes > file.size || (content.complete && content.bytes < file.size))

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { BuildOptions } from '#model/engine-api/build.js'
 import type { HostConfig } from '#model/engine-api/container.js'
 import { readAttestations, type Attestations } from './additions.js'
@@ -45,7 +45,7 @@ export interface FrontendPlan {
 /** Clients' name for the frontend that reads Dockerfiles. */
 export const dockerfileFrontend = 'dockerfile.v0'
 
-const unsupported = (message: string): StatusError => new StatusError(ErrorKind.unsupported, message)
+const unsupported = (message: string): StatusError => new StatusError('unsupported', message)
 
 /** The prefix of an upload's path (github.com/moby/buildkit, session/upload). */
 const uploadPrefix = 'http://buildkit-session/'

@@ -5,7 +5,7 @@ import { resultDefinition } from './definition.js'
 import { statOf } from './file-send.js'
 import { buildkit } from './gen/buildkit.js'
 import { errorOf, unary, type Call, type Procedure } from './grpc.js'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { BuiltFile } from '#model/built-file.js'
 import type { Job, Jobs } from './job.js'
 import { ResultFiles } from './result-files.js'
@@ -212,10 +212,7 @@ export function gatewayProcedures({ backend, jobs, solver }: GatewayDeps): Proce
       ({ ref, dirPath, includePattern }, call) =>
         inResult(ref, call, (files) => {
           if (includePattern !== '')
-            throw new StatusError(
-              ErrorKind.unsupported,
-              'a directory of a result is listed whole: leave out the pattern',
-            )
+            throw new StatusError('unsupported', 'a directory of a result is listed whole: leave out the pattern')
           return { entries: files.folder(dirPath).map(toNamedStat) }
         }),
     ),

@@ -9,7 +9,7 @@ import {
   type ServerWritableStream,
   type UntypedHandleCall,
 } from '@grpc/grpc-js'
-import { ErrorKind, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import { grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
 import type { Logger } from '#base/log.js'
 import { solveMessageOf } from '#model/dockerfile-error.js'
@@ -47,7 +47,7 @@ const codes: Readonly<Record<ErrorKind, number>> = {
 /** Converts the error of a failed client. */
 export function errorOf(code: number, message: string): StatusError {
   const kind = (Object.keys(codes) as ErrorKind[]).find((one) => codes[one] === code)
-  return new StatusError(kind ?? ErrorKind.internal, message === '' ? 'the client ended its build' : message)
+  return new StatusError(kind ?? 'internal', message === '' ? 'the client ended its build' : message)
 }
 
 /** The code and message that a client gets for an error. */
@@ -166,13 +166,13 @@ function contextOf(call: { metadata: Metadata; once(event: 'cancelled', listener
   end: () => void
 } {
   const controller = new AbortController()
-  call.once('cancelled', () => controller.abort(new StatusError(ErrorKind.cancelled, 'the client went away')))
+  call.once('cancelled', () => controller.abort(new StatusError('cancelled', 'the client went away')))
   return {
     context: {
       signal: controller.signal,
       header: (name) => String(call.metadata.get(name)[0] ?? ''),
     },
-    end: () => controller.abort(new StatusError(ErrorKind.cancelled, 'the call is over')),
+    end: () => controller.abort(new StatusError('cancelled', 'the call is over')),
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { Sequencer } from '#base/sequencer.js'
 import { unlessAborted } from '#base/abort.js'
 import type { Attestations } from './additions.js'
@@ -56,8 +56,7 @@ export class Job {
 
   /** Stores an image, and returns its reference. */
   keep(image: string): string {
-    if (this.results.size >= 256)
-      throw new StatusError(ErrorKind.exhausted, 'more than 256 results are kept of one build')
+    if (this.results.size >= 256) throw new StatusError('exhausted', 'more than 256 results are kept of one build')
     const id = `result-${this.results.size + 1}`
     this.results.set(id, image)
     return id
@@ -100,7 +99,7 @@ export class Job {
 
   /** All progress from the start to the end of the build. Throws `conflict` if it is read already. */
   async *messages(signal: AbortSignal): AsyncGenerator<Buffer, void, undefined> {
-    if (this.hasReader) throw new StatusError(ErrorKind.conflict, 'the progress of this build is read already')
+    if (this.hasReader) throw new StatusError('conflict', 'the progress of this build is read already')
     this.hasReader = true
     this.wasRead = true
     try {
@@ -124,7 +123,7 @@ export class Job {
   /** No more progress follows, and calls that wait for this build end. */
   close(): void {
     this.over = true
-    this.ended.abort(new StatusError(ErrorKind.cancelled, 'the build is over'))
+    this.ended.abort(new StatusError('cancelled', 'the build is over'))
     this.reader?.()
     this.release()
   }
@@ -147,10 +146,8 @@ export class Jobs {
   /** Runs a build with a reference. Throws `conflict` if it is in use. */
   async run<T>(ref: string, session: string, work: (job: Job) => Promise<T>): Promise<T> {
     if (ref === '' || ref.length > 256) throw invalid('a build needs a reference of at most 256 characters')
-    if (this.running.has(ref))
-      throw new StatusError(ErrorKind.conflict, `a build with the reference ${ref} is under way`)
-    if (this.running.size >= jobsMax)
-      throw new StatusError(ErrorKind.exhausted, `more than ${jobsMax} builds are under way`)
+    if (this.running.has(ref)) throw new StatusError('conflict', `a build with the reference ${ref} is under way`)
+    if (this.running.size >= jobsMax) throw new StatusError('exhausted', `more than ${jobsMax} builds are under way`)
     const job = new Job(session, this.clock)
     this.running.set(ref, job)
     for (const found of this.waiting.get(ref) ?? []) found(job)
@@ -183,7 +180,7 @@ export class Jobs {
       return await unlessAborted(
         new Promise<Job>((resolve, reject) => {
           found = resolve
-          late = () => reject(new StatusError(ErrorKind.notFound, `no such job ${ref.slice(0, 256)}`))
+          late = () => reject(new StatusError('notFound', `no such job ${ref.slice(0, 256)}`))
           listeners.add(found)
         }),
         signal,

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { ClientSession } from './backend.js'
 import { readBlob } from './content-store.js'
 import { ArchiveWriter } from './context-archive.js'
@@ -50,7 +50,7 @@ export function layoutArchive(
     const blobs = [document['config'], ...listOf(document['layers'])].map(descriptorOf)
     if (blobs.length > layersMax) throw invalid(`the image ${digest} has more than ${layersMax} layers`)
     if (blobs.reduce((sum, { size }) => sum + size, 0) > bytesMax)
-      throw new StatusError(ErrorKind.exhausted, `the image ${digest} has more than ${bytesMax} bytes`)
+      throw new StatusError('exhausted', `the image ${digest} has more than ${bytesMax} bytes`)
     await writer.file('oci-layout', Buffer.from(JSON.stringify({ imageLayoutVersion: '1.0.0' })))
     await writer.file('index.json', Buffer.from(JSON.stringify({ schemaVersion: 2, manifests: [descriptor] })))
     await writer.file(nameOf(descriptor.digest), data)
@@ -84,7 +84,7 @@ async function manifestOf(
       offered.find((one) => one.platform === undefined || isCompatible(one.platform))
     if (!fitting)
       throw new StatusError(
-        ErrorKind.notFound,
+        'notFound',
         `the layout has no image for ${platform}: it has ${offered.map((one) => one.platform).join(', ')}`,
       )
     wanted = fitting.digest

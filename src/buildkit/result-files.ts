@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, notFound, StatusError } from '#base/errors.js'
+import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { BuiltFile } from '#model/built-file.js'
 import type { BuiltFiles } from './backend.js'
 
@@ -18,7 +18,7 @@ export class ResultFiles {
     const entries = new Map<string, BuiltFile>()
     for await (const entry of files.entries()) {
       if (entries.size >= entriesMax)
-        throw new StatusError(ErrorKind.exhausted, `a result with more than ${entriesMax} files cannot be read`)
+        throw new StatusError('exhausted', `a result with more than ${entriesMax} files cannot be read`)
       entries.set(entry.path, entry)
     }
     return new ResultFiles(files, entries)
@@ -44,10 +44,7 @@ export class ResultFiles {
       at += chunk.length
       bytes += part.length
       if (bytes > readBytesMax)
-        throw new StatusError(
-          ErrorKind.exhausted,
-          `${path} has more than the ${readBytesMax} bytes that are sent at once`,
-        )
+        throw new StatusError('exhausted', `${path} has more than the ${readBytesMax} bytes that are sent at once`)
       chunks.push(part)
       if (at >= end) break
     }

@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream'
 import { logVerbosity, Server, ServerCredentials, setLogVerbosity } from '@grpc/grpc-js'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { KeyValueStore } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
@@ -49,7 +49,7 @@ export class BuildKitServer implements Disposable {
   /** Serves a connection. Resolves when it ends. */
   async serve(connection: Duplex): Promise<void> {
     if (this.connections.size >= connectionsMax)
-      throw new StatusError(ErrorKind.exhausted, `more than ${connectionsMax} connections are open`)
+      throw new StatusError('exhausted', `more than ${connectionsMax} connections are open`)
     this.connections.add(connection)
     // Only its end matters here. Current calls get the errors themselves.
     connection.on('error', () => undefined)

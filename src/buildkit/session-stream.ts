@@ -1,7 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import type { ClientHttp2Stream, IncomingHttpHeaders } from 'node:http2'
 import { afterReceiving } from '#base/streams.js'
-import { ErrorKind, invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { grpcFrame, GrpcFrameReader } from '#base/grpc-frame.js'
 
 /** The largest message of a client. BuildKit sends files in parts of 32 kB, and uploads in parts of 3 MB. */
@@ -76,7 +76,7 @@ export class SessionStream {
       this.close()
     }
     if (this.status === undefined) throw unavailable(`${this.what}: the client's session ended`)
-    if (this.status === alreadyThere) throw new StatusError(ErrorKind.conflict, `${this.what}: ${this.reason}`)
+    if (this.status === alreadyThere) throw new StatusError('conflict', `${this.what}: ${this.reason}`)
     if (this.status !== '0')
       throw invalid(
         `${this.what}: ${this.reason === '' ? `the client answers with gRPC status ${this.status}` : this.reason}`,

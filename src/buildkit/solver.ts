@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { solveMessageOf } from '#model/dockerfile-error.js'
 import type { GraphClient, GraphSource, GraphStep } from '#model/build-graph.js'
@@ -179,8 +179,7 @@ export class Solver {
       return await this.backend.load(archive, platform, signal)
     }
     const files = filesOf({ identifier, attrs: { ...attributes } })
-    if (!files)
-      throw new StatusError(ErrorKind.unsupported, `the source ${identifier} of a compiled graph is not supported`)
+    if (!files) throw new StatusError('unsupported', `the source ${identifier} of a compiled graph is not supported`)
     const text = Buffer.from(dockerfileFor(files))
     const archive = ArchiveWriter.archive((writer) => writer.file('Dockerfile', text))
     const transfers = ({ id, status, progressDetail }: BuildMessage): Promise<void> =>
@@ -223,7 +222,7 @@ export class Solver {
       throw thrown
     } finally {
       // Ends the rest of the transfer.
-      over.abort(new StatusError(ErrorKind.cancelled, 'the build is over'))
+      over.abort(new StatusError('cancelled', 'the build is over'))
     }
   }
 
@@ -236,7 +235,7 @@ export class Solver {
       const { platform } = plan.options
       if (platform?.includes(',') === true)
         throw new StatusError(
-          ErrorKind.unsupported,
+          'unsupported',
           `the context ${name} is an OCI layout, from which a build for several platforms cannot take images: build for one --platform`,
         )
       const archive = layoutArchive(session, layout, platform ?? platformText(this.backend.platform), signal)

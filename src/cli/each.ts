@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { Context } from './context.js'
 import { errorText } from './errors.js'
 
@@ -18,7 +18,7 @@ export async function forEachArgument(
       const line = await action(arg)
       if (typeof line === 'string') context.stdout.write(`${line}\n`)
     } catch (thrown) {
-      const fine = kindOf(thrown) === ErrorKind.notFound && missing !== undefined
+      const fine = kindOf(thrown) === 'notFound' && missing !== undefined
       if (!fine) failed++
       if (fine && missing === 'silent') continue
       context.stderr.write(`${errorText(thrown)}\n`)

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import { createInterface } from 'node:readline'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { HttpClient, type CallOptions, type ClientTls, type HijackedConnection, type SshDialer } from './http.js'
 import { parseHost } from './host.js'
 
@@ -80,10 +80,7 @@ export class Client {
     const offered = response.headers['api-version']
     const server = typeof offered === 'string' && /^\d+\.\d+$/.test(offered) ? offered : '1.24'
     if (compareVersions(server, '1.24') < 0) {
-      throw new StatusError(
-        ErrorKind.unsupported,
-        `the daemon speaks API version ${server} at most; 1.24 or later is needed`,
-      )
+      throw new StatusError('unsupported', `the daemon speaks API version ${server} at most; 1.24 or later is needed`)
     }
     return compareVersions(server, clientApiVersion) < 0 ? server : clientApiVersion
   }

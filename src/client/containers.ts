@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Readable } from 'node:stream'
-import { ErrorKind, kindOf, StatusError, messageOf } from '#base/errors.js'
+import { kindOf, StatusError, messageOf } from '#base/errors.js'
 import type {
   ContainerCreateResponse,
   ContainerInspectResponse,
@@ -125,16 +125,11 @@ export class ContainersClient {
       try {
         for await (const exit of jsonLines<ContainerWaitResponse>(answer)) return exit
       } catch (cause) {
-        throw new StatusError(
-          ErrorKind.unavailable,
-          `the connection to ${this.client.host} broke: ${messageOf(cause)}`,
-          { cause },
-        )
+        throw new StatusError('unavailable', `the connection to ${this.client.host} broke: ${messageOf(cause)}`, {
+          cause,
+        })
       }
-      throw new StatusError(
-        ErrorKind.unavailable,
-        `the connection to ${this.client.host} ended before the container did`,
-      )
+      throw new StatusError('unavailable', `the connection to ${this.client.host} ended before the container did`)
     }
     const exit = read()
     // The caller gets the failure by awaiting it. Otherwise it must not crash the process.
@@ -193,8 +188,8 @@ export class ContainersClient {
       return pathStatOf(answer)
     } catch (thrown) {
       // An answer to HEAD has no message.
-      if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
-      throw new DaemonError(ErrorKind.notFound, `Could not find the file ${path} in container ${ref}`, {
+      if (kindOf(thrown) !== 'notFound') throw thrown
+      throw new DaemonError('notFound', `Could not find the file ${path} in container ${ref}`, {
         cause: thrown,
       })
     }
@@ -238,7 +233,7 @@ function pathStatOf({ headers }: IncomingMessage): ContainerPathStat {
   try {
     return JSON.parse(Buffer.from(String(header), 'base64').toString('utf8')) as ContainerPathStat
   } catch (cause) {
-    throw new StatusError(ErrorKind.internal, 'the answer of the daemon does not describe the path in the container', {
+    throw new StatusError('internal', 'the answer of the daemon does not describe the path in the container', {
       cause,
     })
   }

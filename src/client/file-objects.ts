@@ -1,4 +1,4 @@
-import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError } from '#base/errors.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
@@ -41,7 +41,7 @@ export class FileObjectsClient<Item, Spec extends { Name?: string }> {
       if (!messageOf(thrown).includes('page not found')) throw thrown
       const what = this.path.slice(1, -1)
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         `this daemon cannot change the content of ${what} ${spec.Name ?? id}: update the daemon, or give the ${what} another name`,
         { cause: thrown },
       )

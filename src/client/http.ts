@@ -2,7 +2,7 @@ import { request as httpRequest, type ClientRequest, type IncomingMessage, type 
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import type { Duplex, Readable } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
-import { ErrorKind, StatusError, errnoOf, messageOf } from '#base/errors.js'
+import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { hostText, type Host, type SshHost } from './host.js'
 
@@ -73,11 +73,9 @@ export class HttpClient {
     try {
       return JSON.parse(text) as T
     } catch (cause) {
-      throw new StatusError(
-        ErrorKind.internal,
-        `the daemon's answer to ${method} ${path} is not JSON: ${text.slice(0, 200)}`,
-        { cause },
-      )
+      throw new StatusError('internal', `the daemon's answer to ${method} ${path} is not JSON: ${text.slice(0, 200)}`, {
+        cause,
+      })
     }
   }
 
@@ -126,7 +124,7 @@ export class HttpClient {
 
   private ssh(host: SshHost): Duplex {
     if (this.dialSsh) return this.dialSsh(host)
-    throw new StatusError(ErrorKind.unsupported, `${hostText(host)}: this client cannot connect over SSH`)
+    throw new StatusError('unsupported', `${hostText(host)}: this client cannot connect over SSH`)
   }
 
   private open(method: string, path: string, options: CallOptions): ClientRequest {
@@ -184,24 +182,22 @@ export class HttpClient {
   }
 
   private connectionError(cause: Error): StatusError {
-    if (cause.name === 'AbortError') return new StatusError(ErrorKind.cancelled, 'cancelled', { cause })
+    if (cause.name === 'AbortError') return new StatusError('cancelled', 'cancelled', { cause })
     const where = hostText(this.host)
     const code = errnoOf(cause)
     if (code === 'ECONNREFUSED' || code === 'ENOENT') {
-      return new StatusError(
-        ErrorKind.unavailable,
-        `Cannot connect to the skep daemon at ${where}. Is skepd running?`,
-        { cause },
-      )
+      return new StatusError('unavailable', `Cannot connect to the skep daemon at ${where}. Is skepd running?`, {
+        cause,
+      })
     }
     if (code === 'EACCES') {
       return new StatusError(
-        ErrorKind.forbidden,
+        'forbidden',
         `permission denied while trying to connect to the skep daemon at ${where}: run as root or join the socket's group`,
         { cause },
       )
     }
-    return new StatusError(ErrorKind.unavailable, `error during connect to ${where}: ${messageOf(cause)}`, { cause })
+    return new StatusError('unavailable', `error during connect to ${where}: ${messageOf(cause)}`, { cause })
   }
 }
 
@@ -237,22 +233,22 @@ function queryText(query: CallOptions['query']): string {
 }
 
 async function bodyText(response: IncomingMessage): Promise<string> {
-  const tooMuch = (): Error => new StatusError(ErrorKind.exhausted, `the daemon's answer is over ${jsonBytesMax} bytes`)
+  const tooMuch = (): Error => new StatusError('exhausted', `the daemon's answer is over ${jsonBytesMax} bytes`)
   return (await readAtMost(response as AsyncIterable<Buffer>, jsonBytesMax, tooMuch)).toString('utf8')
 }
 
 const kindByStatus: Record<number, ErrorKind> = {
-  304: ErrorKind.notModified,
-  400: ErrorKind.invalid,
-  401: ErrorKind.unauthorized,
-  403: ErrorKind.forbidden,
-  404: ErrorKind.notFound,
-  409: ErrorKind.conflict,
-  429: ErrorKind.exhausted,
-  499: ErrorKind.cancelled,
-  501: ErrorKind.unsupported,
-  503: ErrorKind.unavailable,
-  504: ErrorKind.deadline,
+  304: 'notModified',
+  400: 'invalid',
+  401: 'unauthorized',
+  403: 'forbidden',
+  404: 'notFound',
+  409: 'conflict',
+  429: 'exhausted',
+  499: 'cancelled',
+  501: 'unsupported',
+  503: 'unavailable',
+  504: 'deadline',
 }
 
 async function errorOf(response: IncomingMessage): Promise<StatusError> {
@@ -265,8 +261,5 @@ async function errorOf(response: IncomingMessage): Promise<StatusError> {
   } catch {
     // It is not the daemon's JSON, but perhaps a proxy's, so the text itself is the best message.
   }
-  return new DaemonError(
-    kindByStatus[status] ?? ErrorKind.internal,
-    message === '' ? `the daemon answered ${status}` : message,
-  )
+  return new DaemonError(kindByStatus[status] ?? 'internal', message === '' ? `the daemon answered ${status}` : message)
 }

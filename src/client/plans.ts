@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf, StatusError } from '#base/errors.js'
+import { kindOf, StatusError } from '#base/errors.js'
 import type { ChangePlanJson } from '#model/change-plan.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
@@ -29,10 +29,10 @@ export class PlansClient {
       if (plan.Changes && plan.Errors && plan.Id !== undefined) return plan as ChangePlanJson
     } catch (thrown) {
       // Everything that the plan misses is in its errors, so only the route itself can be missing.
-      if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+      if (kindOf(thrown) !== 'notFound') throw thrown
     }
     throw new StatusError(
-      ErrorKind.unsupported,
+      'unsupported',
       'this daemon makes no plans: it is an older release of skep, or another engine. Update it, or go on without a plan',
     )
   }

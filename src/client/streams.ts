@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import { StdStream, StdcopyDecoder } from '#base/stdcopy.js'
 import type { HijackedConnection } from './http.js'
 
@@ -32,7 +32,7 @@ export async function* outputOf(stream: Readable, tty: boolean): AsyncGenerator<
   for await (const chunk of stream as AsyncIterable<Buffer>) {
     for (const { stream: number, payload } of decoder.decode(chunk)) {
       if (number === StdStream.systemError)
-        throw new StatusError(ErrorKind.internal, `error from daemon in stream: ${payload.toString('utf8')}`)
+        throw new StatusError('internal', `error from daemon in stream: ${payload.toString('utf8')}`)
       yield { stream: number === StdStream.stderr ? 'stderr' : 'stdout', data: payload }
     }
   }

@@ -1,6 +1,6 @@
 import type { ReviewedAnswer, ReviewedRequest, Reviewer } from '#api/review.js'
 import { delay, type Clock } from '#base/clock.js'
-import { ErrorKind, kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { Plugins } from '#engine/plugin-protocol/plugins.js'
 
@@ -59,13 +59,13 @@ export class AuthorizationPlugins implements Reviewer {
       } catch (thrown) {
         // It may have been disabled by this request or another.
         if (!this.chosen.includes(name)) continue
-        throw new StatusError(ErrorKind.internal, `plugin ${name} failed with error: ${messageOf(thrown)}`, {
+        throw new StatusError('internal', `plugin ${name} failed with error: ${messageOf(thrown)}`, {
           cause: thrown,
         })
       }
       if (decision['Allow'] !== true)
         throw new StatusError(
-          ErrorKind.forbidden,
+          'forbidden',
           `authorization denied by plugin ${name}: ${typeof decision['Msg'] === 'string' ? decision['Msg'] : ''}`,
         )
     }
@@ -78,7 +78,7 @@ export class AuthorizationPlugins implements Reviewer {
       try {
         return (await plugins.find(name, interfaceName)).client.name
       } catch (thrown) {
-        const mayCome = kindOf(thrown) === ErrorKind.notFound || kindOf(thrown) === ErrorKind.unavailable
+        const mayCome = kindOf(thrown) === 'notFound' || kindOf(thrown) === 'unavailable'
         if (!mayCome || clock.monotonicMs() >= deadline)
           throw notFound(`cannot use authorization plugin ${name}: ${messageOf(thrown)}`, thrown)
         if (!waits) log.info('waits for an authorization plugin', { plugin: name, reason: messageOf(thrown) })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { readFile } from 'node:fs/promises'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import { idSource } from '#base/id.js'
-import { errnoOf, ErrorKind, StatusError, unavailable } from '#base/errors.js'
+import { errnoOf, StatusError, unavailable } from '#base/errors.js'
 import { Scope } from '#base/scope.js'
 import type { Backends } from '#api/backends.js'
 import { apiRoutes } from '#api/routes.js'
@@ -286,7 +286,7 @@ async function tlsFile(name: string, path: string): Promise<string> {
   } catch (thrown) {
     if (errnoOf(thrown) !== 'ENOENT') throw thrown
     throw new StatusError(
-      ErrorKind.invalid,
+      'invalid',
       `TLS needs the file ${path}, which is not there: put it there, or say where it is with --${name}`,
       { cause: thrown },
     )

@@ -1,7 +1,7 @@
 import { release } from 'node:os'
 import { access, readdir, readFile } from 'node:fs/promises'
 import { must } from '#base/assert.js'
-import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError } from '#base/errors.js'
 import { exec } from '#sys/exec.js'
 import { isInChroot } from '#engine/kernel/chroot.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
@@ -63,7 +63,7 @@ export async function checkHost(options: HostCheckOptions): Promise<HostTools> {
   const { missing, tools } = await findTools(options)
   if (tools) return tools
   throw new StatusError(
-    ErrorKind.internal,
+    'internal',
     `this host lacks what skepd needs:\n${missing.map((problem) => `  - ${problem}`).join('\n')}`,
   )
 }

@@ -1,5 +1,5 @@
 import type { Readable } from 'node:stream'
-import { ErrorKind, internal, invalid, StatusError } from '#base/errors.js'
+import { internal, invalid, StatusError } from '#base/errors.js'
 import { encodeAuth, registryAuthOf } from '#client/config/credentials/store.js'
 import { dialSsh, endpointOf, type Endpoint } from '#client/config/contexts/endpoint.js'
 import { withLatestTag, namedReference } from '#model/image-reference.js'
@@ -152,7 +152,7 @@ async function waitForProgress(
   { onProgress }: Pick<TransferOptions, 'onProgress'> = {},
 ): Promise<void> {
   for await (const line of progress) {
-    if (line.error !== undefined) throw new StatusError(ErrorKind.internal, line.error)
+    if (line.error !== undefined) throw new StatusError('internal', line.error)
     onProgress?.(line)
   }
 }

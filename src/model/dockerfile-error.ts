@@ -1,4 +1,4 @@
-import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 
 /** The Dockerfile of a failed build. */
 export interface DockerfileSource {
@@ -45,7 +45,7 @@ export class BuildCommandError extends StatusError {
     /** The reason if it is known: `this linux/amd64 host cannot ...` */
     readonly reason?: string,
   ) {
-    super(ErrorKind.invalid, `The command '${command}' returned a non-zero code: ${exitCode}${suffix(reason)}`)
+    super('invalid', `The command '${command}' returned a non-zero code: ${exitCode}${suffix(reason)}`)
   }
 }
 

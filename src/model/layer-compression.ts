@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { parseBool } from '#base/values.js'
 import type { LayerCompression } from './engine-api/build.js'
 
@@ -21,7 +21,7 @@ export function readCompression(
   if (compression === 'uncompressed') {
     if (force || levelText !== undefined)
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         'compression=uncompressed only leaves new layers as they are: use it without compression-level and force-compression',
       )
     return undefined
@@ -29,7 +29,7 @@ export function readCompression(
   if (compression === undefined && levelText === undefined && !force) return undefined
   const type = compression ?? 'gzip'
   if (type !== 'gzip' && type !== 'zstd')
-    throw new StatusError(ErrorKind.unsupported, `compression ${type} is not supported: use gzip, zstd or uncompressed`)
+    throw new StatusError('unsupported', `compression ${type} is not supported: use gzip, zstd or uncompressed`)
   const level = levelText === undefined ? undefined : /^\d{1,2}$/.test(levelText) ? Number(levelText) : NaN
   if (level !== undefined && !(level <= levelMax[type]))
     throw invalid(`invalid compression-level ${levelText}: ${type} has the levels 0 to ${levelMax[type]}`)

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import * as json from './json-check.js'
 import { containerHook } from './container-extensions.js'
 import { containerSpec } from './container-spec.js'
@@ -114,7 +114,7 @@ const pluginSpec = json.shape<{ PluginSpec?: object }>({
 function taskFromJson(value: unknown, path: string): TaskSpec {
   const task = taskFields.fromJson(value, path)
   if (pluginSpec(value, path).PluginSpec || task.runtime === 'plugin') {
-    throw new StatusError(ErrorKind.unsupported, 'services that run plugins are not supported by this daemon')
+    throw new StatusError('unsupported', 'services that run plugins are not supported by this daemon')
   }
   if (!task.container && !task.attachment) throw invalid('invalid task spec: ContainerSpec is needed')
   if (task.container && task.attachment) {

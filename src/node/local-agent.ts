@@ -2,7 +2,7 @@ import { statfs } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -219,7 +219,7 @@ export class LocalAgent implements AgentSide {
     const answer = this.questions.get(kind)
     if (!answer)
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         `node ${hostname()} cannot answer questions of kind ${kind}: it may need a newer version`,
       )
     return answer(body)
@@ -247,7 +247,7 @@ export class LocalAgent implements AgentSide {
       return await this.cluster.ensure(network)
     } catch (thrown) {
       // The managers send the network as soon as they can be reached.
-      if (kindOf(thrown) === ErrorKind.unavailable) throw new TemporaryError(messageOf(thrown))
+      if (kindOf(thrown) === 'unavailable') throw new TemporaryError(messageOf(thrown))
       throw thrown
     }
   }

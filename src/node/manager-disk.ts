@@ -4,7 +4,7 @@ import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { type TlsIdentity, fixedIdentity } from '#wire/grpc/tls-identity.js'
 import type { IdentityFiles } from '#agent/identity/identity-files.js'
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import { syncFolder } from '#sys/atomic-file.js'
 import { caService } from '#wire/services/ca-service.js'
 import { ConnectionPool } from '#wire/grpc/grpc-client.js'
@@ -78,7 +78,7 @@ async function fetchUnlockKey(
 ): Promise<{ key: Uint8Array | undefined; version: number }> {
   using connections = new ConnectionPool(fixedIdentity(identity), clock)
   const failures: string[] = []
-  let kind: ErrorKind = ErrorKind.unavailable
+  let kind: ErrorKind = 'unavailable'
   for (const address of managers) {
     try {
       const { key, version } = await clientOf(caService, connections.to(address)).getUnlockKey(
@@ -87,7 +87,7 @@ async function fetchUnlockKey(
       )
       return { key: key.length > 0 ? key : undefined, version }
     } catch (thrown) {
-      if (kindOf(thrown) === ErrorKind.forbidden) kind = ErrorKind.forbidden
+      if (kindOf(thrown) === 'forbidden') kind = 'forbidden'
       failures.push(`${address}: ${messageOf(thrown)}`)
     }
   }

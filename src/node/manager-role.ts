@@ -1,6 +1,6 @@
 import { Backoff, retry } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -86,7 +86,7 @@ export class ManagerRole implements AsyncDisposable {
   /** The certificate has another role, or the group removed this manager. The change happens in the background. */
   change(role: NodeRole, afterMs = 0): void {
     const { log, clock, rng } = this.deps
-    this.wish.abort(new StatusError(ErrorKind.cancelled, 'another role was requested'))
+    this.wish.abort(new StatusError('cancelled', 'another role was requested'))
     this.wish = new AbortController()
     // Becoming a worker always finishes, because it removes a manager's files.
     const signal = role === NodeRole.worker ? this.deps.signal : AbortSignal.any([this.deps.signal, this.wish.signal])
@@ -96,7 +96,7 @@ export class ManagerRole implements AsyncDisposable {
       const become = (): Promise<void> => (role === NodeRole.worker ? this.becomeWorker() : this.becomeManager(signal))
       await retry(become, { clock, backoff, signal }, (thrown) => {
         // The other managers refused it, so it is a worker.
-        if (role === NodeRole.manager) this.reason = kindOf(thrown) === ErrorKind.forbidden ? '' : messageOf(thrown)
+        if (role === NodeRole.manager) this.reason = kindOf(thrown) === 'forbidden' ? '' : messageOf(thrown)
         log.warn(`cannot change the role to ${role} yet`, { err: thrown })
       }).catch(() => undefined)
     })
@@ -162,7 +162,7 @@ export class ManagerRole implements AsyncDisposable {
   private async stopManager(): Promise<void> {
     const manager = this.running
     this.running = undefined
-    this.term.abort(new StatusError(ErrorKind.cancelled, 'this manager is stopping'))
+    this.term.abort(new StatusError('cancelled', 'this manager is stopping'))
     await manager?.[Symbol.asyncDispose]()
   }
 

@@ -3,7 +3,7 @@ import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
 import { watchWallClock } from '#base/clock-watch.js'
-import { conflict, ErrorKind, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { conflict, messageOf, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -217,9 +217,9 @@ export class SwarmNode implements AsyncDisposable {
       }
       this.assertInNone()
       if (options.joinToken === '')
-        throw new StatusError(ErrorKind.invalid, 'a join token is required: see "docker swarm join-token" on a manager')
+        throw new StatusError('invalid', 'a join token is required: see "docker swarm join-token" on a manager')
       if (options.remoteAddrs.length === 0)
-        throw new StatusError(ErrorKind.invalid, 'at least one address of a manager (host:port) is needed to join')
+        throw new StatusError('invalid', 'at least one address of a manager (host:port) is needed to join')
       const state = this.hostAddresses(options, this.deps.defaultAdvertiseAddress)
       const managers = options.remoteAddrs.map((text) => {
         const { host, port } = splitAddress(text, defaults.remoteApiPort)
@@ -337,7 +337,7 @@ export class SwarmNode implements AsyncDisposable {
       const identity = await NodeIdentity.load(this.identityDeps())
       if (!identity)
         throw new StatusError(
-          ErrorKind.internal,
+          'internal',
           'the certificate of this node is missing: leave the swarm with --force and join again',
         )
       if (!renewsItself(identity, state)) identity.assertValid()
@@ -509,7 +509,7 @@ export class SwarmNode implements AsyncDisposable {
   private async waitUntilConnected(): Promise<void> {
     if (await this.waitForSession(this.deps.clock.monotonicMs() + joinWaitMs)) return
     throw new StatusError(
-      ErrorKind.deadline,
+      'deadline',
       'Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the "docker info" command to see the current swarm status of your node.',
     )
   }

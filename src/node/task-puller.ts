@@ -1,6 +1,6 @@
 import { onAbort, unlessAborted } from '#base/abort.js'
 import { registryAuth } from '#api/registry-auth.js'
-import { ErrorKind, kindOf, messageOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { TaskError } from '#agent/executor/controller.js'
 import type { ImagePuller } from '#agent/executor/task-engine.js'
@@ -39,7 +39,7 @@ export class TaskPuller implements ImagePuller {
     } catch (thrown) {
       signal.throwIfAborted()
       // The image exists, and the signature policy says why it may not run.
-      if (kindOf(thrown) === ErrorKind.forbidden && !isFromRegistry(thrown)) throw new TaskError(messageOf(thrown))
+      if (kindOf(thrown) === 'forbidden' && !isFromRegistry(thrown)) throw new TaskError(messageOf(thrown))
       throw new TaskError(`No such image: ${name}: ${messageOf(thrown)}`)
     } finally {
       if (--shared.waiting === 0) shared.controller.abort(new Error('no task waits for this image any more'))

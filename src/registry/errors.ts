@@ -1,4 +1,4 @@
-import { ErrorKind, errnoOf, messageOf, StatusError } from '#base/errors.js'
+import { errnoOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import { familiarName, familiarRepository, type Reference } from '#model/image-reference.js'
 
 /** One entry of a registry's error document (distribution specification, "Error Codes"). */
@@ -126,22 +126,18 @@ export function explainRead(thrown: unknown, reference: Reference): unknown {
   switch (thrown.code) {
     case 'DENIED':
       return new StatusError(
-        ErrorKind.notFound,
+        'notFound',
         `pull access denied for ${familiarRepository(reference)}, repository does not exist or may require 'docker login': ${thrown.message}`,
         { cause: thrown },
       )
     case 'MANIFEST_UNKNOWN':
-      return new StatusError(
-        ErrorKind.notFound,
-        `manifest for ${familiarName(reference)} not found: ${thrown.message}`,
-        { cause: thrown },
-      )
+      return new StatusError('notFound', `manifest for ${familiarName(reference)} not found: ${thrown.message}`, {
+        cause: thrown,
+      })
     case 'NAME_UNKNOWN':
-      return new StatusError(
-        ErrorKind.notFound,
-        `repository ${familiarRepository(reference)} not found: ${thrown.message}`,
-        { cause: thrown },
-      )
+      return new StatusError('notFound', `repository ${familiarRepository(reference)} not found: ${thrown.message}`, {
+        cause: thrown,
+      })
     default:
       // Docker's text does not say which of a stack's or a build's images it is about.
       return new StatusError(kindOfStatus(thrown.status), `${thrown.message} (image ${familiarName(reference)})`, {
@@ -155,16 +151,16 @@ export function explain(thrown: unknown): unknown {
   if (thrown instanceof RegistryError)
     return new StatusError(kindOfStatus(thrown.status), thrown.message, { cause: thrown })
   if (thrown instanceof ConnectionError || thrown instanceof ContentMismatchError) {
-    return new StatusError(ErrorKind.internal, thrown.message, { cause: thrown })
+    return new StatusError('internal', thrown.message, { cause: thrown })
   }
   return thrown
 }
 
 function kindOfStatus(status: number): ErrorKind {
-  if (status === 401) return ErrorKind.unauthorized
-  if (status === 403) return ErrorKind.forbidden
-  if (status === 404) return ErrorKind.notFound
-  if (status === 429) return ErrorKind.exhausted
-  if (status >= 500) return ErrorKind.unavailable
-  return ErrorKind.internal
+  if (status === 401) return 'unauthorized'
+  if (status === 403) return 'forbidden'
+  if (status === 404) return 'notFound'
+  if (status === 429) return 'exhausted'
+  if (status >= 500) return 'unavailable'
+  return 'internal'
 }

@@ -2,7 +2,7 @@ import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import { once } from 'node:events'
 import { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { errnoOf, ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import { errnoOf, messageOf, StatusError } from '#base/errors.js'
 
 /** How a program ended. `code` is null if a signal ended it. */
 export interface ExecResult {
@@ -45,7 +45,7 @@ export function exec(program: string, args: readonly string[], options: ExecOpti
     const stdout = collect(child.stdout)
     const stderr = collect(child.stderr)
     child.once('error', (cause) =>
-      reject(new StatusError(ErrorKind.internal, `cannot run ${program}: ${cause.message}`, { cause })),
+      reject(new StatusError('internal', `cannot run ${program}: ${cause.message}`, { cause })),
     )
     child.once('close', (code, signal) => resolve({ code, signal, stdout: stdout(), stderr: stderr() }))
     if (options.input !== undefined && child.stdin) {
@@ -63,7 +63,7 @@ export async function execOk(program: string, args: readonly string[], options: 
   const result = await exec(program, args, options)
   if (result.code !== 0) {
     const how = result.signal ? `ended by ${result.signal}` : `exit code ${String(result.code)}`
-    throw new StatusError(ErrorKind.internal, `${program} ${args.join(' ')}: ${how}: ${result.stderr.trim()}`)
+    throw new StatusError('internal', `${program} ${args.join(' ')}: ${how}: ${result.stderr.trim()}`)
   }
   return result.stdout
 }
@@ -180,7 +180,7 @@ function startFailure(program: string, cause: unknown): Error {
   const text = `cannot run ${program}: ${messageOf(cause)}`
   return errnoOf(cause) === 'ENOENT'
     ? new NoProgramError(text, { cause })
-    : new StatusError(ErrorKind.internal, text, { cause })
+    : new StatusError('internal', text, { cause })
 }
 
 /** Closes a source of which nothing was read, because nothing else would. */

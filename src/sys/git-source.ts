@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync } from 'node:fs'
-import { ErrorKind, internal, invalid, StatusError } from '#base/errors.js'
+import { internal, invalid, StatusError } from '#base/errors.js'
 import { exec } from './exec.js'
 import { removeTree } from './remove-tree.js'
 
@@ -126,7 +126,7 @@ export async function checkOut(
   } catch (thrown) {
     signal.throwIfAborted()
     // Some servers only serve branches and tags.
-    if (thrown instanceof StatusError && thrown.kind === ErrorKind.unsupported) throw thrown
+    if (thrown instanceof StatusError && thrown.kind === 'unsupported') throw thrown
     await git(
       ['fetch', '-q', '--tags', 'origin', ...(ref === '' || ref === commit ? [] : [ref])],
       folder,
@@ -162,7 +162,7 @@ async function git(
   }
   if (result.code === noSuchProgram)
     throw new StatusError(
-      ErrorKind.unsupported,
+      'unsupported',
       'a git repository needs the program git on the host of the daemon: install it there, or send the files in the build context',
     )
   if (result.code !== 0) throw invalid(`git ${args[0] ?? ''} failed: ${redactPassword(result.stderr.trim())}`)

@@ -15,7 +15,7 @@ import { managerNeeded } from '#api/swarm/manager-needed.js'
 import type { SystemBackend } from '#api/system/backend.js'
 import type { VolumesBackend } from '#api/volumes/backend.js'
 import { rfc3339 } from '#base/clock.js'
-import { ErrorKind, StatusError, invalid, notFound } from '#base/errors.js'
+import { StatusError, invalid, notFound } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Queue } from '#base/queue.js'
 import { listenOnUnixSocket } from '#engine/kernel/unix-listener.js'
@@ -285,7 +285,7 @@ export class FakeNetworks implements NetworksBackend {
   async checkSubnets(subnets: readonly string[]) {
     if (subnets.includes('192.0.2.0/24'))
       throw new StatusError(
-        ErrorKind.forbidden,
+        'forbidden',
         'invalid pool request: Pool overlaps with other one on this address space: 192.0.2.0/24',
       )
   }
@@ -465,7 +465,7 @@ export class FakeSystem implements SystemBackend {
     return 1000
   }
   async authenticate({ password }: AuthConfig) {
-    if (password !== 'right') throw new StatusError(ErrorKind.unauthorized, 'incorrect username or password')
+    if (password !== 'right') throw new StatusError('unauthorized', 'incorrect username or password')
     return { status: 'Login Succeeded', identityToken: '' }
   }
 }

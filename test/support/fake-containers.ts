@@ -1,5 +1,5 @@
 import { PassThrough } from 'node:stream'
-import { ErrorKind, StatusError, conflict, notFound } from '#base/errors.js'
+import { StatusError, conflict, notFound } from '#base/errors.js'
 import { rfc3339 } from '#base/clock.js'
 import { Queue } from '#base/queue.js'
 import type { ContainersBackend } from '#api/containers/backend.js'
@@ -145,7 +145,7 @@ export class FakeContainers implements ContainersBackend {
   async start(ref: string) {
     const one = this.find(ref)
     this.calls.push('start')
-    if (one.state === 'running') throw new StatusError(ErrorKind.notModified, 'it runs already')
+    if (one.state === 'running') throw new StatusError('notModified', 'it runs already')
     one.state = 'running'
     const [program, ...args] = one.body.Cmd ?? []
     if (program === 'cat') {
@@ -174,7 +174,7 @@ export class FakeContainers implements ContainersBackend {
 
   async stop(ref: string) {
     const one = this.find(ref)
-    if (one.state !== 'running') throw new StatusError(ErrorKind.notModified, 'it does not run')
+    if (one.state !== 'running') throw new StatusError('notModified', 'it does not run')
     this.exit(one, 143)
   }
   async restart(ref: string) {

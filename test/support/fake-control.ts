@@ -1,4 +1,4 @@
-import { ErrorKind, StatusError, conflict, invalid, notFound } from '#base/errors.js'
+import { StatusError, conflict, invalid, notFound } from '#base/errors.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
 import type { ClusterEvent, Control, LogMessage, LogOptions, LogSelector, TokenRotation } from '#model/control.js'
 import type { Network, NetworkSpec } from '#model/network.js'
@@ -70,7 +70,7 @@ export class FakeControl implements Control {
     const old = table.get(id)
     if (!old) throw notFound(`${id} not found`)
     if (old.meta.version !== version)
-      throw new StatusError(ErrorKind.outOfSequence, 'rpc error: code = Unknown desc = update out of sequence')
+      throw new StatusError('outOfSequence', 'rpc error: code = Unknown desc = update out of sequence')
     const changed = { ...change(old), meta: this.meta() }
     table.set(id, changed)
     return changed
@@ -84,8 +84,7 @@ export class FakeControl implements Control {
     return this.theCluster
   }
   async updateCluster(version: number, spec: ClusterSpec, rotate: TokenRotation) {
-    if (version !== this.theCluster.meta.version)
-      throw new StatusError(ErrorKind.outOfSequence, 'update out of sequence')
+    if (version !== this.theCluster.meta.version) throw new StatusError('outOfSequence', 'update out of sequence')
     this.rotations.push(rotate)
     this.theCluster = { ...this.theCluster, spec, meta: this.meta() }
     return this.theCluster

@@ -2,7 +2,7 @@ import { chmodSync, existsSync, mkdirSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { serialize } from 'node:v8'
 import { open, type Database, type RootDatabase } from 'lmdb'
-import { ErrorKind, StatusError, messageOf } from '#base/errors.js'
+import { StatusError, messageOf } from '#base/errors.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { StateReserve } from './state-reserve.js'
 
@@ -53,7 +53,7 @@ export class StateDb implements KeyValueStore {
       for (const file of [path, `${path}-lock`]) if (existsSync(file)) chmodSync(file, 0o600)
       return new StateDb(open({ path, maxDbs: bucketsMax, noSubdir: true, encoding: 'msgpack', ...ownersAlone }), path)
     } catch (thrown) {
-      throw new StatusError(ErrorKind.internal, `cannot open the state database ${path}: ${messageOf(thrown)}`, {
+      throw new StatusError('internal', `cannot open the state database ${path}: ${messageOf(thrown)}`, {
         cause: thrown,
       })
     }
@@ -91,8 +91,7 @@ class Writes {
   ) {}
 
   async make(kind: 'put' | 'delete', valueBytes: number, write: () => Promise<unknown>): Promise<void> {
-    if (this.ended)
-      throw new StatusError(ErrorKind.unavailable, 'the state database is closed: the daemon is shutting down')
+    if (this.ended) throw new StatusError('unavailable', 'the state database is closed: the daemon is shutting down')
     using space = this.reserve.claim(valueBytes + this.overheadBytes, kind)
     if (!space) throw cannotWrite(noSpaceText)
     const made = write()
@@ -124,7 +123,7 @@ async function writeFailure(thrown: unknown): Promise<Error> {
 }
 
 function cannotWrite(reason: string, cause?: unknown): Error {
-  return new StatusError(ErrorKind.internal, `cannot write the state database: ${reason}`, { cause })
+  return new StatusError('internal', `cannot write the state database: ${reason}`, { cause })
 }
 
 class LmdbBucket<T> implements Bucket<T> {

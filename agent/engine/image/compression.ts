@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream'
 import { createGunzip } from 'node:zlib'
-import { ErrorKind, internal, StatusError } from '#base/errors.js'
+import { internal, StatusError } from '#base/errors.js'
 import { filterThrough, FilterError, NoProgramError, type Filter } from '#sys/exec.js'
 import { TarError } from '#base/tar/header.js'
 import { decompressZstd } from './zstd.js'
@@ -125,7 +125,7 @@ async function* byProgram(
       throw new TarError(`the ${compression} data is damaged or cut off (${cause.message})`)
     if (!(cause instanceof NoProgramError)) throw cause
     const need = `an archive compressed with ${compression} needs the program ${compression} on the host of the daemon`
-    throw new StatusError(ErrorKind.unsupported, `${need}: install it there, or pack the archive with gzip or zstd`, {
+    throw new StatusError('unsupported', `${need}: install it there, or pack the archive with gzip or zstd`, {
       cause,
     })
   }

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { vulnerabilityLimitLabel } from '#model/engine-api/image-scan.js'
 import { isDigest, type Digest } from './descriptor.js'
 import type { ImageForRun } from './image-record.js'
@@ -130,9 +130,9 @@ export class ImageGate {
       // A refusal has the user's name for the image, as long as it leads there.
       await scans.requireWithinLimit(store.lookUp(ref)?.id === id ? ref : id, undefined, signal, labels)
     } catch (cause) {
-      if (kindOf(cause) !== ErrorKind.notFound || store.byId(id)) throw cause
+      if (kindOf(cause) !== 'notFound' || store.byId(id)) throw cause
       const why = `${id} was removed, so it cannot be checked for vulnerabilities: pull or load it again`
-      throw new StatusError(ErrorKind.forbidden, `image ${ref} was refused: ${why}`, { cause })
+      throw new StatusError('forbidden', `image ${ref} was refused: ${why}`, { cause })
     }
   }
 }

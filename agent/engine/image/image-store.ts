@@ -1,5 +1,5 @@
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, notFound, StatusError } from '#base/errors.js'
+import { notFound, StatusError } from '#base/errors.js'
 import type { KeyValueStore } from '#base/key-value.js'
 import { FileRecords, type FileBucket } from '../snapshot/file-records.js'
 import type { Snapshotter } from '../snapshot/snapshotter.js'
@@ -427,7 +427,7 @@ export class ImageStore {
         await this.snapshots.removeLayer(layer.chainId)
       } catch (thrown) {
         // A container may have started to use it while others were removed.
-        if (thrown instanceof StatusError && thrown.kind === ErrorKind.conflict) continue
+        if (thrown instanceof StatusError && thrown.kind === 'conflict') continue
         throw thrown
       }
       removed.push(layer.chainId)

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http'
 import { HttpProxyAgent } from 'http-proxy-agent'
 import { HttpsProxyAgent } from 'https-proxy-agent'
-import { errnoOf, ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { errnoOf, invalid, StatusError, type ErrorKind } from '#base/errors.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { connectionFailure } from '#registry/errors.js'
 import type { Proxies } from '#registry/proxies.js'
@@ -36,7 +36,7 @@ export async function openUrl(
     const location = response.headers.location
     if (status < 300 || status >= 400 || location === undefined) {
       throw new StatusError(
-        refusalKinds[status] ?? ErrorKind.invalid,
+        refusalKinds[status] ?? 'invalid',
         `cannot fetch ${address}: ${url.host} answers ${status} ${response.statusMessage ?? ''}`.trimEnd(),
       )
     }
@@ -81,13 +81,13 @@ function request(
 }
 
 const refusalKinds: Partial<Record<number, ErrorKind>> = {
-  401: ErrorKind.unauthorized,
-  403: ErrorKind.forbidden,
-  404: ErrorKind.notFound,
+  401: 'unauthorized',
+  403: 'forbidden',
+  404: 'notFound',
 }
 
 function unreachable(url: URL, cause: Error): StatusError {
-  const kind = errnoOf(cause) === 'ENOTFOUND' ? ErrorKind.notFound : ErrorKind.unavailable
+  const kind = errnoOf(cause) === 'ENOTFOUND' ? 'notFound' : 'unavailable'
   return new StatusError(kind, `cannot fetch ${url.href}: ${connectionFailure(url, cause)}`, { cause })
 }
 

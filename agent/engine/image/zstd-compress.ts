@@ -1,6 +1,6 @@
 import { pipeline, Readable, type Duplex } from 'node:stream'
 import * as zlib from 'node:zlib'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import { filterThrough, NoProgramError } from '#sys/exec.js'
 
 const chunkBytes = 256 * 1024
@@ -37,7 +37,7 @@ export async function* compressZstd(
     } catch (cause) {
       if (!(cause instanceof NoProgramError)) throw cause
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         'compression=zstd needs the program zstd on the host of the daemon, because its Node.js is older than 22.15: install the package zstd, or use gzip',
         { cause },
       )

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { FoundPlugin, Plugins } from '../plugin-protocol/plugins.js'
 import { isBuiltIn } from './options.js'
 
@@ -13,14 +13,14 @@ export async function findLogPlugin(driver: string, plugins: LogPlugins): Promis
   try {
     return await plugins.find(driver, 'LogDriver')
   } catch (thrown) {
-    const isMissing = kindOf(thrown) === ErrorKind.notFound
+    const isMissing = kindOf(thrown) === 'notFound'
     const reason = `error looking up logging plugin ${driver}: ${messageOf(thrown)}`
     if (isMissing && dockerdOnly.includes(driver))
       throw invalid(
         `failed to initialize logging driver: ${reason}. It is not part of skepd: install one with "plugin install --alias ${driver}", or send the log through fluentd or syslog`,
         thrown,
       )
-    throw new StatusError(isMissing ? ErrorKind.invalid : kindOf(thrown), reason, { cause: thrown })
+    throw new StatusError(isMissing ? 'invalid' : kindOf(thrown), reason, { cause: thrown })
   }
 }
 

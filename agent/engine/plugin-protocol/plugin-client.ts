@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises'
 import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import { delay, type Clock } from '#base/clock.js'
-import { errnoOf, ErrorKind, internal, invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { errnoOf, internal, invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { holdSocket } from '../kernel/files.js'
@@ -17,7 +17,7 @@ const connectRetryMs = 250
 /** The plugin does not know the method. Some methods are optional. */
 export class UnknownMethodError extends StatusError {
   constructor(message: string) {
-    super(ErrorKind.internal, message)
+    super('internal', message)
   }
 }
 

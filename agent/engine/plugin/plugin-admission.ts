@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import type { Digest } from '../image/descriptor.js'
 import type { ImageGate } from '../image/image-gate.js'
 import { parseReference, type Reference } from '#model/image-reference.js'
@@ -39,7 +39,7 @@ export async function admitPlugin(deps: PluginAdmissionDeps, record: PluginRecor
   const { id, content, sourceTag } = record
   const name = { ...parseReference(record.reference), ...(sourceTag !== undefined && { tag: sourceTag }) }
   const admit = (): Promise<void> => gate.admitPlugin(name, { ...content, owner: id }, signal)
-  const refusal = (why: string, cause: unknown, kind: ErrorKind = ErrorKind.forbidden): StatusError =>
+  const refusal = (why: string, cause: unknown, kind: ErrorKind = 'forbidden'): StatusError =>
     new StatusError(kind, `cannot start plugin ${record.name}: ${why}`, { cause })
   const withName = (cause: unknown): never => {
     throw refusal(messageOf(cause), cause, kindOf(cause))

@@ -1,5 +1,5 @@
 import type { Timer } from '#base/clock.js'
-import { ErrorKind, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { Sequencer } from '#base/sequencer.js'
 import { usedCapabilities, type ManagedPlugin, type PluginInterface } from '../plugin-protocol/plugins.js'
 import { restartDelay } from '../runtime/restart-delay.js'
@@ -53,7 +53,7 @@ export class PluginControl {
   exclusively(act: (control: PluginControl) => Promise<void>): Promise<void> {
     return this.serial.run(() => {
       if (this.closed) throw unavailable('the daemon is stopping')
-      if (this.removed) throw new StatusError(ErrorKind.notFound, `plugin "${this.record.name}" not found`)
+      if (this.removed) throw new StatusError('notFound', `plugin "${this.record.name}" not found`)
       return act(this)
     })
   }
@@ -66,9 +66,7 @@ export class PluginControl {
       this.watch(await this.runs.start(this.deps, record))
     } catch (thrown) {
       this.unmount()
-      throw thrown instanceof RuntimeError
-        ? new StatusError(ErrorKind.internal, thrown.message, { cause: thrown })
-        : thrown
+      throw thrown instanceof RuntimeError ? new StatusError('internal', thrown.message, { cause: thrown }) : thrown
     }
     this.restartDelayMs = 0
     try {
@@ -216,7 +214,7 @@ function checkUsed({ name, config }: PluginRecord): void {
   const refused = config.Interface.Types.filter((type) => [...unused].some((capability) => isDocker(type, capability)))
   if (refused.length === 0) return
   throw new StatusError(
-    ErrorKind.unsupported,
+    'unsupported',
     `plugin ${name} cannot be enabled: this daemon uses no plugins of the type ${refused.join(', ')}, only ${usable}`,
   )
 }

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Timer } from '#base/clock.js'
-import { conflict, ErrorKind, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Plugin, PluginPrivilege } from '#model/engine-api/plugin.js'
 import { removeTree } from '#sys/remove-tree.js'
@@ -324,7 +324,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   async set(ref: string, changes: readonly string[]): Promise<void> {
     await this.findControl(ref).exclusively(async ({ record }) => {
       if (record.enabled)
-        throw new StatusError(ErrorKind.internal, 'cannot set on an active plugin, disable plugin before setting')
+        throw new StatusError('internal', 'cannot set on an active plugin, disable plugin before setting')
       await this.saveRecord({ ...record, settings: changedSettings(record.config, record.settings, changes) })
     })
   }
@@ -435,7 +435,7 @@ export class PluginManager implements ManagedPlugins, AsyncDisposable {
   private findControl(ref: string): PluginControl {
     const { id } = this.deps.store.find(ref)
     const control = this.controls.get(id)
-    if (!control) throw new StatusError(ErrorKind.internal, `plugin ${ref} has a record and no control`)
+    if (!control) throw new StatusError('internal', `plugin ${ref} has a record and no control`)
     return control
   }
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 
 /** An error of the OCI runtime, with the exit code that clients expect for such a container. */
 export class RuntimeError extends Error {
@@ -67,7 +67,7 @@ export function runtimeError(
  */
 export function toStatusError(thrown: unknown): unknown {
   if (!(thrown instanceof RuntimeError)) return thrown
-  const kind = thrown.exitCode === 126 || thrown.exitCode === 127 ? ErrorKind.invalid : ErrorKind.internal
+  const kind = thrown.exitCode === 126 || thrown.exitCode === 127 ? 'invalid' : 'internal'
   return new StatusError(kind, thrown.message, { cause: thrown })
 }
 

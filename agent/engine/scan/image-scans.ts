@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { rfc3339, type Clock } from '#base/clock.js'
-import { ErrorKind, internal, invalid, StatusError, unavailable } from '#base/errors.js'
+import { internal, invalid, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
 import { RecentEntries } from '#base/recent-entries.js'
@@ -128,7 +128,7 @@ export class ImageScans {
     const severe = (Object.keys(counts) as Severity[]).filter((severity) => rank(severity) >= rank(limit.severity))
     const refusal = (cause: string, remedy: string): StatusError =>
       new StatusError(
-        ErrorKind.forbidden,
+        'forbidden',
         `image ${ref} was refused: ${cause}, and ${limit.setting} is ${limit.severity}. ${remedy}`,
       )
     const found = severe.map((severity) => `${counts[severity]} ${severity}`).join(', ')

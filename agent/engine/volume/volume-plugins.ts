@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { delay, type Clock } from '#base/clock.js'
-import { ErrorKind, internal, kindOf, StatusError } from '#base/errors.js'
+import { internal, kindOf, StatusError } from '#base/errors.js'
 import type { PluginClient } from '../plugin-protocol/plugin-client.js'
 import type { FoundPlugin, ManagedPlugin, Plugins } from '../plugin-protocol/plugins.js'
 import type { VolumeFolder } from './volume-folder.js'
@@ -47,7 +47,7 @@ export class VolumePlugin {
         answer = await this.call('Capabilities', {}, queryTimeoutMs)
       } catch (thrown) {
         // Old plugins do not know this request. If one does not answer, it is asked again later.
-        if (!(thrown instanceof StatusError && thrown.kind === ErrorKind.internal)) return 'local'
+        if (!(thrown instanceof StatusError && thrown.kind === 'internal')) return 'local'
       }
       const capabilities = answer['Capabilities'] as { Scope?: unknown } | undefined
       this.scope = String(capabilities?.Scope ?? '').toLowerCase() === 'global' ? 'global' : 'local'
@@ -78,7 +78,7 @@ export class VolumePlugin {
   /** Undefined if it has no such volume. Rejects with `unavailable` if it does not answer. */
   async get(name: string): Promise<PluginVolume | undefined> {
     const { Volume } = await this.call('Get', { Name: name }, queryTimeoutMs).catch((thrown: unknown) => {
-      if (kindOf(thrown) === ErrorKind.unavailable) throw thrown
+      if (kindOf(thrown) === 'unavailable') throw thrown
       return { Volume: undefined }
     })
     return this.volumeOf(Volume)
@@ -137,7 +137,7 @@ export class VolumePlugins {
       try {
         return await this.find(name)
       } catch (thrown) {
-        if (!clock || waitedMs >= driverStartTimeoutMs || kindOf(thrown) !== ErrorKind.notFound) throw thrown
+        if (!clock || waitedMs >= driverStartTimeoutMs || kindOf(thrown) !== 'notFound') throw thrown
         await delay(clock, startRetryMs)
       }
     }

@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream'
 import { unlessAborted } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 
 const waitForContextMs = 10_000
 const buildsMax = 256
@@ -63,15 +63,14 @@ export class BuildCalls {
 
   /** Like Docker, accepts an id without a build. */
   cancel(id: string): void {
-    this.calls.get(id)?.cancelled.abort(new StatusError(ErrorKind.cancelled, 'context canceled'))
+    this.calls.get(id)?.cancelled.abort(new StatusError('cancelled', 'context canceled'))
   }
 
   private find(id: string): BuildCall {
     const present = this.calls.get(id)
     if (present) return present
     if (id === '' || id.length > idLengthMax) throw invalid(`a build id has 1 to ${idLengthMax} characters`)
-    if (this.calls.size >= buildsMax)
-      throw new StatusError(ErrorKind.exhausted, `more than ${buildsMax} builds are under way`)
+    if (this.calls.size >= buildsMax) throw new StatusError('exhausted', `more than ${buildsMax} builds are under way`)
     const call = new BuildCall()
     this.calls.set(id, call)
     return call

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { HostConfig, Resources, RestartPolicy } from '#model/engine-api/container.js'
 import { platformParameter } from '../images/platform.js'
 import type { Query } from '../query.js'
@@ -14,7 +14,7 @@ const pruneFilters = ['label', 'label!', 'until'] as const
 function refuseCheckpoint(id: string): never {
   if (!/^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/.test(id) || id.endsWith('.'))
     throw invalid(`invalid checkpoint ID ${JSON.stringify(id)}, only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed`)
-  throw new StatusError(ErrorKind.unsupported, 'skep cannot save or restore the state of running containers')
+  throw new StatusError('unsupported', 'skep cannot save or restore the state of running containers')
 }
 
 /** Endpoints that change a container. */

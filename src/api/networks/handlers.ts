@@ -1,4 +1,4 @@
-import { ErrorKind, StatusError, conflict, invalid, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
+import { StatusError, conflict, invalid, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { untilFilterMs } from '#base/moment.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Network } from '#model/engine-api/network.js'
@@ -100,10 +100,10 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     const name = body.Name ?? ''
     if (name === '') throw invalid('network name is missing: give one in Name')
     if (isPredefined(name))
-      throw new StatusError(ErrorKind.forbidden, `operation is not permitted on predefined ${name} network`)
+      throw new StatusError('forbidden', `operation is not permitted on predefined ${name} network`)
     if (body.ConfigOnly && body.Scope !== undefined && body.Scope !== '')
       throw new StatusError(
-        ErrorKind.forbidden,
+        'forbidden',
         'a configuration network belongs to one host: leave out its scope, and create it on each node',
       )
     // The host and the managers each keep their names. Two requests at once would not see each other's network.
@@ -164,7 +164,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     const network = await findKnown(ref)
     if (network?.Scope === 'swarm' && network.Attachable !== true) {
       const why = `rpc error: code = PermissionDenied desc = network ${network.Name ?? ref} not manually attachable`
-      throw new StatusError(ErrorKind.forbidden, `Could not attach to network ${ref}: ${why}`)
+      throw new StatusError('forbidden', `Could not attach to network ${ref}: ${why}`)
     }
     // On a worker, what looks like the start of an id may be the name of a network that only the managers know.
     const meant = network?.Scope === 'swarm' || network?.Name === ref ? nameFor(network, ref) : ref

@@ -1,5 +1,5 @@
 import { own } from '#base/own.js'
-import { ErrorKind, kindOf, StatusError } from '#base/errors.js'
+import { kindOf, StatusError } from '#base/errors.js'
 import { encodeChangePlan, type ChangeRequest } from '#model/change-plan.js'
 import { fieldReader, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
@@ -53,9 +53,9 @@ export function planRoutes(deps: Pick<ApiDeps, 'swarm'> & CompletionDeps): Route
         if (change.kind === 'service') change.warnings = [...change.warnings, ...(warningsOf.get(change.name) ?? [])]
       exchange.json(200, encodeChangePlan(made))
     } catch (thrown) {
-      if (kindOf(thrown) !== ErrorKind.unsupported) throw thrown
+      if (kindOf(thrown) !== 'unsupported') throw thrown
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         'the leader of the swarm runs an older release of skep, which makes no plans: update the managers first',
         { cause: thrown },
       )

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import { StdStream, stdcopyFrame } from '#base/stdcopy.js'
 import type { Control, LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import { LogPositions } from '#model/log-positions.js'
@@ -71,7 +71,7 @@ async function* linesOf(
       }
       return
     } catch (thrown) {
-      if (!options.follow || !accepted || signal.aborted || kindOf(thrown) !== ErrorKind.unavailable) throw thrown
+      if (!options.follow || !accepted || signal.aborted || kindOf(thrown) !== 'unavailable') throw thrown
     }
   }
 }

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { localVolumeMounts } from '#model/local-volumes.js'
 import type { Service } from '#model/service.js'
@@ -18,7 +18,7 @@ export async function volumeWarningsOf(
     return await control.volumeWarnings({ serviceId: id, onlyWaits: isUnchanged })
   } catch (thrown) {
     if (isUnchanged) return []
-    if (kindOf(thrown) !== ErrorKind.unsupported)
+    if (kindOf(thrown) !== 'unsupported')
       return [`cannot check the volumes of ${spec.name}: see "skep service ps ${spec.name}"`]
     return [
       `${spec.name} may move away from its volume until all managers run skep ${volumeLocationsSince}: upgrade them, "skep node ls" shows which`,

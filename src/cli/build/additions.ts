@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { csvFields } from '../options/csv.js'
 
 /** The parameters of `POST /build` for `--attest`, `--provenance`, `--sbom` and `--annotation`. */
@@ -61,7 +61,7 @@ function levelsOf(items: readonly string[]): Record<'manifest' | 'index', Record
     for (const level of levels.split(',')) {
       if (level !== 'manifest' && level !== 'index')
         throw new StatusError(
-          ErrorKind.unsupported,
+          'unsupported',
           `annotations of the level ${level} are not supported: use manifest or index`,
         )
       found[level][key] = value

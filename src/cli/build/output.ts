@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs'
 import type { Readable } from 'node:stream'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { ImageProgress } from '#client/images.js'
 import { compressionKeys, readCompression } from '#model/layer-compression.js'
 import type { Context, OutputStream } from '../context.js'
@@ -63,8 +63,7 @@ function parseOutput(item: string): BuildOutput {
   const type = values.get('type') ?? ''
   if (type === '') throw invalid('type is required for output')
   const known = types.find((one) => one === type)
-  if (!known)
-    throw new StatusError(ErrorKind.unsupported, `output type ${type} is not supported: use ${types.join(', ')}`)
+  if (!known) throw new StatusError('unsupported', `output type ${type} is not supported: use ${types.join(', ')}`)
   for (const key of values.keys())
     if (key !== 'type' && !keys[known].includes(key)) throw invalid(`unexpected key '${key}' for output type ${type}`)
   const dest = values.get('dest') ?? ''
@@ -73,7 +72,7 @@ function parseOutput(item: string): BuildOutput {
   )
   readCompression(compression)
   if (!yesNo('oci-mediatypes', values.get('oci-mediatypes') ?? 'true'))
-    throw new StatusError(ErrorKind.unsupported, 'oci-mediatypes=false is not supported: images have the types of OCI')
+    throw new StatusError('unsupported', 'oci-mediatypes=false is not supported: images have the types of OCI')
   const plain = {
     ...none,
     rewriteTimestamps: yesNo('rewrite-timestamp', values.get('rewrite-timestamp') ?? 'false'),

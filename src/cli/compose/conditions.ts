@@ -1,4 +1,4 @@
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import type { Context } from '../context.js'
 import { isDryRun } from './root-flags.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
@@ -24,7 +24,7 @@ export async function fulfilled(
     if (isFulfilled(await api.containers.inspect(container.id), container, condition)) return
     for await (const _ of events)
       if (isFulfilled(await api.containers.inspect(container.id), container, condition)) return
-    throw new StatusError(ErrorKind.unavailable, `the daemon went away while ${container.name} was awaited`)
+    throw new StatusError('unavailable', `the daemon went away while ${container.name} was awaited`)
   } finally {
     ended.abort()
   }
@@ -37,7 +37,7 @@ function isFulfilled(
 ): boolean {
   const { Status: status, ExitCode: code = 0, Health: health } = state
   const ended = status === 'exited' || status === 'dead'
-  const failure = (message: string): Error => new StatusError(ErrorKind.unavailable, message)
+  const failure = (message: string): Error => new StatusError('unavailable', message)
   if (condition === 'service_completed_successfully') {
     if (ended && code !== 0)
       throw failure(`service ${JSON.stringify(service)} didn't complete successfully: exit ${code}`)

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, messageOf } from '#base/errors.js'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import type { Context } from '../context.js'
@@ -103,7 +103,7 @@ export async function localImage({ api }: Context, image: string): Promise<Local
     const { Id: id = '', Metadata: metadata } = await api.images.inspect(image)
     return { id, taggedMs: Math.max(0, Date.parse(metadata?.LastTagTime ?? '') || 0) }
   } catch (thrown) {
-    if (kindOf(thrown) === ErrorKind.notFound) return undefined
+    if (kindOf(thrown) === 'notFound') return undefined
     throw thrown
   }
 }

@@ -1,5 +1,5 @@
 import { posix } from 'node:path'
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Service } from '#compose/specification.js'
 import type { Mount } from '#model/engine-api/container.js'
@@ -35,7 +35,7 @@ async function volumePaths(api: EngineApi, image: string): Promise<string[]> {
     return Object.keys(config?.Volumes ?? {}).map((path) => posix.resolve('/', path))
   } catch (thrown) {
     // A dry run has not pulled the image.
-    if (kindOf(thrown) === ErrorKind.notFound) return []
+    if (kindOf(thrown) === 'notFound') return []
     throw thrown
   }
 }

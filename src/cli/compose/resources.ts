@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf, messageOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import type { Project } from '#compose/project.js'
 import type { Network as NetworkSpec, Volume as VolumeSpec } from '#compose/specification.js'
@@ -201,7 +201,7 @@ export class Resources {
     try {
       await context.api.volumes.remove(name)
     } catch (thrown) {
-      if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+      if (kindOf(thrown) !== 'notFound') throw thrown
     }
     await this.createVolume(key, volume)
     return containers.filter((one) => !users.includes(one))
@@ -220,7 +220,7 @@ function usesVolume(project: Project, name: string, key: string): boolean {
 /** Throws if a network or volume that is declared as external does not exist. */
 export async function refuseMissingExternals({ api }: Context, { networks, volumes }: Project): Promise<void> {
   const explain = (message: string) => (thrown: unknown) => {
-    throw kindOf(thrown) === ErrorKind.notFound ? new ExitError(1, message) : thrown
+    throw kindOf(thrown) === 'notFound' ? new ExitError(1, message) : thrown
   }
   for (const [key, { name = key, external }] of Object.entries(networks))
     if (external === true)
@@ -241,11 +241,11 @@ export async function removeUnlessInUse(
     await remove()
   } catch (thrown) {
     const kind = kindOf(thrown)
-    if (kind === ErrorKind.conflict || kind === ErrorKind.forbidden) {
+    if (kind === 'conflict' || kind === 'forbidden') {
       report.show(what, 'Resource is still in use')
       return false
     }
-    if (kind !== ErrorKind.notFound) {
+    if (kind !== 'notFound') {
       report.show(what, 'Error', { failed: true, details: messageOf(thrown) })
       throw thrown
     }

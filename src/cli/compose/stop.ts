@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import { groupBy } from '#base/group.js'
 import type { Project } from '#compose/project.js'
 import type { Context } from '../context.js'
@@ -42,7 +42,7 @@ export async function stopContainers(
       await context.api.containers.stop(id, timeout === undefined ? {} : { seconds: timeout })
     } catch (thrown) {
       // It was removed meanwhile.
-      if (kindOf(thrown) !== ErrorKind.notFound) {
+      if (kindOf(thrown) !== 'notFound') {
         report.show(what, 'Error', { failed: true, details: 'Error while Stopping' })
         throw thrown
       }
@@ -80,7 +80,7 @@ export async function removeContainers(
       await context.api.containers.remove(id, { force: true, volumes })
     } catch (thrown) {
       // A container of `run --rm` removes itself.
-      if (kindOf(thrown) !== ErrorKind.notFound && kindOf(thrown) !== ErrorKind.conflict) throw thrown
+      if (kindOf(thrown) !== 'notFound' && kindOf(thrown) !== 'conflict') throw thrown
     }
     report.show(`Container ${name}`, 'Removed')
   }

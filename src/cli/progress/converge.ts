@@ -1,5 +1,5 @@
 import { delay } from '#base/clock.js'
-import { ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError } from '#base/errors.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 import { DependencyWatch } from './dependency-watch.js'
@@ -49,7 +49,7 @@ export async function followConvergence(
   ): Promise<StatusError> => {
     // Without the reason, the headline still tells what happened.
     const reason = await unlessInterrupted(report.catch(() => undefined))
-    return new StatusError(ErrorKind.unavailable, reason ? [headline, reason, remedy].join('\n') : headline)
+    return new StatusError('unavailable', reason ? [headline, reason, remedy].join('\n') : headline)
   }
   const pausedError = (what: string, message: string): Promise<StatusError> =>
     failure(

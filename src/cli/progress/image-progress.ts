@@ -1,4 +1,4 @@
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import type { ImageProgress } from '#client/images.js'
 import type { Context, OutputStream } from '../context.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
@@ -33,7 +33,7 @@ export async function showProgress(
 ): Promise<void> {
   const lines = new ProgressLines(out)
   for await (const { id, status = '', stream, progressDetail, error } of progress) {
-    if (error !== undefined) throw new StatusError(ErrorKind.internal, error)
+    if (error !== undefined) throw new StatusError('internal', error)
     const { current = 0, total = 0 } = progressDetail ?? {}
     if (stream !== undefined) out?.write(stream)
     else if (id !== undefined && total > 0) {

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { FileObjectsClient } from '#client/file-objects.js'
 import type { Changes } from '#client/plans.js'
 import type { ChangePlanJson } from '#model/change-plan.js'
@@ -129,9 +129,9 @@ async function refuseMissingNetworks({ api }: Context, { external }: StackNetwor
     try {
       found = await api.networks.inspect(name, { scope: 'swarm' })
     } catch (thrown) {
-      if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+      if (kindOf(thrown) !== 'notFound') throw thrown
       throw new StatusError(
-        ErrorKind.notFound,
+        'notFound',
         `network "${name}" is declared as external, but could not be found. You need to create a swarm-scoped network before the stack is deployed`,
         { cause: thrown },
       )
@@ -208,7 +208,7 @@ async function putData(
       const id = await client.create(spec)
       ids.set(name, id)
       await deployed.recordCreated(kind, name, id)
-    } else throw new StatusError(ErrorKind.notFound, `${kind} not found: ${name}`)
+    } else throw new StatusError('notFound', `${kind} not found: ${name}`)
   }
   return ids
 }

@@ -1,5 +1,5 @@
 import { delay } from '#base/clock.js'
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
 import type { Context } from '../context.js'
 import { runningNumber, stateNumber } from '../progress/task-states.js'
@@ -43,7 +43,7 @@ export async function removeObject({ api, stderr }: Context, { kind, id, name }:
     await api[`${kind}s`].remove(id)
   } catch (thrown) {
     // A network is removed with its last task. Its removal may have begun already.
-    if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+    if (kindOf(thrown) !== 'notFound') throw thrown
   }
 }
 

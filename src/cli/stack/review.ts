@@ -1,4 +1,4 @@
-import { conflict, ErrorKind, invalid, kindOf } from '#base/errors.js'
+import { conflict, invalid, kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
 import type { ChangePlanJson } from '#model/change-plan.js'
 import type { Context } from '../context.js'
@@ -32,7 +32,7 @@ export async function reviewChanges(
     plan = await api.plans.make(changes)
   } catch (thrown) {
     // An older daemon deploys without a plan, as it always did.
-    if (kindOf(thrown) === ErrorKind.unsupported && !onlyPlan && ifPlan === undefined) return undefined
+    if (kindOf(thrown) === 'unsupported' && !onlyPlan && ifPlan === undefined) return undefined
     throw thrown
   }
   if (onlyPlan) {

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import type { ClusterEvent } from '#model/control.js'
@@ -33,7 +33,7 @@ export class ClusterEventLog {
       } catch (thrown) {
         this.log.debug('events of the cluster were lost', { err: thrown })
         // Only a reader that was too slow continues.
-        if (kindOf(thrown) !== ErrorKind.exhausted) return
+        if (kindOf(thrown) !== 'exhausted') return
       }
     }
   }

@@ -1,5 +1,5 @@
 import { Metadata, status as Status, type ServiceError } from '@grpc/grpc-js'
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError, type ErrorKind } from '#base/errors.js'
 import { errorKinds, grpcMessageLengthMax, grpcStatusCodes } from '#base/grpc-status.js'
 import type { CallFailure } from '../batch/batch-messages.js'
 
@@ -49,7 +49,7 @@ export function toFailure(thrown: unknown): CallFailure {
 /** The error for the caller of a failed call in a batch. */
 export function fromFailure({ kind, message, notApplied }: CallFailure): StatusError {
   if (notApplied) return new NotAppliedError(message)
-  return new StatusError(kind in grpcStatusCodes ? (kind as ErrorKind) : ErrorKind.internal, message)
+  return new StatusError(kind in grpcStatusCodes ? (kind as ErrorKind) : 'internal', message)
 }
 
 /** The error for a caller that cancelled its call. */
@@ -85,7 +85,7 @@ export function fromStatus(thrown: unknown, address: string): StatusError {
   ) {
     return new StatusError('unavailable', `connection to ${address} was lost: ${details}`, { cause: thrown })
   }
-  const kind = errorKinds.get(thrown.code) ?? ErrorKind.internal
+  const kind = errorKinds.get(thrown.code) ?? 'internal'
   return new StatusError(kind, kind === 'deadline' ? `no answer from ${address} in time` : `${address}: ${details}`, {
     cause: thrown,
   })

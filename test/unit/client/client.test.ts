@@ -8,7 +8,7 @@ import type { Output } from '#client/streams.js'
 import { sshWords } from '#client/config/contexts/endpoint.js'
 import { programConnection } from '#sys/exec.js'
 import { serviceSpec as serviceSchema } from '#model/service.js'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError, type ErrorKind } from '#base/errors.js'
 import { FakeDaemon } from '../../support/fake-backends.js'
 import { serviceSpec } from '../../support/objects.js'
 
@@ -42,7 +42,7 @@ describe('the typed client', () => {
     assert.equal(await client.apiVersion(), '1.55')
     assert.equal((await api.system.ping()).swarm, 'inactive')
     const old = new EngineApi(new Client({ host: daemon.host, apiVersion: '1.12' }))
-    await assert.rejects(old.system.version(), refused(ErrorKind.invalid, /too old/))
+    await assert.rejects(old.system.version(), refused('invalid', /too old/))
   })
 
   it('works over SSH, for hijacked connections too, and reports the error of ssh', async () => {
@@ -70,36 +70,33 @@ describe('the typed client', () => {
     )
     await assert.rejects(
       failing.system.version(),
-      refused(ErrorKind.unavailable, /^error during connect to ssh:\/\/far: sh ended with exit code 255: no route$/),
+      refused('unavailable', /^error during connect to ssh:\/\/far: sh ended with exit code 255: no route$/),
     )
     const missing = new EngineApi(
       new Client({ host: 'ssh://far', dialSsh: () => programConnection('/nowhere/ssh', []) }),
     )
-    await assert.rejects(missing.system.version(), refused(ErrorKind.unavailable, /cannot run \/nowhere\/ssh/))
+    await assert.rejects(missing.system.version(), refused('unavailable', /cannot run \/nowhere\/ssh/))
   })
 
   it('explains what to do if there is no daemon', async () => {
     const nobody = new EngineApi(new Client({ host: 'unix:///nonexistent/skep.sock' }))
     await assert.rejects(
       nobody.system.version(),
-      refused(
-        ErrorKind.unavailable,
-        /Cannot connect to the .* daemon at unix:\/\/\/nonexistent\/skep\.sock\. Is (the )?skepd/,
-      ),
+      refused('unavailable', /Cannot connect to the .* daemon at unix:\/\/\/nonexistent\/skep\.sock\. Is (the )?skepd/),
     )
   })
 
   it('throws errors with their kind and the message of the daemon', async () => {
-    await assert.rejects(api.containers.inspect('none'), refused(ErrorKind.notFound, /^No such container: none$/))
-    await assert.rejects(api.services.list(), refused(ErrorKind.unavailable, /not a swarm manager/))
+    await assert.rejects(api.containers.inspect('none'), refused('notFound', /^No such container: none$/))
+    await assert.rejects(api.services.list(), refused('unavailable', /not a swarm manager/))
     await api.containers.create({ Image: 'busybox' }, { name: 'web' })
     await assert.rejects(
       api.containers.create({ Image: 'busybox' }, { name: 'web' }),
-      refused(ErrorKind.conflict, /already in use/),
+      refused('conflict', /already in use/),
     )
     await assert.rejects(
       api.containers.create({ Image: 'busybox' }, { name: '-' }),
-      refused(ErrorKind.invalid, /Invalid container name/),
+      refused('invalid', /Invalid container name/),
     )
   })
 

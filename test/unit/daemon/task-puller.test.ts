@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
-import { ErrorKind, notFound, StatusError } from '#base/errors.js'
+import { notFound, StatusError } from '#base/errors.js'
 import { explainRead, RegistryError } from '#registry/errors.js'
 import { familiarName, parseReference, type Reference } from '#model/image-reference.js'
 import type { PullOptions } from '#engine/image/registry/registries.js'
@@ -43,7 +43,7 @@ describe('image pulls for tasks', () => {
   it('do not call an image missing that the signature policy refuses', async () => {
     const pulled = puller.pull('web', undefined, new AbortController().signal)
     const message = 'image web:latest was refused: it has no signature'
-    pulls[0]?.reject(new StatusError(ErrorKind.forbidden, message))
+    pulls[0]?.reject(new StatusError('forbidden', message))
     await assert.rejects(pulled, { message })
   })
 

@@ -4,7 +4,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import { filterThrough, FilterError, NoProgramError, type Filter } from '#sys/exec.js'
 import { eventually } from '../../support/eventually.js'
 
@@ -35,7 +35,7 @@ describe('a stream that is filtered by a program', () => {
     writeFileSync(locked, '#!/bin/sh\n')
     chmodSync(locked, 0o600)
     const isInternal = (code: string) => (thrown: unknown) =>
-      thrown instanceof StatusError && thrown.kind === ErrorKind.internal && thrown.message.includes(code)
+      thrown instanceof StatusError && thrown.kind === 'internal' && thrown.message.includes(code)
     await assert.rejects(through({ program: locked }), isInternal('EACCES'))
     // Node.js throws this error, and emits the others as events.
     await assert.rejects(through({ args: ['x'.repeat(200_000)] }), isInternal('E2BIG'))

@@ -1,4 +1,4 @@
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import { withSource } from '#model/dockerfile-error.js'
 import { parseDockerfile, type Dockerfile } from '../dockerfile/dockerfile.js'
 import type { CheckedBuild, DockerfileCheck } from '../dockerfile/lint/check-dockerfile.js'
@@ -34,7 +34,7 @@ export async function answerCall(
   }
   if (name === 'subrequests.describe') return describeCalls()
   if (name !== 'outline' && name !== 'targets')
-    throw new StatusError(ErrorKind.unsupported, `unsupported request frontend.${name}`)
+    throw new StatusError('unsupported', `unsupported request frontend.${name}`)
   return await withSource(source, async () => {
     const dockerfile = parseDockerfile(source.text)
     if (name === 'targets') return targets(dockerfile, source)

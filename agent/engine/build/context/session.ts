@@ -3,7 +3,7 @@ import type { ClientHttp2Session, ClientHttp2Stream } from 'node:http2'
 import type { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import { afterReceiving } from '#base/streams.js'
-import { ErrorKind, invalid, messageOf, StatusError, unavailable } from '#base/errors.js'
+import { invalid, messageOf, StatusError, unavailable, type ErrorKind } from '#base/errors.js'
 import { bytesField, grpcFrame, GrpcFrameReader, readBytesField } from '#base/grpc-frame.js'
 
 /** The largest secret. */
@@ -37,7 +37,7 @@ export class BuildSession {
       return data
     } catch (thrown) {
       // Some requests of clients come with no secrets at all.
-      const missing: readonly ErrorKind[] = [ErrorKind.notFound, ErrorKind.unsupported]
+      const missing: readonly ErrorKind[] = ['notFound', 'unsupported']
       if (thrown instanceof StatusError && missing.includes(thrown.kind)) return undefined
       throw thrown
     }
@@ -51,7 +51,7 @@ export class BuildSession {
       return true
     } catch (thrown) {
       // Clients report a missing agent in several ways. A lost connection is another matter.
-      if (thrown instanceof StatusError && thrown.kind !== ErrorKind.unavailable) return false
+      if (thrown instanceof StatusError && thrown.kind !== 'unavailable') return false
       throw thrown
     }
   }
@@ -155,9 +155,8 @@ export class BuildSessions implements Disposable {
   /** Takes over a client's connection for a session. Resolves when it ends. */
   async serve(id: string, socket: Duplex): Promise<void> {
     if (id === '' || id.length > 256) throw invalid('a session needs an id of at most 256 characters')
-    if (this.open.has(id)) throw new StatusError(ErrorKind.conflict, `session ${id} is open already`)
-    if (this.open.size >= sessionsMax)
-      throw new StatusError(ErrorKind.exhausted, `more than ${sessionsMax} sessions are open`)
+    if (this.open.has(id)) throw new StatusError('conflict', `session ${id} is open already`)
+    if (this.open.size >= sessionsMax) throw new StatusError('exhausted', `more than ${sessionsMax} sessions are open`)
     const { connect } = process.getBuiltinModule('node:http2')
     const connection = connect('http://localhost', { createConnection: () => socket })
     const session = new BuildSession(connection)
@@ -190,7 +189,7 @@ export class BuildSessions implements Disposable {
       const opened = new Promise<BuildSession>((resolve) => (found = resolve))
       listeners.add(found)
       const missing = `no active session for ${id}: the client has to open it before its build asks for secrets`
-      return await unlessAborted(opened, limit, () => new StatusError(ErrorKind.notFound, missing))
+      return await unlessAborted(opened, limit, () => new StatusError('notFound', missing))
     } finally {
       listeners.delete(found)
       if (listeners.size === 0) this.waiting.delete(id)
@@ -203,15 +202,15 @@ export class BuildSessions implements Disposable {
 }
 
 const kinds: Record<string, ErrorKind> = {
-  '5': ErrorKind.notFound,
-  '12': ErrorKind.unsupported,
-  '7': ErrorKind.forbidden,
-  '3': ErrorKind.invalid,
+  '5': 'notFound',
+  '12': 'unsupported',
+  '7': 'forbidden',
+  '3': 'invalid',
 }
 
 function grpcError(status: string, reason: string): StatusError {
   return new StatusError(
-    kinds[status] ?? ErrorKind.internal,
+    kinds[status] ?? 'internal',
     reason === '' ? `the client answers with gRPC status ${status}` : reason,
   )
 }

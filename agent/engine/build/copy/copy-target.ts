@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf } from '#base/errors.js'
+import { invalid, kindOf } from '#base/errors.js'
 import { TarType, type TarEntry } from '#base/tar/header.js'
 import { resolveInTree, type ResolvedPath, type Tree } from '../../snapshot/held-folder.js'
 import { byteString, type ByteString } from '../../snapshot/paths.js'
@@ -67,7 +67,7 @@ export function lookUp(tree: Tree, path: ByteString): ResolvedPath | undefined {
   try {
     return resolveInTree(tree, path, true)
   } catch (thrown) {
-    if (kindOf(thrown) === ErrorKind.notFound) return undefined
+    if (kindOf(thrown) === 'notFound') return undefined
     throw thrown
   }
 }

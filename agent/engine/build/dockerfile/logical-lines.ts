@@ -1,4 +1,3 @@
-import { ErrorKind } from '#base/errors.js'
 import { DockerfileError } from '#model/dockerfile-error.js'
 import { splitWords } from '../../image/words.js'
 
@@ -31,7 +30,7 @@ const heredocMark = /^\d*<<(-?)\s*([^<]+)$/
 
 /** An error at a line of the Dockerfile, with Docker's text. */
 export function parseError(line: number, message: string): Error {
-  return new DockerfileError(ErrorKind.invalid, `dockerfile parse error on line ${line}: ${message}`, {
+  return new DockerfileError('invalid', `dockerfile parse error on line ${line}: ${message}`, {
     first: line,
     last: line,
   })

@@ -1,7 +1,7 @@
 import { lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import type { BuildGraph, FileAction, FileOwner, GraphClient, GraphInput, GraphStep } from '#model/build-graph.js'
 import { solveMessageOf } from '#model/dockerfile-error.js'
 import { hostPlatform, parsePlatform } from '../../image/descriptor.js'
@@ -116,7 +116,7 @@ export class GraphRun {
         const below = lower?.layers ?? []
         if (!below.every(({ diffId }, n) => diffId === upper?.layers[n]?.diffId))
           throw new StatusError(
-            ErrorKind.unsupported,
+            'unsupported',
             'a difference can only be made between a file system and another one that is based on it',
           )
         return [await this.stackLayers(undefined, upper, below.length, line)]

@@ -1,5 +1,5 @@
 import { createReadStream, lstatSync } from 'node:fs'
-import { ErrorKind, internal, invalid, kindOf } from '#base/errors.js'
+import { internal, invalid, kindOf } from '#base/errors.js'
 import type { BuiltFile } from '#model/built-file.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { entryOf } from '../../snapshot/pack-file.js'
@@ -113,7 +113,7 @@ export class ImageFiles implements AsyncDisposable {
       using resolved = resolveInTree(this.tree, this.ownPath(path), false)
       return resolved.leaf !== undefined && resolved.stat.isFile()
     } catch (thrown) {
-      if (kindOf(thrown) === ErrorKind.notFound) return false
+      if (kindOf(thrown) === 'notFound') return false
       throw thrown
     }
   }

@@ -1,7 +1,7 @@
 import { readlinkSync, type BigIntStats } from 'node:fs'
 import { posix } from 'node:path'
 import { rfc3339 } from '#base/clock.js'
-import { ErrorKind, invalid, StatusError, unavailable } from '#base/errors.js'
+import { invalid, StatusError, unavailable } from '#base/errors.js'
 import type { ContainerPathStat } from '#model/engine-api/container.js'
 import type { IdMapping } from '#model/id-mapping.js'
 import { unpackArchive, type ArchiveJob } from '../../image/archive-unpacker.js'
@@ -128,8 +128,8 @@ function refuseReadOnly({ writable: { root, mounts } }: TreePlan, path: string):
   const covering = mounts
     .filter(({ destination }) => path === destination || path.startsWith(`${destination}/`))
     .sort((a, b) => b.destination.length - a.destination.length)[0]
-  if (covering && !covering.readWrite) throw new StatusError(ErrorKind.forbidden, 'mounted volume is marked read-only')
-  if (!covering && !root) throw new StatusError(ErrorKind.forbidden, 'container rootfs is marked read-only')
+  if (covering && !covering.readWrite) throw new StatusError('forbidden', 'mounted volume is marked read-only')
+  if (!covering && !root) throw new StatusError('forbidden', 'container rootfs is marked read-only')
 }
 
 /** Looks up the requested path. With a slash or a dot at its end, it must be a directory. */
@@ -147,9 +147,9 @@ function lookUp(tree: Tree, path: string, container: string): ResolvedPath {
     // As in other programs, a slash or dot at the end means the target of a link.
     return resolveInTree(tree, byteString(path), endsInFolder.test(path))
   } catch (thrown) {
-    if (!(thrown instanceof StatusError) || thrown.kind !== ErrorKind.notFound) throw thrown
+    if (!(thrown instanceof StatusError) || thrown.kind !== 'notFound') throw thrown
     throw new StatusError(
-      ErrorKind.notFound,
+      'notFound',
       `Could not find the file ${path.replace(/(?<=.)\/$/, '')} in container ${container}`,
       { cause: thrown },
     )

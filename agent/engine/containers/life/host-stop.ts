@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf, messageOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { stopContainer } from './stop.js'
@@ -29,7 +29,7 @@ async function stop(context: EngineContext, container: Container): Promise<void>
     await stopContainer(context, container, { timeoutSeconds: stopSeconds(context, container) })
   } catch (thrown) {
     // It has just ended.
-    if (kindOf(thrown) === ErrorKind.notModified) return
+    if (kindOf(thrown) === 'notModified') return
     const fields = { container: container.id, name: container.name, reason: messageOf(thrown) }
     context.log.warn('cannot stop a container at the shutdown of the host', fields)
   }

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { Container } from '../container.js'
 import type { EngineContext } from '../context.js'
 import { saveWithRetry } from '../late-record.js'
@@ -23,7 +23,7 @@ export async function retireContainer(
     // This waits for a start in progress.
     await stopContainer(context, container, options)
   } catch (thrown) {
-    if (kindOf(thrown) !== ErrorKind.notModified) throw thrown
+    if (kindOf(thrown) !== 'notModified') throw thrown
   }
   if (!isNew) return
   await container.exclusive(async () => {

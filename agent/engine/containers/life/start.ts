@@ -1,4 +1,4 @@
-import { conflict, ErrorKind, messageOf, StatusError } from '#base/errors.js'
+import { conflict, messageOf, StatusError } from '#base/errors.js'
 import { restartDelay } from '../../runtime/restart-delay.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
@@ -34,7 +34,7 @@ function assertStartable(container: Container): void {
   if (retired !== undefined) throw conflict(`cannot start container ${container.name}: ${retired}`)
   switch (container.status) {
     case ContainerStatus.running:
-      throw new StatusError(ErrorKind.notModified, `container ${container.id} is already running`)
+      throw new StatusError('notModified', `container ${container.id} is already running`)
     case ContainerStatus.paused:
       throw conflict('cannot start a paused container, try unpause instead')
     case ContainerStatus.removing:

@@ -1,6 +1,6 @@
 import { type Timer } from '#base/clock.js'
 import { unlessAborted } from '#base/abort.js'
-import { conflict, ErrorKind, StatusError } from '#base/errors.js'
+import { conflict, StatusError } from '#base/errors.js'
 import { sendSignal } from '../../kernel/process.js'
 import { toAbortError } from '../abort.js'
 import type { Container } from '../container.js'
@@ -32,7 +32,7 @@ export async function stopContainer(context: EngineContext, container: Container
     await cancelRestart(context, container)
     return
   }
-  if (!container.isUp) throw new StatusError(ErrorKind.notModified, `container ${container.id} is already stopped`)
+  if (!container.isUp) throw new StatusError('notModified', `container ${container.id} is already stopped`)
   const signal = signalNumber(options.signal || container.record.config.StopSignal || 'SIGTERM')
   if (!context.isHostStopping) container.record.state.stoppedByHand = true
   const ended = exitOf(container)
@@ -185,7 +185,7 @@ async function finishesWithin(
 
 function stuck(container: Container): StatusError {
   return new StatusError(
-    ErrorKind.internal,
+    'internal',
     `cannot stop container: ${container.id}: its process does not end after SIGKILL; it may hang in the kernel (see: cat /proc/${container.record.state.process?.pid ?? 'PID'}/stack)`,
   )
 }

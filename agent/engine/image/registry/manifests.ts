@@ -20,7 +20,7 @@ import {
   type Index,
   type Manifest,
 } from '../manifest.js'
-import { ErrorKind, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import { downloadBlob } from './blob-download.js'
 import type { RegistryClient } from '#registry/client.js'
 import { ContentMismatchError } from '#registry/errors.js'
@@ -94,7 +94,7 @@ export async function fetchManifest(
   const type = (answer.headers['content-type'] ?? '').split(';')[0]?.trim() ?? ''
   if (schema1.includes(type)) {
     throw new StatusError(
-      ErrorKind.invalid,
+      'invalid',
       `${client.endpoint.origin} has ${repository}:${tagOrDigest} as an image of manifest version 2, schema 1, which is not supported any more: push it again with a current client`,
     )
   }
@@ -134,7 +134,7 @@ export async function resolveManifest(
     const chosen = chooseFor(index, platform)
     if (!chosen)
       throw new StatusError(
-        ErrorKind.notFound,
+        'notFound',
         `no matching manifest for ${formatPlatform(platform)} in the manifest list entries`,
       )
     at = await fetchManifest(client, repository, chosen.digest, signal)
@@ -148,13 +148,13 @@ export function readManifest({ document, descriptor }: Fetched): Manifest {
   const manifest = parseManifest(document, `the manifest ${descriptor.digest}`)
   if (manifest.config.mediaType === pluginConfigType) {
     throw new StatusError(
-      ErrorKind.invalid,
+      'invalid',
       `Encountered remote "${pluginConfigType}"(plugin) when fetching 'plugin': this is a plugin: get it by "plugin install"`,
     )
   }
   if (!configTypes.includes(manifest.config.mediaType)) {
     throw new StatusError(
-      ErrorKind.invalid,
+      'invalid',
       `unsupported media type ${manifest.config.mediaType}: this is not an image that containers can be made from`,
     )
   }

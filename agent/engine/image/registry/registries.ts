@@ -1,6 +1,6 @@
 import type { Clock } from '#base/clock.js'
 import { must } from '#base/assert.js'
-import { ErrorKind, invalid, notFound, StatusError } from '#base/errors.js'
+import { invalid, notFound, StatusError } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import type { DistributionInspect, ImageSearchResponseItem } from '#model/engine-api/image.js'
 import { hostPlatform, parsePlatform, type Descriptor, type Digest, type Platform } from '../descriptor.js'
@@ -301,7 +301,7 @@ export class Registries implements Disposable {
             if (!(thrown instanceof RegistryError) || (thrown.status !== 401 && thrown.code !== noCredentials))
               throw thrown
             throw new StatusError(
-              ErrorKind.unauthorized,
+              'unauthorized',
               `login attempt to ${url.href} failed with status: 401 Unauthorized (${thrown.message})`,
               { cause: thrown },
             )
@@ -360,14 +360,14 @@ export class Registries implements Disposable {
         if (i + 1 >= candidates.length || !shouldTryNext(endpoint, thrown)) throw thrown
       }
     }
-    throw new StatusError(ErrorKind.internal, `the registry ${domain} has no address`)
+    throw new StatusError('internal', `the registry ${domain} has no address`)
   }
 }
 
 /** A mirror may fail in any way. For a registry with two protocols, only an unsupported first one counts. */
 function shouldTryNext(endpoint: Endpoint, thrown: unknown): boolean {
   if (endpoint.mirror)
-    return explain(thrown) !== thrown || (thrown instanceof StatusError && thrown.kind !== ErrorKind.cancelled)
+    return explain(thrown) !== thrown || (thrown instanceof StatusError && thrown.kind !== 'cancelled')
   return thrown instanceof ConnectionError && thrown.neverConnected
 }
 

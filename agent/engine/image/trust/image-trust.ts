@@ -1,6 +1,6 @@
 import { rfc3339, type Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
-import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
+import { invalid, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { RecentEntries } from '#base/recent-entries.js'
 import type { ImageVerification } from '#model/engine-api/image-signature.js'
@@ -41,7 +41,7 @@ interface SignedName {
 /** The refusal of an image whose signature this host has not seen. The registry may have one that is accepted. */
 export class MissingProofError extends StatusError {
   constructor(name: Reference, why: string) {
-    super(ErrorKind.forbidden, `image ${familiarName(name)} was refused: ${why}`)
+    super('forbidden', `image ${familiarName(name)} was refused: ${why}`)
   }
 }
 
@@ -222,7 +222,7 @@ function proveSigstore(
 }
 
 function refusal(reference: Reference, why: string, cause?: unknown): StatusError {
-  return new StatusError(ErrorKind.forbidden, `image ${familiarName(reference)} was refused: ${why}`, { cause })
+  return new StatusError('forbidden', `image ${familiarName(reference)} was refused: ${why}`, { cause })
 }
 
 /** All names under which the signers of a rule signed the image. */

@@ -1,4 +1,4 @@
-import { errnoOf, ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { errnoOf, invalid, StatusError } from '#base/errors.js'
 import { LinkBatch } from '../../kernel/link.js'
 import type { IpvlanFlag, IpvlanMode } from '../../kernel/netlink-route.js'
 import type { StoredNetwork } from '../endpoint.js'
@@ -45,13 +45,13 @@ export class IpvlanDriver extends ParentDriver {
         case 'ENOTSUP':
         case 'EOPNOTSUPP':
           throw new StatusError(
-            ErrorKind.unsupported,
+            'unsupported',
             `cannot make network ${network.name}: the kernel of this host has no ipvlan devices (CONFIG_IPVLAN): load the module ipvlan, or use macvlan`,
             cause,
           )
         case 'EBUSY':
           throw new StatusError(
-            ErrorKind.conflict,
+            'conflict',
             `cannot make network ${network.name}: ${this.parentOf(network)} has devices of another kind on it, such as macvlan's`,
             cause,
           )

@@ -1,7 +1,7 @@
 import { lstatSync, realpathSync, statSync, type Stats } from 'node:fs'
 import { basename, dirname, posix, resolve } from 'node:path'
 import { pipeline, Transform, type Readable } from 'node:stream'
-import { ErrorKind, invalid, kindOf, notFound } from '#base/errors.js'
+import { invalid, kindOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { ContainerPathStat } from '#model/engine-api/container.js'
 import { verb } from '../../command.js'
@@ -205,7 +205,7 @@ async function pathStat({ api }: Context, container: string, path: string): Prom
   try {
     return await api.containers.statPath(container, path)
   } catch (thrown) {
-    if (kindOf(thrown) === ErrorKind.notFound) return undefined
+    if (kindOf(thrown) === 'notFound') return undefined
     throw thrown
   }
 }

@@ -1,4 +1,4 @@
-import { StatusError, ErrorKind, invalid } from '#base/errors.js'
+import { StatusError, invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import { renderTable } from '../../table.js'
@@ -60,7 +60,7 @@ export const port = verb({
       const key = wanted.includes('/') ? wanted : `${wanted}/tcp`
       if (!/^\d{1,5}\/[a-z]+$/.test(key)) throw invalid(`invalid port: ${wanted}`)
       const bindings = ports[key]
-      if (!bindings) throw new StatusError(ErrorKind.notFound, `no public port '${key}' published for ${ref}`)
+      if (!bindings) throw new StatusError('notFound', `no public port '${key}' published for ${ref}`)
       context.stdout.write(bindings.map((binding) => `${formatBinding(binding)}\n`).join(''))
       return
     }

@@ -1,7 +1,7 @@
 import type { ContainerNetworkStats, ContainerStatsResponse } from '#model/engine-api/stats.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { delay } from '#base/clock.js'
-import { ErrorKind, kindOf, StatusError } from '#base/errors.js'
+import { kindOf, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -86,7 +86,7 @@ export const stats = verb({
         () => ended.add(ref),
         (thrown: unknown) => {
           ended.add(ref)
-          if (args.length > 0 && kindOf(thrown) !== ErrorKind.cancelled) failures.push(thrown)
+          if (args.length > 0 && kindOf(thrown) !== 'cancelled') failures.push(thrown)
         },
       )
     }
@@ -96,7 +96,7 @@ export const stats = verb({
       const events = await context.api.system.events({ filters: { type: ['container'] } }, context.signal)
       for (const ref of await listContainerIds(context, flags.all)) follow(ref)
       followEvents(events, flags.all).catch(
-        (thrown: unknown) => kindOf(thrown) === ErrorKind.cancelled || failures.push(thrown),
+        (thrown: unknown) => kindOf(thrown) === 'cancelled' || failures.push(thrown),
       )
     }
     for (;;) {
@@ -114,7 +114,7 @@ export const stats = verb({
           if (!rows.has(ref) || ended.has(ref)) follow(ref)
         } else if (action === 'destroy' || (!all && action === 'die')) rows.delete(ref)
       }
-      throw new StatusError(ErrorKind.unavailable, `the connection to ${context.host} ended`)
+      throw new StatusError('unavailable', `the connection to ${context.host} ended`)
     }
   },
 })

@@ -1,6 +1,6 @@
 import { createReadStream, statSync } from 'node:fs'
 import { Readable } from 'node:stream'
-import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
+import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context, InputStream } from '../../context.js'
@@ -90,16 +90,13 @@ async function archiveAt(location: string, { stdin, stdout, signal }: Context): 
   stdout.write(`Downloading from ${location}\n`)
   const answer = await fetch(location, { signal }).catch((thrown: unknown) => {
     throw new StatusError(
-      ErrorKind.unavailable,
+      'unavailable',
       `${location}: ${messageOf(thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown)}`,
       { cause: thrown },
     )
   })
   if (!answer.ok || !answer.body)
-    throw new StatusError(
-      ErrorKind.unavailable,
-      `${location}: the server answered ${answer.status} ${answer.statusText}`,
-    )
+    throw new StatusError('unavailable', `${location}: the server answered ${answer.status} ${answer.statusText}`)
   return Readable.fromWeb(answer.body)
 }
 

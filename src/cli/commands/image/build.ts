@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
 import { parseBytes } from '#base/values.js'
 import type { BuildQuery } from '#client/build.js'
@@ -208,7 +208,7 @@ export const build = verb({
     const { id, failure } = await run()
     if (kind !== 'quiet' && kind !== 'rawjson') stderr.write(warningsText(warnings, globals.debug))
     if (failure) throw new ExitError(failure.code, failureMessage(failure, classic))
-    if (id === '') throw new StatusError(ErrorKind.internal, 'the daemon did not report the id of the image')
+    if (id === '') throw new StatusError('internal', 'the daemon did not report the id of the image')
     await caches.finish()
     if (values.iidfile !== undefined) writeFileSync(values.iidfile, id)
     let pushed: string | undefined

@@ -1,4 +1,4 @@
-import { ErrorKind, internal, invalid, StatusError, unavailable } from '#base/errors.js'
+import { internal, invalid, StatusError, unavailable } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import {
   packageFormats,
@@ -112,7 +112,7 @@ async function scanImage(context: Context, ref: string, wanted: string | undefin
   const lines = new ProgressLines(context.stderr)
   const progress = await context.api.images.scan(ref, { ...(wanted !== undefined && { platform: wanted }) })
   for await (const { id, status = '', error, aux } of progress) {
-    if (error !== undefined) throw new StatusError(ErrorKind.internal, error)
+    if (error !== undefined) throw new StatusError('internal', error)
     if (aux !== undefined) {
       lines.end()
       return aux as ImageScan

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { PluginPull } from '#client/plugins.js'
 import { verb } from '../../command.js'
@@ -62,7 +62,7 @@ export const upgrade = verb({
       old !== wanted &&
       !(await askYesNo(context, 'Plugin images do not match, are you sure?'))
     ) {
-      throw new StatusError(ErrorKind.cancelled, 'plugin upgrade has been cancelled')
+      throw new StatusError('cancelled', 'plugin upgrade has been cancelled')
     }
     await showProgress(
       await plugins.upgrade(name, await askForPrivileges(context, remote, flags['grant-all-permissions'])),
@@ -81,7 +81,7 @@ async function askForPrivileges(context: Context, remote: string, all: boolean):
     for (const { Name: name = '', Value: values } of privileges)
       context.stdout.write(` - ${name}: [${(values ?? []).join(' ')}]\n`)
     if (!(await askYesNo(context, 'Do you grant the above permissions?')))
-      throw new StatusError(ErrorKind.forbidden, `permission denied while installing plugin ${remote}`)
+      throw new StatusError('forbidden', `permission denied while installing plugin ${remote}`)
   }
   return { remote, privileges, ...(auth !== undefined && { auth }) }
 }

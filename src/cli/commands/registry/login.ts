@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, messageOf } from '#base/errors.js'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { verb } from '../../command.js'
@@ -58,7 +58,7 @@ async function loggedInBefore(context: Context, store: CredentialStore, registry
     const { Status: status } = await context.api.system.login({ ...auth, serveraddress: registry })
     return status ?? 'Login Succeeded'
   } catch (thrown) {
-    if (kindOf(thrown) !== ErrorKind.unauthorized) throw thrown
+    if (kindOf(thrown) !== 'unauthorized') throw thrown
     context.stderr.write(`Login did not succeed, error: ${errorText(thrown)}\n`)
     return undefined
   }

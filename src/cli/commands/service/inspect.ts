@@ -1,5 +1,5 @@
 import { flag } from '#base/flags.js'
-import { ErrorKind, invalid, kindOf, notFound } from '#base/errors.js'
+import { invalid, kindOf, notFound } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { verb } from '../../command.js'
 import { inspectEach } from '../../each.js'
@@ -24,7 +24,7 @@ export const inspect = verb({
     const pretty = flags.pretty || format === 'pretty'
     const get = (ref: string): Promise<SwarmService> =>
       api.services.inspect(ref, { insertDefaults: pretty }).catch((thrown: unknown) => {
-        throw kindOf(thrown) === ErrorKind.notFound ? notFound(`Error: no such service: ${ref}`, thrown) : thrown
+        throw kindOf(thrown) === 'notFound' ? notFound(`Error: no such service: ${ref}`, thrown) : thrown
       })
     return inspectEach(context, args, get, async (found) => {
       if (!pretty) {

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, notFound } from '#base/errors.js'
+import { invalid, kindOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Output } from '#client/streams.js'
@@ -75,7 +75,7 @@ async function logSource({ api }: Context, ref: string): Promise<LogSource> {
       digits: String(replicas).length,
     }
   } catch (thrown) {
-    if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+    if (kindOf(thrown) !== 'notFound') throw thrown
   }
   try {
     const task = await api.tasks.inspect(ref)
@@ -86,7 +86,7 @@ async function logSource({ api }: Context, ref: string): Promise<LogSource> {
       digits: String(task.Slot ?? 1).length,
     }
   } catch (thrown) {
-    if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+    if (kindOf(thrown) !== 'notFound') throw thrown
     throw notFound(`no such task or service: ${ref}`, thrown)
   }
 }
@@ -191,7 +191,7 @@ class Prefixes {
     try {
       return await this.context.api.tasks.inspect(id)
     } catch (thrown) {
-      if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+      if (kindOf(thrown) !== 'notFound') throw thrown
       return undefined
     }
   }

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
@@ -24,7 +24,7 @@ const ps = verb({
       try {
         found.push((await context.api.services.inspect(ref)).ID ?? ref)
       } catch (thrown) {
-        if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+        if (kindOf(thrown) !== 'notFound') throw thrown
         missing.push(`no such service: ${ref}`)
       }
     }

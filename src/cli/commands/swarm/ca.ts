@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { delay } from '#base/clock.js'
-import { ErrorKind, invalid, messageOf, StatusError } from '#base/errors.js'
+import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { Node, Swarm } from '#model/engine-api/swarm.js'
 import { verb } from '../../command.js'
@@ -96,7 +96,7 @@ async function followRotation(context: Context, quiet: boolean): Promise<Swarm> 
     if (awaited.length === 0 || !awaited.every(isDown)) progressedAtMs = nowMs
     if (nowMs - progressedAtMs >= downMaxMs) {
       throw new StatusError(
-        ErrorKind.unavailable,
+        'unavailable',
         `the rotation waits for ${namesOf(awaited)}, and continues in the background: start each node, or remove it with \`skep node rm\``,
       )
     }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { ErrorKind, invalid, kindOf, messageOf } from '#base/errors.js'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parseHost } from '#client/host.js'
 import { checkHostCommand, type DoctorReport, type Finding, type HostReport } from '#model/doctor-report.js'
@@ -28,7 +28,7 @@ async function examine(context: Context): Promise<DoctorReport> {
   try {
     return await context.api.system.doctor(context.signal)
   } catch (thrown) {
-    if (kindOf(thrown) !== ErrorKind.unavailable || parseHost(context.host, false).kind !== 'unix') throw thrown
+    if (kindOf(thrown) !== 'unavailable' || parseHost(context.host, false).kind !== 'unix') throw thrown
     const silent: Finding = {
       Check: 'daemon',
       Level: 'problem',

@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, messageOf } from '#base/errors.js'
+import { invalid, kindOf, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
@@ -74,8 +74,8 @@ async function any(context: Context, ref: string, size: boolean): Promise<unknow
 function isElsewhere(thrown: unknown): boolean {
   const kind = kindOf(thrown)
   return (
-    kind === ErrorKind.notFound ||
-    kind === ErrorKind.invalid ||
-    (kind === ErrorKind.unavailable && /not a swarm manager/i.test(messageOf(thrown)))
+    kind === 'notFound' ||
+    kind === 'invalid' ||
+    (kind === 'unavailable' && /not a swarm manager/i.test(messageOf(thrown)))
   )
 }

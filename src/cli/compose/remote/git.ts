@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, statSync } from 'node:fs'
 import { join, sep } from 'node:path'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { composeFileNames } from '#compose/project.js'
 import { checkOut, gitAddress, resolveCommit } from '#sys/git-source.js'
 import type { Context } from '../../context.js'
@@ -27,8 +27,8 @@ export async function fetchRepository(context: Context, address: string, cache: 
     )
     return fileIn(checkout, found.folder, address)
   } catch (thrown) {
-    if (!(thrown instanceof StatusError) || thrown.kind !== ErrorKind.unsupported) throw thrown
-    throw new StatusError(ErrorKind.unsupported, `${address}: install the program git, which fetches it`, {
+    if (!(thrown instanceof StatusError) || thrown.kind !== 'unsupported') throw thrown
+    throw new StatusError('unsupported', `${address}: install the program git, which fetches it`, {
       cause: thrown,
     })
   }

@@ -1,5 +1,5 @@
 import type { Clock } from '#base/clock.js'
-import { ErrorKind, invalid, StatusError } from '#base/errors.js'
+import { invalid, StatusError, type ErrorKind } from '#base/errors.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import { noCredentials, TokenCache } from '#registry/authorizer.js'
 import { RegistryClient, type Ask } from '#registry/client.js'
@@ -64,7 +64,7 @@ export class DocumentRepository {
     const content = await this.read(`manifests/${reference}`, { headers: { accept } })
     const digest = digestOf(content)
     if (reference.startsWith('sha256:') && reference !== digest)
-      throw new StatusError(ErrorKind.unavailable, `${this.host}: the manifest does not match its digest ${reference}`)
+      throw new StatusError('unavailable', `${this.host}: the manifest does not match its digest ${reference}`)
     return { digest, content }
   }
 
@@ -73,7 +73,7 @@ export class DocumentRepository {
       throw invalid(`${this.host}/${this.name}: ${digest} is larger than ${answerBytesMax} bytes`)
     const content = await this.read(`blobs/${digest}`, { verified: true })
     if (digestOf(content) !== digest)
-      throw new StatusError(ErrorKind.unavailable, `${this.host}: the content does not match its digest ${digest}`)
+      throw new StatusError('unavailable', `${this.host}: the content does not match its digest ${digest}`)
     return content
   }
 
@@ -124,14 +124,11 @@ export class DocumentRepository {
     const error = (kind: ErrorKind, why: string): Error =>
       new StatusError(kind, `${this.host}/${this.name}: ${why}`, { cause: thrown })
     if (thrown instanceof ConnectionError || thrown instanceof ContentMismatchError)
-      return error(ErrorKind.unavailable, thrown.message)
+      return error('unavailable', thrown.message)
     if (!(thrown instanceof RegistryError)) return thrown
     const { code, status, message } = thrown
-    if (code === noCredentials) return error(ErrorKind.forbidden, 'the registry wants credentials: run skep login')
-    if (status === 401) return error(ErrorKind.forbidden, `${message}: run skep login`)
-    return error(
-      status === 404 ? ErrorKind.notFound : ErrorKind.unavailable,
-      `the registry answered ${status} ${message}`,
-    )
+    if (code === noCredentials) return error('forbidden', 'the registry wants credentials: run skep login')
+    if (status === 401) return error('forbidden', `${message}: run skep login`)
+    return error(status === 404 ? 'notFound' : 'unavailable', `the registry answered ${status} ${message}`)
   }
 }

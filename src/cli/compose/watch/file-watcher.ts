@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync, watch, type FSWatcher } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { errnoOf, StatusError, ErrorKind } from '#base/errors.js'
+import { errnoOf, StatusError } from '#base/errors.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { isInside } from './rules.js'
 
@@ -64,7 +64,7 @@ export class FileWatcher implements Disposable {
       if (errnoOf(thrown) === 'ENOENT') return
       if (errnoOf(thrown) !== 'ENOSPC') throw thrown
       throw new StatusError(
-        ErrorKind.unavailable,
+        'unavailable',
         `cannot watch more than ${this.folders.size} directories: ignore some, or raise fs.inotify.max_user_watches`,
         { cause: thrown },
       )

@@ -1,4 +1,4 @@
-import { ErrorKind, internal, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { internal, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { GivenPool } from '#model/network.js'
 import { containsAddress, overlaps, parseSubnet, type Prefix } from '#model/subnet.js'
@@ -59,7 +59,7 @@ export class IpamPlugins {
       return planned
     } catch (thrown) {
       const released = this.releasePools(driver, planned)
-      if (kindOf(thrown) !== ErrorKind.unavailable) await released
+      if (kindOf(thrown) !== 'unavailable') await released
       throw thrown
     }
   }
@@ -98,7 +98,7 @@ export class IpamPlugins {
       }
     } catch (thrown) {
       const released = this.release(network, { ipv4Address: addresses.ipv4Address, ipv6Address: '' })
-      if (kindOf(thrown) !== ErrorKind.unavailable) await released.catch(() => undefined)
+      if (kindOf(thrown) !== 'unavailable') await released.catch(() => undefined)
       throw thrown
     }
   }
@@ -109,7 +109,7 @@ export class IpamPlugins {
     for (const address of [endpoint.ipv4Address, endpoint.ipv6Address]) {
       const pool = address === '' ? undefined : poolOf(network, address)
       if (pool && !(await this.tryRelease(driver, (plugin) => plugin.releaseAddress(pool.id, address))))
-        throw new StatusError(ErrorKind.unavailable, `plugin ${driver} does not answer`)
+        throw new StatusError('unavailable', `plugin ${driver} does not answer`)
     }
   }
 
@@ -179,7 +179,7 @@ export class IpamPlugins {
       try {
         return await this.plugin(driver).requestAddress(pool, wanted ?? '', options)
       } catch (thrown) {
-        if (kindOf(thrown) === ErrorKind.unavailable) throw thrown
+        if (kindOf(thrown) === 'unavailable') throw thrown
         refusal = thrown
       }
     }
@@ -198,7 +198,7 @@ export class IpamPlugins {
       return true
     } catch (err) {
       this.log.warn('an IPAM plugin failed to take something back', { plugin: driver, err })
-      return kindOf(err) !== ErrorKind.unavailable
+      return kindOf(err) !== 'unavailable'
     }
   }
 }

@@ -1,4 +1,4 @@
-import { ErrorKind, internal, kindOf, unavailable } from '#base/errors.js'
+import { internal, kindOf, unavailable } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { LinkBatch } from '../../../kernel/link.js'
 import { Netns } from '../../../kernel/netns.js'
@@ -87,7 +87,7 @@ export class PluginDriver implements NetworkDriver {
       await this.call('CreateNetwork', request, allocationTimeoutMs)
     } catch (thrown) {
       // It may have made the network after all. It does not answer, so do not wait for it again.
-      if (kindOf(thrown) === ErrorKind.unavailable) void this.notify('DeleteNetwork', { NetworkID: network.id })
+      if (kindOf(thrown) === 'unavailable') void this.notify('DeleteNetwork', { NetworkID: network.id })
       throw thrown
     }
   }
@@ -101,7 +101,7 @@ export class PluginDriver implements NetworkDriver {
     try {
       await this.call('DeleteNetwork', { NetworkID: network.id })
     } catch (err) {
-      if (kindOf(err) === ErrorKind.unavailable) throw err
+      if (kindOf(err) === 'unavailable') throw err
       this.deps.log.warn('a plugin could not delete a network', { plugin: this.name, network: network.name, err })
     }
   }
@@ -150,7 +150,7 @@ export class PluginDriver implements NetworkDriver {
         },
       }
     } catch (thrown) {
-      const silent = kindOf(thrown) === ErrorKind.unavailable
+      const silent = kindOf(thrown) === 'unavailable'
       // A refused endpoint does not exist.
       const undone = created || silent ? this.undo(endpoint, created) : undefined
       if (!silent) await undone
@@ -244,7 +244,7 @@ export class PluginDriver implements NetworkDriver {
     try {
       await this.call('DeleteEndpoint', idsOf(endpoint))
     } catch (err) {
-      if (kindOf(err) === ErrorKind.unavailable) throw err
+      if (kindOf(err) === 'unavailable') throw err
       this.deps.log.warn('a plugin could not delete an endpoint', { plugin: this.name, err })
     }
   }
@@ -288,7 +288,7 @@ export class PluginDriver implements NetworkDriver {
     } catch (err) {
       if (!(err instanceof UnknownMethodError))
         this.deps.log.warn(`a network plugin failed at ${method}`, { plugin: this.name, err })
-      return kindOf(err) !== ErrorKind.unavailable
+      return kindOf(err) !== 'unavailable'
     }
   }
 }

@@ -2,7 +2,6 @@ import { strict as assert } from 'node:assert'
 import { chmodSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ErrorKind } from '#base/errors.js'
 import { StateDb } from '#engine/containers/state-db.js'
 
 describe('the state database', () => {
@@ -50,7 +49,7 @@ describe('the state database', () => {
     const bucket = db.bucket<string>('a')
     const pendingWrite = bucket.put('x', 'kept')
     const closed = db.close()
-    await assert.rejects(bucket.put('y', 'late'), { kind: ErrorKind.unavailable, message: /state database is closed/ })
+    await assert.rejects(bucket.put('y', 'late'), { kind: 'unavailable', message: /state database is closed/ })
     await assert.rejects(bucket.delete('x'), /state database is closed/)
     await Promise.all([pendingWrite, closed])
     const again = StateDb.open(join(folder, 'state.db'))
