@@ -47,11 +47,11 @@ export interface Project {
 
 export interface ProjectOptions extends LoadSettings {
   environment: Readonly<Record<string, string | undefined>>
-  /** Given by `-f`. Without them, the files of `COMPOSE_FILE` or those of the folder or one above. */
+  /** Given by `-f`. Without them, the files of `COMPOSE_FILE` or the files of the directory or one above. */
   files: readonly string[]
   folder?: string
   name?: string
-  /** The folder whose name the project gets if it has none. By default, its own. */
+  /** The directory whose name the project gets if it has none. By default, its own. */
   namedAfter?: string
   /** Given by `--env-file`. */
   envFiles: readonly string[]
@@ -92,7 +92,7 @@ export async function loadProject(options: ProjectOptions): Promise<Project> {
   return options.resolveFiles === false ? selected : resolveServiceFiles(selected)
 }
 
-/** The Compose files, their folder, and the variables they are read with. */
+/** The Compose files, their directory, and the variables they are read with. */
 export function findComposeFiles({
   cwd,
   environment: given,
@@ -117,7 +117,7 @@ export function findComposeFiles({
           : defaultEnvFile(base),
     )
   const asked = absolute(files)
-  // COMPOSE_FILE may stand in the .env file of the current folder.
+  // COMPOSE_FILE may stand in the .env file of the current directory.
   const environment = withFiles(folderOf(asked), own)
   if (asked.length > 0) return { files: asked, folder: folderOf(asked), environment }
   const listed = environment.get('COMPOSE_FILE')
@@ -125,11 +125,11 @@ export function findComposeFiles({
     listed === undefined || listed === ''
       ? defaultFiles(folderOf([]))
       : absolute(listed.split(environment.get('COMPOSE_PATH_SEPARATOR') ?? ':'))
-  // What the current folder's file sets has priority over that of the project's folder.
+  // Variables from the file in the current directory have priority over the file in the project's directory.
   return { files: chosen, folder: folderOf(chosen), environment: withFiles(folderOf(chosen), environment) }
 }
 
-/** The Compose file of a folder or of the nearest one above, with its override. */
+/** The Compose file of a directory or of the nearest one above, with its override. */
 function defaultFiles(folder: string): string[] {
   const first = (names: readonly string[]): string[] =>
     names
@@ -141,7 +141,7 @@ function defaultFiles(folder: string): string[] {
   return dirname(folder) === folder ? [] : defaultFiles(dirname(folder))
 }
 
-/** The name that is given, or that of the environment, the files or their folder. */
+/** The name that is given, or the name from the environment, the files or their directory. */
 async function projectName(
   options: ProjectOptions,
   { files, folder, environment }: Found,
@@ -175,7 +175,7 @@ function normalName(text: string): string {
     .replace(/^[_-]+/, '')
 }
 
-/** The profiles that are given, or those of the environment. */
+/** The profiles that are given, or the profiles from the environment. */
 export function activeProfiles(given: readonly string[], environment: Environment): readonly string[] {
   if (given.length > 0) return given
   return (environment.get('COMPOSE_PROFILES') ?? '').split(',').map((one) => one.trim())
@@ -200,7 +200,7 @@ function projectOf(
   { name, folder, files, environment }: Found & { name: string },
   { profiles, resolvePaths }: ProjectOptions,
 ): Project {
-  // A build without a context is of the project's folder.
+  // A build without a context is of the project's directory.
   const inFolder = (service: Service): Service =>
     resolvePaths && service.build?.context === '.'
       ? { ...service, build: { ...service.build, context: folder } }
@@ -208,7 +208,7 @@ function projectOf(
   const active = activeProfiles(profiles, environment)
   const complete = completeServices(services, environment)
   const completeJobs = completeServices(jobs, environment)
-  const chosen = (all: Readonly<Record<string, Service>>, wanted: boolean): Record<string, Service> =>
+  const filterServices = (all: Readonly<Record<string, Service>>, wanted: boolean): Record<string, Service> =>
     Object.fromEntries(
       Object.entries(all)
         .filter(([, service]) => hasProfile(service, active) === wanted)
@@ -222,10 +222,10 @@ function projectOf(
     folder,
     files,
     environment,
-    services: chosen(complete, true),
-    disabled: chosen(complete, false),
-    jobs: chosen(completeJobs, true),
-    disabledJobs: chosen(completeJobs, false),
+    services: filterServices(complete, true),
+    disabled: filterServices(complete, false),
+    jobs: filterServices(completeJobs, true),
+    disabledJobs: filterServices(completeJobs, false),
     networks: nameResources(name, { ...(usesDefault && { default: null }), ...networks }),
     volumes: nameResources(name, volumes),
     secrets: nameResources(name, secrets),

@@ -115,7 +115,7 @@ export const run = composeVerb({
     const service: Service = {
       ...found,
       container_name: ownName,
-      // Of two mounts with one target, the last one counts.
+      // If two mounts have one target, the last one counts.
       volumes: [...new Map([...(found.volumes ?? []), ...mounts].map((mount) => [mount.target, mount])).values()],
       ...(found.deploy && { deploy }),
       tty,
