@@ -22,7 +22,7 @@ export function pruneFilters(context: Context, options: readonly string[]): Reco
 }
 
 /** Warns and asks for confirmation. A refusal does not count as a failure. */
-export function confirmed(context: Context, warning: string): Promise<boolean> {
+export function confirmWarning(context: Context, warning: string): Promise<boolean> {
   return askYesNo(context, `${warning}\nAre you sure you want to continue?`)
 }
 

@@ -7,7 +7,7 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 export type Condition = 'service_started' | 'service_healthy' | 'service_completed_successfully' | 'running_or_healthy'
 
 /** Resolves when a container fulfils a condition. Throws if it never will. */
-export async function fulfilled(
+export async function waitForCondition(
   context: Context,
   container: { id: string; name: string; service: string },
   condition: Condition,

@@ -26,17 +26,17 @@ export const composeVersion = '5.6.0'
 export type Naming = Pick<Project, 'name' | 'separator'>
 
 export function containerName(project: Naming, name: string, service: Service, number: number): string {
-  return service.container_name ?? joined(project, name, String(number))
+  return service.container_name ?? joinName(project, name, String(number))
 }
 
 /** Parts of a name, after the name of the project. */
-export function joined({ name, separator }: Naming, ...parts: readonly string[]): string {
+export function joinName({ name, separator }: Naming, ...parts: readonly string[]): string {
   return [name, ...parts].join(separator ?? '-')
 }
 
 /** The image of a service. An image that is only built has the names of the project and the service. */
 export function imageName(project: Naming, name: string, { image }: Service): string {
-  return image ?? joined(project, name)
+  return image ?? joinName(project, name)
 }
 
 /** The labels of everything that a project makes. */

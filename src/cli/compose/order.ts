@@ -35,7 +35,7 @@ export async function inOrder(dependencies: Dependencies, act: (name: string) =>
 }
 
 /** Reverses the dependencies, so that each item comes after the items that depend on it. */
-export function reversed(dependencies: Dependencies): Dependencies {
+export function reverseDependencies(dependencies: Dependencies): Dependencies {
   const turned = new Map<string, string[]>([...dependencies.keys()].map((name) => [name, []]))
   for (const [name, others] of dependencies) for (const other of others) turned.get(other)?.push(name)
   return turned

@@ -3,7 +3,7 @@ import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
-import { fulfilled } from './conditions.js'
+import { waitForCondition } from './conditions.js'
 import { copyData } from './files.js'
 import { runHooks } from './hooks.js'
 import type { LogLines } from './log-lines.js'
@@ -102,7 +102,7 @@ export async function waitForDependencies(
           const what = `Container ${container.name}`
           report.show(what, 'Waiting')
           try {
-            await fulfilled(context, container, condition)
+            await waitForCondition(context, container, condition)
           } catch (thrown) {
             const why = messageOf(thrown)
             if (required || context.signal.aborted) {
@@ -150,7 +150,7 @@ export async function waitUntilReady(
         report.show(what, 'Waiting')
         try {
           await withTimeout(context, seconds, `application not healthy after ${seconds ?? 0}s`, (limited) =>
-            fulfilled(limited, container, isJob ? 'service_completed_successfully' : 'running_or_healthy'),
+            waitForCondition(limited, container, isJob ? 'service_completed_successfully' : 'running_or_healthy'),
           )
         } catch (thrown) {
           report.show(what, 'Error', { failed: true, details: messageOf(thrown) })

@@ -6,7 +6,7 @@ import { runHooks } from './hooks.js'
 import type { LogLines } from './log-lines.js'
 import { shortName } from './names.js'
 import { servicesOf, type ProjectContainer } from './observed.js'
-import { dependenciesOf, inOrder, reversed } from './order.js'
+import { dependenciesOf, inOrder, reverseDependencies } from './order.js'
 import type { Report } from './report.js'
 
 export interface StopOptions {
@@ -52,7 +52,7 @@ export async function stopContainers(
   // The next ones are stopped meanwhile.
   const after: Promise<void>[] = []
   try {
-    await inOrder(reversed(dependencies), async (service) => {
+    await inOrder(reverseDependencies(dependencies), async (service) => {
       await Promise.all(
         (byService.get(service) ?? []).map(async (container) => {
           if (all || container.running) await stop(container)

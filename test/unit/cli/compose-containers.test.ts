@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { serviceHash } from '#cli/compose/config-hash.js'
 import { containerRequest } from '#cli/compose/container-request.js'
-import { inOrder, reversed } from '#cli/compose/order.js'
+import { inOrder, reverseDependencies } from '#cli/compose/order.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import { ProjectFolder } from '../compose/support.js'
 
@@ -126,7 +126,7 @@ describe('services in the order of their dependencies', () => {
 
   it('come after what they need, and go before it', async () => {
     assert.deepEqual(await visited(dependencies), ['db', 'cache', 'api', 'web'])
-    assert.deepEqual(await visited(reversed(dependencies)), ['web', 'api', 'cache', 'db'])
+    assert.deepEqual(await visited(reverseDependencies(dependencies)), ['web', 'api', 'cache', 'db'])
   })
 
   it('are left out if what they need has failed', async () => {

@@ -1,6 +1,6 @@
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
-import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { build } from '../image/build.js'
 
 const prune = verb({
@@ -16,7 +16,7 @@ const prune = verb({
   },
   async run({ context, flags }) {
     const question = `WARNING! This will remove all ${flags.all ? '' : 'dangling '}build cache.`
-    if (!flags.force && !(await confirmed(context, question))) return 0
+    if (!flags.force && !(await confirmWarning(context, question))) return 0
     const reserved = flags['reserved-space'] ?? flags['keep-storage']
     const [maxUsed, minFree] = [flags['max-used-space'], flags['min-free-space']]
     const { CachesDeleted: ids, SpaceReclaimed: bytes } = await context.api.build.prune({

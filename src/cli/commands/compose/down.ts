@@ -5,7 +5,7 @@ import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 import { imageName, labelOf } from '../../compose/names.js'
 import { containersOf, isOrphan, servicesOf, type ProjectContainer } from '../../compose/observed.js'
-import { dependenciesOf, reversed, withDependencies } from '../../compose/order.js'
+import { dependenciesOf, reverseDependencies, withDependencies } from '../../compose/order.js'
 import { endProviders } from '../../compose/provider.js'
 import { Report } from '../../compose/report.js'
 import { removeUnlessInUse } from '../../compose/resources.js'
@@ -51,7 +51,10 @@ export const down = composeVerb({
       return
     }
     // The services that depend on a named one go with it.
-    const chosen = withDependencies(reversed(dependenciesOf(services)), args.length > 0 ? named : Object.keys(services))
+    const chosen = withDependencies(
+      reverseDependencies(dependenciesOf(services)),
+      args.length > 0 ? named : Object.keys(services),
+    )
     const wanted = present.filter(({ service }) => chosen.has(service))
     await removeContainers(context, wanted, report, { timeout: flags.timeout, volumes: flags.volumes, project })
     // Orphans leave their anonymous volumes: the files no longer say what these are.

@@ -3,7 +3,7 @@ import { groupBy } from '#base/group.js'
 import { refuseScheduledJobs } from '#compose/jobs.js'
 import type { Service } from '#compose/specification.js'
 import type { Verb } from '../../command.js'
-import { fulfilled } from '../../compose/conditions.js'
+import { waitForCondition } from '../../compose/conditions.js'
 import { runHooks } from '../../compose/hooks.js'
 import { shortName } from '../../compose/names.js'
 import { containersOf, servicesOf, type ProjectContainer } from '../../compose/observed.js'
@@ -17,7 +17,7 @@ import { targets, type TargetOptions, type Targets } from '../../compose/target.
 import { composeVerb } from '../../compose/verb.js'
 import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
-import { confirmed } from '../../prune.js'
+import { confirmWarning } from '../../prune.js'
 
 const timeout = flag.int('Specify a shutdown timeout in seconds', { short: 't' })
 
@@ -142,7 +142,7 @@ const restart = onContainers(
         own.some((one) => one.dependsOn[other]?.condition === 'service_healthy'),
       )
       const awaited = needed.flatMap((other) => wanted.get(other) ?? [])
-      await each(awaited, report, ['Waiting', 'Healthy'], (one) => fulfilled(context, one, 'service_healthy'))
+      await each(awaited, report, ['Waiting', 'Healthy'], (one) => waitForCondition(context, one, 'service_healthy'))
       await each(own, report, ['Restarting', 'Started'], async ({ id, name: full, running }) => {
         const { pre_stop: before, post_start: after } = project?.services[service] ?? {}
         const target = { container: id, name: shortName(name, full), service }
@@ -211,7 +211,7 @@ const rm = onContainers(
     }
     const question = `Going to remove ${wanted.map(({ name }) => name).join(', ')}`
     if (flags.force) context.stdout.write(`${question}\n`)
-    else if (!(await confirmed(context, question))) return
+    else if (!(await confirmWarning(context, question))) return
     await removeContainers(context, wanted, report, { volumes: flags.volumes })
   },
   { selects: true },

@@ -14,7 +14,7 @@ import { handleOrphans } from '../../compose/create.js'
 import { copyData } from '../../compose/files.js'
 import { runHooks } from '../../compose/hooks.js'
 import { ensureImages } from '../../compose/images.js'
-import { joined, labelOf, serviceLabels } from '../../compose/names.js'
+import { joinName, labelOf, serviceLabels } from '../../compose/names.js'
 import { containersOf } from '../../compose/observed.js'
 import { startProviders } from '../../compose/provider.js'
 import { Report } from '../../compose/report.js'
@@ -110,7 +110,7 @@ export const run = composeVerb({
     const tty = wantsTty && stdin.isTTY === true && stdout.isTTY === true
     const attached = !flags.detach
     const slug = randomBytes(6).toString('hex')
-    const ownName = flags.name ?? joined(project, name, 'run', slug)
+    const ownName = flags.name ?? joinName(project, name, 'run', slug)
     const { restart_policy: _, ...deploy } = found.deploy ?? {}
     const service: Service = {
       ...found,

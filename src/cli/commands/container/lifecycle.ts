@@ -4,7 +4,7 @@ import { verb, type Verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { errorText } from '../../errors.js'
-import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 
 type Containers = Context['api']['containers']
 
@@ -124,7 +124,7 @@ export const prune = verb({
   summary: 'Remove all stopped containers',
   flags: pruneFlags('until=<timestamp>'),
   async run({ context, flags }) {
-    if (!flags.force && !(await confirmed(context, 'WARNING! This will remove all stopped containers.'))) return 0
+    if (!flags.force && !(await confirmWarning(context, 'WARNING! This will remove all stopped containers.'))) return 0
     const { ContainersDeleted: ids, SpaceReclaimed: bytes } = await context.api.containers.prune(
       pruneFilters(context, flags.filter),
     )

@@ -5,7 +5,7 @@ import { forEachArgument, inspectEach } from '../../each.js'
 import { inspectFormatHelp, printInspect } from '../../formatter.js'
 import { withLatestTag, namedReference, splitReference } from '#model/image-reference.js'
 import { pullImage, showProgress } from '../../progress/image-progress.js'
-import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { registryAuthOf } from '#client/config/credentials/store.js'
 import { importVerb, load, save } from './archives.js'
 import { build } from './build.js'
@@ -145,7 +145,7 @@ const prune = verb({
     const question = flags.all
       ? 'WARNING! This will remove all images without at least one container associated to them.'
       : 'WARNING! This will remove all dangling images.'
-    if (!flags.force && !(await confirmed(context, question))) return 0
+    if (!flags.force && !(await confirmWarning(context, question))) return 0
     const filters = { ...pruneFilters(context, flags.filter), dangling: [String(!flags.all)] }
     const { ImagesDeleted: items, SpaceReclaimed: bytes } = await context.api.images.prune(filters)
     printPruned(

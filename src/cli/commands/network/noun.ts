@@ -12,7 +12,7 @@ import {
 } from '../../formatter.js'
 import { pairsOf } from '../../options/key-value.js'
 import { naturalOrder } from '../../table.js'
-import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { goTimeOf } from '../../units.js'
 import { shortId } from '#base/short-id.js'
 import { labelsText } from '../container/ls.js'
@@ -144,7 +144,7 @@ const rm = verb({
       async (ref) => {
         // As in Docker, also with `--force`. The removal tells why a network cannot be found.
         const found = await context.api.networks.inspect(ref).catch(() => undefined)
-        if (found?.Ingress && !(await confirmed(context, ingressWarning))) return undefined
+        if (found?.Ingress && !(await confirmWarning(context, ingressWarning))) return undefined
         await context.api.networks.remove(ref)
         return ref
       },
@@ -159,7 +159,10 @@ const prune = verb({
   async run({ context, flags }) {
     if (
       !flags.force &&
-      !(await confirmed(context, 'WARNING! This will remove all custom networks not used by at least one container.'))
+      !(await confirmWarning(
+        context,
+        'WARNING! This will remove all custom networks not used by at least one container.',
+      ))
     )
       return 0
     const { NetworksDeleted: names } = await context.api.networks.prune(pruneFilters(context, flags.filter))

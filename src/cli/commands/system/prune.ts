@@ -1,7 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
-import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 
 export const prune = verb({
   name: 'prune',
@@ -26,7 +26,7 @@ export const prune = verb({
       .sort()
     const filterNotice = chosen.length > 0 ? `\n  Items to be pruned will be filtered with:\n${chosen.join('')}` : ''
     const question = `WARNING! This will remove:\n${goes.join('\n')}\n${filterNotice}`
-    if (!flags.force && !(await confirmed(context, question))) return 0
+    if (!flags.force && !(await confirmWarning(context, question))) return 0
     // Containers come first, because what they used becomes unused.
     const containers = await api.containers.prune(filters)
     printPruned(context, 'Deleted Containers', containers.ContainersDeleted)

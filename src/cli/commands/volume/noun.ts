@@ -13,7 +13,7 @@ import {
 } from '../../formatter.js'
 import { labelsOf, optionsOf } from '../../options/key-value.js'
 import { naturalOrder } from '../../table.js'
-import { confirmed, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
+import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { humanSize } from '#base/byte-size.js'
 import { labelsText } from '../container/ls.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
@@ -172,7 +172,7 @@ const prune = verb({
     const which = flags.all ? 'all local volumes' : 'anonymous local volumes'
     if (
       !flags.force &&
-      !(await confirmed(context, `WARNING! This will remove ${which} not used by at least one container.`))
+      !(await confirmWarning(context, `WARNING! This will remove ${which} not used by at least one container.`))
     )
       return 0
     const filters = { ...pruneFilters(context, flags.filter), ...(flags.all && { all: ['true'] }) }
