@@ -574,6 +574,19 @@ describe('images', () => {
     nothingLeft()
   })
 
+  it('keeps an image that arrives while the layers of another one are removed', async () => {
+    await load(tarOf(...legacyArchive(app)))
+    const removeLayer = snapshots.removeLayer.bind(snapshots)
+    snapshots.removeLayer = async (chainId) => {
+      snapshots.removeLayer = removeLayer
+      await removeLayer(chainId)
+      await load(tarOf(...legacyArchive(other)))
+    }
+    await images.remove(imageId(app), { force: true, prune: true })
+    assert.equal(snapshots.layers().length, 2)
+    assert.equal(await load(await save('other')), 'Loaded image: other:latest\n')
+  })
+
   it('finds its images after a restart', async () => {
     await load(tarOf(...legacyArchive(app, other)))
     await open()

@@ -47,6 +47,8 @@ export class ImageStore {
   private readonly names = new Map<string, Digest>()
   /** Digests and chain ids of images in creation, with the number of holders. */
   private readonly pins = new Map<string, number>()
+  /** For each `collect` that runs, the digests and chain ids that it keeps. */
+  private readonly collections = new Set<Set<string>>()
   private listener: (event: ImageEvent) => void = () => undefined
 
   constructor(
@@ -358,6 +360,7 @@ export class ImageStore {
   pin(keys: Iterable<string>): Disposable {
     const held = [...keys]
     for (const key of held) this.pins.set(key, (this.pins.get(key) ?? 0) + 1)
+    for (const needed of this.collections) for (const key of held) needed.add(key)
     return {
       [Symbol.dispose]: () => {
         for (const key of held.splice(0)) {
@@ -405,7 +408,18 @@ export class ImageStore {
    */
   async collect(): Promise<{ layers: Digest[]; freedBytes: number }> {
     await this.indexes.dropOrphans()
-    const needed = new Set<string>()
+    // Removals take time, in which a new image may get its record and lose its pins. So every pin counts to the end.
+    const needed = new Set(this.pins.keys())
+    this.collections.add(needed)
+    try {
+      return await this.removeAllBut(needed)
+    } finally {
+      this.collections.delete(needed)
+    }
+  }
+
+  /** Removes the blobs and layers that neither `needed` has nor an image or container uses. */
+  private async removeAllBut(needed: Set<string>): Promise<{ layers: Digest[]; freedBytes: number }> {
     for (const record of this.records.values()) {
       for (const digest of [record.id, record.manifest.digest, ...record.layers.map((layer) => layer.digest)])
         needed.add(digest)
@@ -416,13 +430,13 @@ export class ImageStore {
         needed.add(descriptor.digest)
         for (const entry of manifests)
           for (const blob of entry.blobs ? [entry.descriptor, ...entry.blobs] : []) needed.add(blob.digest)
-      } else if (!this.pins.has(descriptor.digest)) await this.indexes.remove(descriptor.digest)
+      } else if (!needed.has(descriptor.digest)) await this.indexes.remove(descriptor.digest)
     }
     for (const { chainId } of this.snapshots.writables()) this.needChain(chainId, needed)
     const removed: Digest[] = []
     let freedBytes = 0
     for (const layer of this.topmostFirst()) {
-      if (needed.has(layer.chainId) || this.pins.has(layer.chainId)) continue
+      if (needed.has(layer.chainId)) continue
       try {
         await this.snapshots.removeLayer(layer.chainId)
       } catch (thrown) {
@@ -434,7 +448,7 @@ export class ImageStore {
       freedBytes += layer.sizeBytes
     }
     for (const digest of this.content.digests()) {
-      if (!needed.has(digest) && !this.pins.has(digest)) await this.content.delete(digest)
+      if (!needed.has(digest)) await this.content.delete(digest)
     }
     return { layers: removed, freedBytes }
   }
