@@ -83,6 +83,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     secrets: { mintJoinToken: createJoinToken, mintUnlockKey: createUnlockKey },
     askNode: (nodeId, kind, body, signal) => dispatcher.ask(nodeId, kind, body, signal),
     serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
+    mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
     plan: (changes) => planChanges(controlDeps, changes),
   }
   const control = createControl(controlDeps)

@@ -18,8 +18,10 @@ import type { Rng } from '#base/rng.js'
 import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { containerName, TaskLabel } from '../executor/container-spec.js'
 import { hasRun, type TaskEngine, type TaskEvents } from '../executor/task-engine.js'
-import { MessageMerge } from './message-merge.js'
-import { logMessages } from './task-log.js'
+import { SlowPatternError } from './line-search.js'
+import { SortedUpload } from './sorted-upload.js'
+import { logMessages, type LogHooks } from './task-log.js'
+import { UnsortedUpload, type Upload } from './upload.js'
 
 /** Finds the tasks of this node. */
 interface LoggedTasks {
@@ -31,11 +33,9 @@ interface LogPublisherDeps {
   engine: Pick<TaskEngine, 'logs' | 'inspect'>
   events: TaskEvents
   tasks: LoggedTasks
+  clock: Clock
   log: Logger
 }
-
-/** The number of lines in one message. */
-const batchMax = 100
 
 /**
  * Sends the logs of this node's tasks to managers that request them. Each subscription has its own stream, until it is
@@ -74,36 +74,42 @@ export class LogPublisher {
     subscription: SubscriptionMessage,
     signal: AbortSignal,
   ): Promise<void> {
+    // Stops the reading of logs also when the stream ends early, after a refusal or a failed search.
+    const ended = new AbortController()
     try {
-      await broker.publishLogs(this.messages(subscription, signal), { signal })
+      await broker.publishLogs(this.messages(subscription, AbortSignal.any([signal, ended.signal])), { signal })
     } catch (thrown) {
       if (!signal.aborted) this.deps.log.warn('cannot publish logs', { err: thrown, subscription: subscription.id })
+    } finally {
+      ended.abort(new Error('the stream of logs ended'))
     }
   }
 
   private async *messages(
-    { id, selector, options }: SubscriptionMessage,
+    { id, selector, options, sorted }: SubscriptionMessage,
     signal: AbortSignal,
   ): AsyncGenerator<PublishLogsMessage, void, undefined> {
     // From here on, the manager knows that this node takes part, and waits for it.
-    yield { subscriptionId: id, messages: [], close: false }
-    using merge = new MessageMerge<LogMessage>(batchMax)
+    yield { subscriptionId: id, messages: [], close: false, ...(sorted && { progress: 'past' }) }
+    using upload: Upload = sorted ? new SortedUpload(this.deps.clock, options.grep ?? '') : new UnsortedUpload()
     // Subscribe before looking at the present tasks, so that none is missed in between.
     using started = options.follow ? this.deps.events.subscribe(isStartOfTask) : undefined
     const included = new Set<string>()
     const include: Include = (task, container, chosen) => {
       if (included.has(task.id) || !selects(selector, task)) return
       included.add(task.id)
-      if (container !== undefined) merge.add(this.linesOf(task, container, chosen, signal))
+      if (container !== undefined) upload.add((hooks) => this.linesOf(task, container, chosen, signal, hooks))
       // A follower of certain tasks ends with them.
       if (namesOnlyTasks(selector) && selector.taskIds.every((one) => included.has(one))) started?.close()
     }
-    if (started) merge.hold(this.followStarts(started, options, include))
+    if (started) upload.hold(this.followStarts(started, options, include))
     for (const task of this.deps.tasks.tasks())
-      if (selects(selector, task)) merge.hold(this.includePresent(task, options, include))
-    using _aborted = onAbort(signal, () => merge[Symbol.dispose]())
-    for await (const batch of merge.batches()) yield { subscriptionId: id, messages: batch, close: false }
-    if (!signal.aborted) yield { subscriptionId: id, messages: [], close: true }
+      if (selects(selector, task)) upload.holdForPast(this.includePresent(task, options, include))
+    using _aborted = onAbort(signal, () => upload[Symbol.dispose]())
+    for await (const part of upload.parts()) {
+      if (signal.aborted) return
+      yield { subscriptionId: id, ...part }
+    }
   }
 
   /** Includes a task if its container has started, or never will. */
@@ -131,11 +137,13 @@ export class LogPublisher {
     container: string,
     options: LogOptions,
     signal: AbortSignal,
+    hooks: LogHooks,
   ): AsyncGenerator<LogMessage, void, undefined> {
     const position = options.positions?.find(({ taskId }) => taskId === task.id)
     try {
-      yield* logMessages(this.deps.engine, task, container, options, signal, position)
+      yield* logMessages(this.deps.engine, task, container, options, signal, position, hooks)
     } catch (thrown) {
+      if (thrown instanceof SlowPatternError) throw thrown
       // A task with unreadable logs must not end the others' logs.
       if (!signal.aborted) this.deps.log.warn(`cannot read the logs of task ${task.id}`, { err: thrown })
     }

@@ -2,10 +2,19 @@ import type { LogMessage, LogOptions } from '#model/control.js'
 import type { LogPosition } from '#model/log-positions.js'
 import type { Task } from '#model/task.js'
 import type { TaskEngine } from '../executor/task-engine.js'
+import type { LineSearch } from './line-search.js'
+
+/** What a reader adds to the options of a subscription. */
+export interface LogHooks {
+  /** Selects the lines. */
+  search?: LineSearch
+  /** Called whenever the reader has taken all that was written so far. */
+  onCaughtUp?: () => void
+}
 
 /**
  * The log of a task's container, as lines with their times. After an interruption, it continues at `position`. Throws
- * the engine's errors.
+ * the errors of the engine and the search.
  */
 export async function* logMessages(
   engine: Pick<TaskEngine, 'logs'>,
@@ -14,6 +23,7 @@ export async function* logMessages(
   options: LogOptions,
   signal: AbortSignal,
   position?: LogPosition,
+  { search, onCaughtUp }: LogHooks = {},
 ): AsyncGenerator<LogMessage, void, undefined> {
   // The engine computes times with fractions, which can differ in the last digit.
   const sinceMs = position ? timestampMs(position.timestamp) - 0.001 : options.sinceMs
@@ -27,6 +37,7 @@ export async function* logMessages(
       timestamps: true,
       ...(options.tail >= 0 && !position && { tail: options.tail }),
       ...(sinceMs !== undefined && { sinceMs }),
+      ...(onCaughtUp && { onCaughtUp }),
     },
     signal,
   )
@@ -34,6 +45,11 @@ export async function* logMessages(
   for await (const { stream, data } of chunks) {
     const { timestamp, line } = cutTimestamp(data)
     if (position && timestamp < position.timestamp) continue
+    // Before the count below, because a position counts only the lines that were sent.
+    if (search && !(await search.matches(line))) {
+      if (signal.aborted) return
+      continue
+    }
     if (timestamp === position?.timestamp && known-- > 0) continue
     yield {
       serviceId: task.serviceId,

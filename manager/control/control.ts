@@ -1,4 +1,4 @@
-import type { Control, TaskSelection } from '#model/control.js'
+import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { resolve } from '../store/resolve.js'
 import { ClusterControl } from './clusters.js'
@@ -80,14 +80,21 @@ export function createControl(deps: ControlDeps): Control {
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),
     serviceLogs: async function* (selector, options, signal) {
-      const view = deps.store.view()
-      const resolved = {
-        serviceIds: selector.serviceIds.map((ref) => resolve(view, 'service', ref).id),
-        taskIds: selector.taskIds.map((ref) => resolve(view, 'task', ref).id),
-        nodeIds: selector.nodeIds.map((ref) => resolve(view, 'node', ref).id),
-      }
-      yield* deps.serviceLogs(resolved, options, signal)
+      yield* deps.serviceLogs(resolveSelector(deps, selector), options, signal)
     },
+    mergedLogs: async function* (selector, options, signal) {
+      yield* deps.mergedLogs(resolveSelector(deps, selector), options, signal)
+    },
+  }
+}
+
+/** The selector with ids in place of its references. */
+function resolveSelector({ store }: ControlDeps, selector: LogSelector): LogSelector {
+  const view = store.view()
+  return {
+    serviceIds: selector.serviceIds.map((ref) => resolve(view, 'service', ref).id),
+    taskIds: selector.taskIds.map((ref) => resolve(view, 'task', ref).id),
+    nodeIds: selector.nodeIds.map((ref) => resolve(view, 'node', ref).id),
   }
 }
 

@@ -31,4 +31,5 @@ export interface ControlDeps {
   plan: Control['plan']
   /** Collects logs, by way of the log broker. */
   serviceLogs: Control['serviceLogs']
+  mergedLogs: Control['mergedLogs']
 }

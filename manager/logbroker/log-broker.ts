@@ -4,7 +4,8 @@ import { invalid, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import { Queue } from '#base/queue.js'
 import type { Subscription } from '#base/watch-queue.js'
-import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
+import type { LogMessage, LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
+import { compileLinePattern } from '#sys/line-pattern.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type {
   LogBrokerMethods,
@@ -14,6 +15,8 @@ import type {
 } from '#wire/services/logbroker-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
 import type { Store, StoreEvent } from '../store/store.js'
+import { UnsortedSink } from './sink.js'
+import { SortedSink } from './sorted-sink.js'
 import { LogSubscription } from './subscription.js'
 
 /** The most callers at once. */
@@ -22,6 +25,8 @@ const subscriptionsMax = 500
 const announcementsMax = 4 * subscriptionsMax
 /** Longer than the parts into which agents cut lines. */
 const lineBytesMax = 1024 * 1024
+/** The most that is passed on of a node's reason for stopping. */
+const failureLengthMax = 300
 /** How long a ready node may take to listen: it may be connecting to a new leader. */
 const listenGraceMs = 5_000
 /** How long a node may take to listen again. A node that takes longer is probably dead. */
@@ -83,7 +88,7 @@ export class LogBroker {
     for (const timer of this.timers) timer.cancel()
     this.timers.clear()
     const why = unavailable('this manager is no longer the leader')
-    for (const subscription of this.subscriptions.values()) subscription.messages.close(why)
+    for (const subscription of this.subscriptions.values()) subscription.sink.close(why)
     for (const listener of this.listeners.values()) listener.close(why)
     this.subscriptions.clear()
     this.listeners.clear()
@@ -100,7 +105,38 @@ export class LogBroker {
     options: LogOptions,
     signal: AbortSignal,
   ): AsyncGenerator<LogMessage[], void, undefined> {
-    const { store, ids } = this.deps
+    this.checkRequest(options)
+    if (signal.aborted) return
+    const sink = new UnsortedSink()
+    using _open = this.open(new LogSubscription(this.deps.ids.objectId(), selector, options, sink), signal)
+    // Tells a follower that its request was accepted.
+    if (options.follow) yield []
+    yield* sink.batches()
+  }
+
+  /** As `serviceLogs`, but merged by time, and with a warning as soon as a node cannot take part. */
+  async *mergedLogs(
+    selector: LogSelector,
+    options: LogOptions,
+    signal: AbortSignal,
+  ): AsyncGenerator<MergedLogBatch, void, undefined> {
+    // A bad pattern is refused once here, and not by every node.
+    if (options.grep !== undefined) await compileLinePattern(options.grep)
+    this.checkRequest(options)
+    if (signal.aborted) return
+    const sink = new SortedSink({
+      clock: this.deps.clock,
+      follow: options.follow,
+      describeNode: (nodeId) => this.describeNode(nodeId),
+      giveUp: (nodeId, reason) => this.giveUp(subscription, nodeId, reason),
+    })
+    const subscription: LogSubscription = new LogSubscription(this.deps.ids.objectId(), selector, options, sink)
+    using _open = this.open(subscription, signal)
+    yield { messages: [], warnings: [] }
+    yield* sink.batches()
+  }
+
+  private checkRequest(options: LogOptions): void {
     this.checkRunning()
     if (!options.stdout && !options.stderr) throw invalid('You must choose at least one stream')
     if (this.subscriptions.size >= subscriptionsMax) {
@@ -109,22 +145,23 @@ export class LogBroker {
         `${subscriptionsMax} readers of logs are served already: end some of them first`,
       )
     }
-    if (signal.aborted) return
-    const subscription = new LogSubscription(ids.objectId(), selector, options)
+  }
+
+  /** Announces a subscription to its nodes. Disposing of the result withdraws it. */
+  private open(subscription: LogSubscription, signal: AbortSignal): Disposable {
+    const { store } = this.deps
     this.subscriptions.set(subscription.id, subscription)
-    using _aborted = onAbort(signal, () => subscription.messages.close())
-    try {
-      for (const nodeId of subscription.collect(store.view())) this.sendSubscription(subscription, nodeId)
-      this.settle(subscription)
-      // Tells a follower that its request was accepted.
-      if (options.follow) yield []
-      yield* subscription.messages.batches()
-    } finally {
-      subscription.messages.close()
-      if (this.subscriptions.delete(subscription.id)) {
-        const view = this.deps.store.view()
+    const aborted = onAbort(signal, () => subscription.sink.close())
+    for (const nodeId of subscription.collect(store.view())) this.sendSubscription(subscription, nodeId)
+    this.settle(subscription)
+    return {
+      [Symbol.dispose]: () => {
+        aborted[Symbol.dispose]()
+        subscription.sink.close()
+        if (!this.subscriptions.delete(subscription.id)) return
+        const view = store.view()
         for (const [nodeId, listener] of this.listeners) listener.push(subscription.message(view, nodeId, true))
-      }
+      },
     }
   }
 
@@ -159,7 +196,7 @@ export class LogBroker {
     let connection = 0
     let complete = false
     try {
-      for await (const { subscriptionId, messages: lines, close } of messages) {
+      for await (const { subscriptionId, messages: lines, close, progress, failure } of messages) {
         if (!subscription) {
           subscription = this.subscriptions.get(subscriptionId)
           connection = subscription?.connectionOf(nodeId) ?? 0
@@ -168,11 +205,28 @@ export class LogBroker {
         if (!subscription || subscription.id !== subscriptionId) throw goneError()
         // The agent already sends the rest on a new connection.
         if (subscription.connectionOf(nodeId) !== connection) throw goneError()
+        // The node was named as missing, and the merge has passed the times of its lines.
+        if (subscription.sink.isSorted && !subscription.options.follow && !subscription.isOpenFor(nodeId))
+          throw goneError()
+        // A node of 0.1.0 ignores the pattern, and sends all lines.
+        if (subscription.options.grep !== undefined && progress === undefined) {
+          this.giveUp(subscription, nodeId, 'runs skep 0.1.0, which cannot search logs: upgrade it')
+          this.listeners.get(nodeId)?.push(subscription.message(this.deps.store.view(), nodeId, true))
+          return {}
+        }
         if (lines.some(({ data }) => data.length > lineBytesMax))
           throw invalid(`a line of a log has more than ${lineBytesMax} bytes: send it in parts`)
-        if (!(await subscription.send(lines.map((line) => ({ ...line, nodeId }))))) throw goneError()
+        if (
+          !(await subscription.send(
+            nodeId,
+            lines.map((line) => ({ ...line, nodeId })),
+            progress,
+          ))
+        )
+          throw goneError()
         if (close) {
           complete = true
+          if (failure !== undefined) this.giveUp(subscription, nodeId, `stopped: ${failure.slice(0, failureLengthMax)}`)
           break
         }
       }
@@ -220,9 +274,13 @@ export class LogBroker {
   }
 
   private giveUp(subscription: LogSubscription, nodeId: string, reason = 'is not available'): void {
-    const hostname = this.deps.store.view().get('node', nodeId)?.description?.hostname
-    subscription.done(nodeId, `node ${nodeId}${hostname ? ` (${hostname})` : ''} ${reason}`)
+    subscription.done(nodeId, `${this.describeNode(nodeId)} ${reason}`)
     this.settle(subscription)
+  }
+
+  private describeNode(nodeId: string): string {
+    const hostname = this.deps.store.view().get('node', nodeId)?.description?.hostname
+    return `node ${nodeId}${hostname ? ` (${hostname})` : ''}`
   }
 
   private settle(subscription: LogSubscription): void {

@@ -3,19 +3,12 @@ import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import { LogPositions } from '#model/log-positions.js'
 import type { Task } from '#model/task.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
-import type { SubscriptionMessage } from '#wire/services/logbroker-service.js'
+import type { PublishLogsMessage, SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import type { ReadTx } from '../store/store.js'
-import { Channel } from './channel.js'
-
-/** The most messages that wait for the caller. */
-const bufferedMessagesMax = 1_000
-
-/** The most that a line needs besides its text. */
-const headBytes = 1024
+import type { LogSink } from './sink.js'
 
 /** One caller's request for logs: the nodes that take part, what they sent, and when everything has arrived. */
 export class LogSubscription {
-  readonly messages = new Channel<LogMessage>(bufferedMessagesMax, ({ data }) => data.length + headBytes)
   /** Nodes that were asked and have not finished. */
   private readonly open = new Set<string>()
   private readonly finished = new Set<string>()
@@ -31,6 +24,7 @@ export class LogSubscription {
     readonly id: string,
     readonly selector: LogSelector,
     readonly options: LogOptions,
+    readonly sink: LogSink,
   ) {
     this.positions = new LogPositions(options.positions)
   }
@@ -44,7 +38,7 @@ export class LogSubscription {
       ...(this.late.has(nodeId) && { tail: -1 }),
       ...(positions.length > 0 && { positions }),
     }
-    return { id: this.id, selector: this.selector, options, close }
+    return { id: this.id, selector: this.selector, options, close, ...(this.sink.isSorted && { sorted: true }) }
   }
 
   matches(task: Task): boolean {
@@ -67,13 +61,15 @@ export class LogSubscription {
     if (nodeId === '') {
       // A task that was given up before it had a node has no log that could be missing.
       const isAwaited = task.desiredState <= TaskState.complete && !this.options.follow
-      if (isAwaited) this.reasons.set(task.id, `task ${task.id} has not been scheduled`)
+      // Among the tasks of many services, one that waits for a node is no reason to fail.
+      if (isAwaited && !this.sink.isSorted) this.reasons.set(task.id, `task ${task.id} has not been scheduled`)
       return []
     }
     if (this.open.has(nodeId)) return []
     if (this.finished.has(nodeId) && !this.options.follow) return []
     if (isNew && !this.finished.has(nodeId)) this.late.add(nodeId)
     this.open.add(nodeId)
+    this.sink.expect(nodeId)
     return [nodeId]
   }
 
@@ -97,14 +93,16 @@ export class LogSubscription {
   }
 
   /** Passes lines on. Resolves when there was room, with false if the caller has gone. */
-  async send(lines: readonly LogMessage[]): Promise<boolean> {
+  async send(nodeId: string, lines: readonly LogMessage[], progress: PublishLogsMessage['progress']): Promise<boolean> {
     // Before any await: the node may connect again while the caller is slow.
     for (const line of lines) this.positions.recordLine(line)
-    return this.messages.send(lines)
+    return this.sink.send(nodeId, lines, progress)
   }
 
   /** The node has sent everything, or `reason` says why it cannot. */
   done(nodeId: string, reason?: string): void {
+    // A follower also takes lines from a node that it had given up, so the sink may know of one that is not open.
+    this.sink.finish(nodeId, reason)
     if (!this.open.delete(nodeId)) return
     this.finished.add(nodeId)
     if (reason !== undefined) this.reasons.set(nodeId, reason)
@@ -121,7 +119,7 @@ export class LogSubscription {
       if (taskIds.some((id) => isLive(tx.get('task', id)))) return false
     }
     const reasons = [...this.reasons.values()].sort()
-    this.messages.close(
+    this.sink.close(
       reasons.length === 0
         ? undefined
         : // Not `unavailable`: asking again would not help.

@@ -1,7 +1,9 @@
+import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceCreateResponse, ServiceSpec, ServiceUpdateResponse } from '#model/engine-api/swarm.js'
 import type { LogsQuery } from './containers.js'
-import { outputOf, type Output } from './streams.js'
+import { jsonLines, outputOf, type Output } from './streams.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
 
@@ -47,6 +49,24 @@ export class ServicesClient {
       await this.client.send('GET', `${at(ref)}/logs`, { query: { ...query }, ...(signal && { signal }) }),
       tty,
     )
+  }
+
+  /** Not in Docker's API: the logs of services and tasks, merged by time. Throws `unsupported` for an older daemon. */
+  async mergedLogs(
+    query: Omit<LogsQuery, 'timestamps' | 'until'> & { service: string[]; task: string[]; grep?: string },
+    signal?: AbortSignal,
+  ): Promise<AsyncIterable<MergedLogJson>> {
+    try {
+      return jsonLines(
+        await this.client.send('GET', '/skep/v1/logs', { query: { ...query }, ...(signal && { signal }) }),
+      )
+    } catch (thrown) {
+      if (kindOf(thrown) !== ErrorKind.notFound || !messageOf(thrown).includes('page not found')) throw thrown
+      throw new StatusError(
+        ErrorKind.unsupported,
+        'this daemon cannot merge or search logs: it is skep 0.1.0, or another engine. Upgrade it, or read one service at a time without --grep',
+      )
+    }
   }
 }
 

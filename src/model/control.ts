@@ -91,6 +91,11 @@ export interface Control {
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>
   /** Logs of services and tasks, collected from their nodes. Returns as many messages at a time as there are. */
   serviceLogs(selector: LogSelector, options: LogOptions, signal: AbortSignal): AsyncIterable<LogMessage[]>
+  /**
+   * As `serviceLogs`, but merged by time, and with `grep`. The first batch is empty and comes at once. A leader of 0.1.0
+   * throws `unsupported`.
+   */
+  mergedLogs(selector: LogSelector, options: LogOptions, signal: AbortSignal): AsyncIterable<MergedLogBatch>
 }
 
 /**
@@ -146,6 +151,15 @@ export interface LogOptions {
   details?: boolean
   /** Where to continue in logs that were read before an interruption. */
   positions?: LogPosition[]
+  /** Only for `mergedLogs`: a pattern in RE2's syntax that the lines must contain. It applies after `tail`. */
+  grep?: string
+}
+
+/** The next lines of merged logs. */
+export interface MergedLogBatch {
+  messages: LogMessage[]
+  /** Sentences about nodes whose lines are missing or out of order. */
+  warnings: string[]
 }
 
 /** A line of a task's log. */

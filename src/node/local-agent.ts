@@ -238,7 +238,7 @@ export class LocalAgent implements AgentSide {
     const { parts, clock, rng } = this.deps
     const log = this.deps.log.child({ part: 'logs' })
     if (!this.worker) return
-    const publisher = new LogPublisher({ engine: parts.engine, events: parts.events, tasks: this.worker, log })
+    const publisher = new LogPublisher({ engine: parts.engine, events: parts.events, tasks: this.worker, clock, log })
     await keepPublishing({ publisher, connect, clock, rng, log }, signal)
   }
 

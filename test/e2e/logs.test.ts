@@ -1,13 +1,14 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type Server, type Socket as TcpSocket } from 'node:net'
 import { join } from 'node:path'
 import { mount, unmountAll } from '#engine/kernel/mount.js'
 import { StdcopyDecoder, StdStream } from '#base/stdcopy.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
+import { programsFolder } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
-import { printLogs, removeContainers, startLab } from './support.js'
+import { printLogs, removeContainers, startLab, startSwarm } from './support.js'
 
 /**
  * Records everything that a log target receives, on a unix socket, which can be reached from every network namespace.
@@ -388,4 +389,93 @@ describe('logs, by the docker client', function () {
     const v1 = `/sys/fs/cgroup/pids${host.cgroupParent}/${id}/pids.events`
     return existsSync(v1) ? v1 : `/sys/fs/cgroup${host.cgroupParent}/${id}/pids.events`
   }
+})
+
+describe('logs of many services', function () {
+  let lab: Lab
+  let manager: LabHost
+  let worker: LabHost
+
+  /** The lab's hosts share a clock and a directory. Each service prints what is appended to its file there. */
+  const print = async (service: 'web' | 'db', text: string): Promise<void> => {
+    writeFileSync(join(lab.folder, 'input', service), `${text}\n`, { flag: 'a' })
+    await eventually(`${service} has printed ${text}`, () => existsSync(join(lab.folder, 'input', `${text}.done`)))
+  }
+  const textsOf = (output: string): string[] => [...output.matchAll(/\| (.*)/g)].map(([, text = '']) => text)
+
+  before(async () => {
+    lab = await startSwarm({ hosts: 2, managers: 1 })
+    manager = lab.host(1)
+    worker = lab.host(2)
+    const input = join(lab.folder, 'input')
+    mkdirSync(input)
+    const service = (name: string, { name: hostname }: LabHost): object => ({
+      image: 'busybox',
+      init: true,
+      command: [
+        'sh',
+        '-c',
+        `while :; do if read x; then echo $$x; sleep 0.1; touch /input/$$x.done; else sleep 0.02; fi; done < /input/${name}`,
+      ],
+      volumes: [`${input}:/input`],
+      deploy: { placement: { constraints: [`node.hostname==${hostname}`] } },
+    })
+    for (const name of ['web', 'db']) writeFileSync(join(input, name), '')
+    const file = join(lab.folder, 'shop.yml')
+    writeFileSync(file, JSON.stringify({ services: { web: service('web', manager), db: service('db', worker) } }))
+    await manager.skep('stack', 'deploy', '--detach', '--resolve-image', 'never', '-c', file, 'shop')
+    await print('web', 'ok-1')
+    await print('db', 'error-2')
+    await print('web', 'ERROR-3')
+    await print('db', 'ok-4')
+  })
+  afterEach(async function () {
+    if (this.currentTest?.state === 'failed') await printLogs(lab)
+  })
+  after(async () => {
+    await lab?.close()
+  })
+
+  it('are merged by time, searched, and cut at a time', async () => {
+    const all = await manager.skep('stack', 'logs', '-t', 'shop')
+    assert.deepEqual(textsOf(all), ['ok-1', 'error-2', 'ERROR-3', 'ok-4'])
+    const [, since = ''] = new RegExp(`^(\\S+) shop_db\\.1\\.\\w+@${worker.name} +\\| error-2$`, 'm').exec(all) ?? []
+    const found = await manager.skep('service', 'logs', '--grep', '(?i)^error-\\d$', 'shop_web', 'shop_db')
+    assert.deepEqual(textsOf(found), ['error-2', 'ERROR-3'])
+    assert.deepEqual(textsOf(await manager.skep('stack', 'logs', '--since', since, '--grep', 'ok', 'shop')), ['ok-4'])
+  })
+
+  it('are followed, and name a node that is away while the others go on', async () => {
+    const follower = manager.spawn(process.execPath, [
+      join(programsFolder, 'skep'),
+      '-H',
+      `unix://${manager.socketPath}`,
+      'stack',
+      'logs',
+      '-f',
+      '--grep',
+      'ok',
+      'shop',
+    ])
+    let [output, warnings] = ['', '']
+    follower.stdout?.on('data', (data: Buffer) => (output += data.toString()))
+    follower.stderr?.on('data', (data: Buffer) => (warnings += data.toString()))
+    const away = new RegExp(`WARNING: lines are missing: node \\w+ \\(${worker.name}\\) is not available`)
+    try {
+      await eventually('the old lines are shown', () => output.includes('ok-4'))
+      await print('db', 'error-5')
+      await print('db', 'ok-6')
+      await eventually('the new line is shown', () => output.includes('ok-6'))
+      worker.freeze()
+      const { code, stdout, stderr } = await manager.trySkep('stack', 'logs', 'shop')
+      assert.deepEqual([code, textsOf(stdout)], [1, ['ok-1', 'ERROR-3']])
+      assert.match(stderr, away)
+      await print('web', 'ok-7')
+      await eventually('the follower goes on', () => output.includes('ok-7') && away.test(warnings))
+      assert.deepEqual(textsOf(output), ['ok-1', 'ok-4', 'ok-6', 'ok-7'])
+    } finally {
+      worker.thaw()
+      follower.kill()
+    }
+  })
 })

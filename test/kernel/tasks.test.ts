@@ -191,7 +191,13 @@ describe('tasks on the real engine', function () {
     const { engine } = host
     const subscriptions = new Queue<SubscriptionMessage>(10)
     const lines: string[] = []
-    const publishing = new LogPublisher({ engine, events: engine.events, tasks: worker, log: nullLogger }).run(
+    const publishing = new LogPublisher({
+      engine,
+      events: engine.events,
+      tasks: worker,
+      clock: systemClock,
+      log: nullLogger,
+    }).run(
       {
         listenSubscriptions: () => subscriptions,
         publishLogs: async (messages) => {

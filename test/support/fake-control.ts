@@ -1,6 +1,14 @@
 import { StatusError, conflict, invalid, notFound } from '#base/errors.js'
 import type { Cluster, ClusterSpec } from '#model/cluster.js'
-import type { ClusterEvent, Control, LogMessage, LogOptions, LogSelector, TokenRotation } from '#model/control.js'
+import type {
+  ClusterEvent,
+  Control,
+  LogMessage,
+  LogOptions,
+  LogSelector,
+  MergedLogBatch,
+  TokenRotation,
+} from '#model/control.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
 import type { Meta } from '#model/object.js'
@@ -238,5 +246,8 @@ export class FakeControl implements Control {
       ({ serviceId }) => selector.serviceIds.length === 0 || selector.serviceIds.includes(serviceId),
     )
     yield ofService.filter(({ stream }) => (stream === 'stdout' ? options.stdout : options.stderr))
+  }
+  async *mergedLogs(selector: LogSelector, options: LogOptions, _signal: AbortSignal): AsyncIterable<MergedLogBatch> {
+    for await (const messages of this.serviceLogs(selector, options)) yield { messages, warnings: [] }
   }
 }

@@ -9,6 +9,7 @@ import { completeSpec, type CompletionDeps } from './completed-spec.js'
 import { decodeServiceSpec } from './empty-objects.js'
 import { encodeService, withDefaults } from './encode.js'
 import { serviceLogHandlers } from './log-handlers.js'
+import { mergedLogHandler } from './merged-log-handler.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'randomName'> & CompletionDeps
@@ -24,6 +25,7 @@ export function serviceRoutes(deps: Deps): Route[] {
     { method: 'DELETE', path: '/services/:id', handle: handlers.remove },
     { method: 'GET', path: '/services/:id/logs', handle: logs.ofService },
     { method: 'GET', path: '/tasks/:id/logs', handle: logs.ofTask },
+    { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps.swarm) },
   ]
 }
 

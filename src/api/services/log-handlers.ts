@@ -1,12 +1,11 @@
-import { kindOf } from '#base/errors.js'
 import { StdStream, stdcopyFrame } from '#base/stdcopy.js'
-import type { Control, LogMessage, LogOptions, LogSelector } from '#model/control.js'
-import { LogPositions } from '#model/log-positions.js'
+import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import type { Exchange } from '../exchange.js'
 import { readLogsOptions } from '../containers/stream-handlers.js'
 import { encodeLogFailure, streamType } from '../hijack.js'
 import type { Handler } from '../route.js'
 import type { SwarmBackend } from '../swarm/backend.js'
+import { resumeAtNextLeader } from './resumed-logs.js'
 
 /** Logs of services and tasks, collected from their nodes. */
 export function serviceLogHandlers(swarm: SwarmBackend) {
@@ -39,7 +38,9 @@ export function serviceLogHandlers(swarm: SwarmBackend) {
     }
     exchange.startStream(streamType(tty, exchange.version))
     try {
-      for await (const messages of linesOf(swarm.control(), selector, options, exchange.signal))
+      const control = swarm.control()
+      const request = (from: LogOptions) => control.serviceLogs(selector, from, exchange.signal)
+      for await (const messages of resumeAtNextLeader(request, options, exchange.signal))
         if (messages.length > 0) await exchange.write(Buffer.concat(messages.map(toFrame)))
     } catch (thrown) {
       if (exchange.signal.aborted) throw thrown
@@ -49,31 +50,6 @@ export function serviceLogHandlers(swarm: SwarmBackend) {
   }
 
   return { ofService, ofTask }
-}
-
-/** The lines as they come in. A follower continues with the next leader when the leader changes. */
-async function* linesOf(
-  control: Pick<Control, 'serviceLogs'>,
-  selector: LogSelector,
-  options: LogOptions,
-  signal: AbortSignal,
-): AsyncGenerator<LogMessage[], void, undefined> {
-  const read = new LogPositions()
-  for (;;) {
-    let accepted = false
-    const positions = read.list()
-    const continued = positions.length === 0 ? options : { ...options, positions }
-    try {
-      for await (const messages of control.serviceLogs(selector, continued, signal)) {
-        accepted = true
-        for (const message of messages) read.recordLine(message)
-        yield messages
-      }
-      return
-    } catch (thrown) {
-      if (!options.follow || !accepted || signal.aborted || kindOf(thrown) !== 'unavailable') throw thrown
-    }
-  }
 }
 
 /** The line in the format that clients parse: `[timestamp ][details ]text`. */

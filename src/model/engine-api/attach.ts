@@ -20,6 +20,8 @@ export interface LogsOptions {
   untilMs?: number
   /** With `frames`, available lines of one stream share a frame. Otherwise each has its own. */
   joinLines?: boolean
+  /** With `chunks`, called whenever the reader has taken all that was written so far. */
+  onCaughtUp?: () => void
 }
 
 /** Output that one stream produced at once. */

@@ -15495,6 +15495,9 @@ export namespace skep {
             /** LogOptions positions. */
             positions: skep.v1.LogPosition.$Properties[];
 
+            /** LogOptions grep. */
+            grep?: (string|null);
+
             /**
              * Creates a new LogOptions instance using the specified properties.
              * @param [properties] Properties to set
@@ -15547,6 +15550,9 @@ export namespace skep {
 
                 /** LogOptions positions */
                 positions?: (skep.v1.LogPosition.$Properties[]|null);
+
+                /** LogOptions grep */
+                grep?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15877,6 +15883,77 @@ export namespace skep {
         }
 
         /**
+         * Properties of a MergedLogBatch.
+         * @deprecated Use skep.v1.MergedLogBatch.$Properties instead.
+         */
+        interface IMergedLogBatch extends skep.v1.MergedLogBatch.$Properties {
+        }
+
+        /** Represents a MergedLogBatch. */
+        class MergedLogBatch {
+
+            /**
+             * Constructs a new MergedLogBatch.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MergedLogBatch.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MergedLogBatch messages. */
+            messages: skep.v1.LogMessage.$Properties[];
+
+            /** MergedLogBatch warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new MergedLogBatch instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MergedLogBatch instance
+             */
+            static create(properties: skep.v1.MergedLogBatch.$Shape): skep.v1.MergedLogBatch & skep.v1.MergedLogBatch.$Shape;
+            static create(properties?: skep.v1.MergedLogBatch.$Properties): skep.v1.MergedLogBatch;
+
+            /**
+             * Encodes the specified MergedLogBatch message. Does not implicitly {@link skep.v1.MergedLogBatch.verify|verify} messages.
+             * @param message MergedLogBatch message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MergedLogBatch.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MergedLogBatch message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MergedLogBatch & skep.v1.MergedLogBatch.$Shape} MergedLogBatch
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MergedLogBatch & skep.v1.MergedLogBatch.$Shape;
+        }
+
+        namespace MergedLogBatch {
+
+            /** Properties of a MergedLogBatch. */
+            interface $Properties {
+
+                /** MergedLogBatch messages */
+                messages?: (skep.v1.LogMessage.$Properties[]|null);
+
+                /** MergedLogBatch warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MergedLogBatch. */
+            type $Shape = skep.v1.MergedLogBatch.$Properties;
+        }
+
+        /**
          * Properties of a SubscriptionMessage.
          * @deprecated Use skep.v1.SubscriptionMessage.$Properties instead.
          */
@@ -15906,6 +15983,9 @@ export namespace skep {
 
             /** SubscriptionMessage close. */
             close: boolean;
+
+            /** SubscriptionMessage sorted. */
+            sorted?: (boolean|null);
 
             /**
              * Creates a new SubscriptionMessage instance using the specified properties.
@@ -15951,6 +16031,9 @@ export namespace skep {
                 /** SubscriptionMessage close */
                 close?: (boolean|null);
 
+                /** SubscriptionMessage sorted */
+                sorted?: (boolean|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -15986,6 +16069,12 @@ export namespace skep {
 
             /** PublishLogsMessage close. */
             close: boolean;
+
+            /** PublishLogsMessage progress. */
+            progress?: (string|null);
+
+            /** PublishLogsMessage failure. */
+            failure?: (string|null);
 
             /**
              * Creates a new PublishLogsMessage instance using the specified properties.
@@ -16027,6 +16116,12 @@ export namespace skep {
 
                 /** PublishLogsMessage close */
                 close?: (boolean|null);
+
+                /** PublishLogsMessage progress */
+                progress?: (string|null);
+
+                /** PublishLogsMessage failure */
+                failure?: (string|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -23510,12 +23510,19 @@ export const skep = $root.skep = (() => {
             LogOptions.prototype.sinceMs = null;
             LogOptions.prototype.details = false;
             LogOptions.prototype.positions = $util.emptyArray;
+            LogOptions.prototype.grep = null;
 
             let $oneOfFields;
 
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(LogOptions.prototype, "_sinceMs", {
                 get: $util.oneOfGetter($oneOfFields = ["sinceMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(LogOptions.prototype, "_grep", {
+                get: $util.oneOfGetter($oneOfFields = ["grep"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -23545,6 +23552,8 @@ export const skep = $root.skep = (() => {
                 if (message.positions != null && message.positions.length)
                     for (let i = 0; i < message.positions.length; ++i)
                         $root.skep.v1.LogPosition.encode(message.positions[i], writer.uint32(58).fork(), _depth + 1).ldelim();
+                if (message.grep != null)
+                    writer.uint32(66).string(message.grep);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -23636,6 +23645,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.positions && message.positions.length))
                                 message.positions = [];
                             message.positions.push($root.skep.v1.LogPosition.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.grep = reader.stringVerify();
+                            message._grep = "grep";
                             continue;
                         }
                     }
@@ -24123,6 +24139,106 @@ export const skep = $root.skep = (() => {
             return LogBatch;
         })();
 
+        v1.MergedLogBatch = (function() {
+
+            const MergedLogBatch = function (properties) {
+                this.messages = [];
+                this.warnings = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MergedLogBatch.prototype.messages = $util.emptyArray;
+            MergedLogBatch.prototype.warnings = $util.emptyArray;
+
+            MergedLogBatch.create = function(properties) {
+                return new MergedLogBatch(properties);
+            };
+
+            MergedLogBatch.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.messages != null && message.messages.length)
+                    for (let i = 0; i < message.messages.length; ++i)
+                        $root.skep.v1.LogMessage.encode(message.messages[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.warnings != null && message.warnings.length)
+                    for (let i = 0; i < message.warnings.length; ++i)
+                        writer.uint32(18).string(message.warnings[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MergedLogBatch.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MergedLogBatch();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.messages && message.messages.length))
+                                message.messages = [];
+                            message.messages.push($root.skep.v1.LogMessage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.warnings && message.warnings.length))
+                                message.warnings = [];
+                            message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MergedLogBatch;
+        })();
+
         v1.SubscriptionMessage = (function() {
 
             const SubscriptionMessage = function (properties) {
@@ -24136,6 +24252,15 @@ export const skep = $root.skep = (() => {
             SubscriptionMessage.prototype.selector = null;
             SubscriptionMessage.prototype.options = null;
             SubscriptionMessage.prototype.close = false;
+            SubscriptionMessage.prototype.sorted = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(SubscriptionMessage.prototype, "_sorted", {
+                get: $util.oneOfGetter($oneOfFields = ["sorted"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             SubscriptionMessage.create = function(properties) {
                 return new SubscriptionMessage(properties);
@@ -24156,6 +24281,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.LogOptions.encode(message.options, writer.uint32(26).fork(), _depth + 1).ldelim();
                 if (message.close != null && message.close !== false)
                     writer.uint32(32).bool(message.close);
+                if (message.sorted != null)
+                    writer.uint32(40).bool(message.sorted);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24219,6 +24346,13 @@ export const skep = $root.skep = (() => {
                                 delete message.close;
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            message.sorted = reader.bool();
+                            message._sorted = "sorted";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -24252,6 +24386,22 @@ export const skep = $root.skep = (() => {
             PublishLogsMessage.prototype.subscriptionId = "";
             PublishLogsMessage.prototype.messages = $util.emptyArray;
             PublishLogsMessage.prototype.close = false;
+            PublishLogsMessage.prototype.progress = null;
+            PublishLogsMessage.prototype.failure = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PublishLogsMessage.prototype, "_progress", {
+                get: $util.oneOfGetter($oneOfFields = ["progress"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PublishLogsMessage.prototype, "_failure", {
+                get: $util.oneOfGetter($oneOfFields = ["failure"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             PublishLogsMessage.create = function(properties) {
                 return new PublishLogsMessage(properties);
@@ -24271,6 +24421,10 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.LogMessage.encode(message.messages[i], writer.uint32(18).fork(), _depth + 1).ldelim();
                 if (message.close != null && message.close !== false)
                     writer.uint32(24).bool(message.close);
+                if (message.progress != null)
+                    writer.uint32(34).string(message.progress);
+                if (message.failure != null)
+                    writer.uint32(42).string(message.failure);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24328,6 +24482,20 @@ export const skep = $root.skep = (() => {
                                 message.close = value;
                             else
                                 delete message.close;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.progress = reader.stringVerify();
+                            message._progress = "progress";
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.failure = reader.stringVerify();
+                            message._failure = "failure";
                             continue;
                         }
                     }

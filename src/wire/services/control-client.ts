@@ -69,6 +69,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     serviceLogs: async function* (selector, options, signal) {
       for await (const { messages } of client.serviceLogs({ selector, options }, { signal })) yield messages
     },
+    mergedLogs: (selector, options, signal) => client.mergedLogs({ selector, options }, { signal }),
   }
 }
 

@@ -3,6 +3,7 @@ import type { ClusterSpec } from '#model/cluster.js'
 import type {
   ClusterEvent,
   Control,
+  MergedLogBatch,
   NewContent,
   ServiceTaskCounts,
   TaskSelection,
@@ -148,6 +149,11 @@ export const controlService = service('Control', {
     codec<LogBatch>(skep.v1.LogBatch),
     managers,
   ),
+  mergedLogs: serverStream(
+    codec<SubscribeLogsRequest>(skep.v1.SubscribeLogsRequest),
+    codec<MergedLogBatch>(skep.v1.MergedLogBatch),
+    managers,
+  ),
 })
 
 export type ControlMethods = typeof controlService.methods
@@ -216,6 +222,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     serviceLogs: async function* ({ selector, options }, call) {
       for await (const messages of control.serviceLogs(selector, options, call.signal)) yield { messages }
     },
+    mergedLogs: ({ selector, options }, call) => control.mergedLogs(selector, options, call.signal),
   }
 }
 

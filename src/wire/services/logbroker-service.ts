@@ -18,13 +18,22 @@ export interface SubscriptionMessage {
   selector: LogSelector
   options: LogOptions
   close: boolean
+  /** Sort the lines by time, search them, and report the progress. Nodes of 0.1.0 ignore it. */
+  sorted?: boolean
 }
 
 export interface PublishLogsMessage {
   subscriptionId: string
   messages: LogMessage[]
   close: boolean
+  /** In every message of a node that sorts and searches. `live` once it has sent the lines that it had. */
+  progress?: 'past' | 'live'
+  /** With `close`: why the node stopped early. */
+  failure?: string
 }
+
+/** A node that sorts sends a message at least this often. */
+export const publishPeriodMs = 500
 
 /** For managers: logs of tasks on any node. */
 export const logsService = service('Logs', {

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
-import { notFound, unavailable } from '#base/errors.js'
+import { notFound, StatusError, unavailable } from '#base/errors.js'
 import type { ServiceId } from '#model/ids.js'
 import type { LogMessage, LogOptions } from '#model/control.js'
 import { FakeDaemon } from '#test/support/fake-backends.js'
@@ -121,5 +121,69 @@ describe('logs of services', () => {
     assert.equal(followed.stdout[0], 's.2.tttttttttttt@n    | MODE=x a €')
     const warning = `WARNING: node ${away.id} (host2) is down: its lines are missing until it is back`
     assert.equal(followed.stderr.split('\n')[0], warning)
+  })
+
+  describe('merged by time', () => {
+    const run = (command: string) => runLine(command, { host: daemon.host })
+    let ids: string[]
+
+    beforeEach(async () => {
+      const control = daemon.deps.swarm.theControl
+      const labels = { 'com.docker.stack.namespace': 'shop' }
+      ids = []
+      for (const name of ['shop_web', 'shop_db'])
+        ids.push((await control.createService({ ...serviceSpec(name), labels })).id)
+      await control.createService(serviceSpec('other'))
+    })
+
+    it('are printed for a stack and for several services, with warnings and the final error', async () => {
+      const [web = '', db = ''] = ids
+      const selected: string[][] = []
+      daemon.deps.swarm.theControl.mergedLogs = async function* ({ serviceIds }, options) {
+        selected.push([...serviceIds].sort())
+        requested.push(options)
+        const unfinished = { ...line('t', 'a'), serviceId: web, data: Buffer.from('a €') }
+        const messages = [unfinished, { ...line('u', 'b', 'MODE=x'), serviceId: db }]
+        yield await Promise.resolve({ messages, warnings: ['node x is away'] })
+        throw notFound('incomplete')
+      }
+      for (const command of ['stack logs shop', 'service logs shop_web shop_db']) {
+        const { code, stdout, stderr } = await run(`${command} -t --details --grep a|b --since 1700000000 -n 5`)
+        assert.equal(stdout, 'at-a shop_web.n.t@n    | a €\nat-b shop_db.n.u@n    | MODE=x b\n')
+        assert.deepEqual([code, stderr], [1, 'WARNING: node x is away\nincomplete\n'])
+        assert.deepEqual(selected.pop(), [...ids].sort())
+        assert.deepEqual(requested.pop(), {
+          ...{ stdout: true, stderr: true, follow: false, details: true },
+          ...{ tail: 5, sinceMs: 1_700_000_000_000, grep: 'a|b' },
+        })
+      }
+    })
+
+    it('are followed with their pattern across a change of the leader', async () => {
+      daemon.deps.swarm.theControl.mergedLogs = async function* (_selector, options) {
+        yield await Promise.resolve({ messages: [line('t', String(requested.push(options)))], warnings: [] })
+        if (requested.length === 1) throw unavailable('the leader changed')
+      }
+      assert.equal((await run('service logs -f --raw --grep x shop_web')).stdout, '1\n2\n')
+      const { grep, positions } = requested[1] ?? {}
+      assert.deepEqual([grep, positions], ['x', [{ taskId: 't', timestamp: 'at-1', lines: 1 }]])
+    })
+
+    it('are refused for bad input, and by a leader of 0.1.0', async () => {
+      daemon.deps.swarm.theControl.mergedLogs = () => {
+        throw new StatusError('unsupported', 'unknown method')
+      }
+      const refusals: [string, RegExp][] = [
+        ['stack logs nothing', /nothing found in stack: nothing/],
+        ['service logs shop_web nothing', /no such task or service: nothing/],
+        ['service logs --grep a shop_web', /leader runs skep 0.1.0, which cannot merge or search logs/],
+      ]
+      for (const [command, reason] of refusals) {
+        const { code, stdout, stderr } = await run(command)
+        assert.deepEqual([code, stdout], [1, ''])
+        assert.match(stderr, reason)
+      }
+      await assert.rejects(api.services.mergedLogs({ service: [], task: [], stdout: true }), /name at least one/)
+    })
   })
 })

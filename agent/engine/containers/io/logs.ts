@@ -39,11 +39,14 @@ export async function* readLogs(
       if (line.ended) parts.push(newline)
       return [{ stream: line.stream, data: Buffer.concat(parts) }]
     })
+  // A plugin does not say where its old lines end.
+  if (source.fromPlugin && options.follow) options.onCaughtUp?.()
   for await (const { data, idle } of chunksOf(source, options, signal)) {
     yield* toOutputChunks(decoder.decode(data))
     // Followers see a prompt at once, before its line is complete.
     if ((idle || decoder.hasPassed) && unfinished) yield* toOutputChunks(decoder.flush())
     if (decoder.hasPassed) return
+    if (idle) options.onCaughtUp?.()
   }
 }
 

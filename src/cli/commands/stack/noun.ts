@@ -3,6 +3,9 @@ import { noun, verb } from '../../command.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
 import { filterValues, listFlags, listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { logFlags } from '../../service-logs/flags.js'
+import { printMergedLogs } from '../../service-logs/merged.js'
+import { serviceSource } from '../../service-logs/sources.js'
 import { naturalOrder } from '../../table.js'
 import { checkStackName, ofStack, stackLabel } from '../../stack/names.js'
 import { removeStack } from '../../stack/remove.js'
@@ -81,6 +84,20 @@ const ps = verb({
   },
 })
 
+const logs = verb({
+  name: 'logs',
+  summary: 'Fetch the logs of the services in the stack, merged by time',
+  usage: 'STACK',
+  minArgs: 1,
+  flags: logFlags,
+  async run({ context, args: [stack = ''], flags }) {
+    checkStackName(stack)
+    const found = await context.api.services.list({ filters: ofStack(stack) })
+    if (found.length === 0) throw new ExitError(1, `nothing found in stack: ${stack}`)
+    await printMergedLogs(context, found.map(serviceSource), flags)
+  },
+})
+
 const rm = verb({
   name: 'rm',
   aliases: ['remove', 'down'],
@@ -99,4 +116,4 @@ function withStack(filters: Record<string, string[]>, stack: string): Record<str
   return { ...filters, label: [...(filters['label'] ?? []), ...ofStack(stack).label] }
 }
 
-export const stack = noun('stack', 'Manage Swarm stacks', [config, deploy, ls, ps, rm, services])
+export const stack = noun('stack', 'Manage Swarm stacks', [config, deploy, logs, ls, ps, rm, services])

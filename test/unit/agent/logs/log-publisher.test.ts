@@ -8,6 +8,7 @@ import type { Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import type { LogBrokerMethods, PublishLogsMessage, SubscriptionMessage } from '#wire/services/logbroker-service.js'
 import type { Client } from '#wire/service-table.js'
+import { systemClock } from '#sys/system-clock.js'
 import { taskOf } from '#test/support/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
 import { FakeEngine } from '#test/support/fake-engine.js'
@@ -44,6 +45,7 @@ describe('logs of tasks', () => {
       engine,
       events: engine.events,
       tasks: { tasks: () => tasks, task: (id) => tasks.find((one) => one.id === id) },
+      clock: systemClock,
       log: nullLogger,
     })
     run = publisher.run(broker, abort.signal)

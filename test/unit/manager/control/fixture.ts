@@ -21,6 +21,7 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
     },
     askNode: async (nodeId, kind, body) => Buffer.from(`${nodeId} ${kind} ${Buffer.from(body).toString()}`),
     serviceLogs: async function* () {},
+    mergedLogs: async function* () {},
     plan: (changes) => planChanges(deps, changes),
     ...over,
   }

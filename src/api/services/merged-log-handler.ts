@@ -1,0 +1,69 @@
+import { ErrorKind, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { LogMessage, LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
+import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
+import { readLogsOptions } from '../containers/stream-handlers.js'
+import type { Handler } from '../route.js'
+import type { SwarmBackend } from '../swarm/backend.js'
+import { resumeAtNextLeader } from './resumed-logs.js'
+
+/**
+ * Not in Docker's API: `GET /skep/v1/logs?service=REF&task=REF&grep=PATTERN` answers with the logs of any number of
+ * services and tasks, merged by time, as lines of `MergedLogJson`.
+ */
+export function mergedLogHandler(swarm: SwarmBackend): Handler {
+  return async (exchange) => {
+    const { query, signal } = exchange
+    const control = swarm.control()
+    const selector: LogSelector = { serviceIds: query.all('service'), taskIds: query.all('task'), nodeIds: [] }
+    if (selector.serviceIds.length + selector.taskIds.length === 0)
+      throw invalid('the query parameters service and task are missing: name at least one service or task')
+    const { stdout, stderr, follow, details = false, tail = -1, sinceMs } = readLogsOptions(query)
+    const grep = query.text('grep')
+    const options: LogOptions = {
+      ...{ stdout, stderr, follow, details, tail },
+      ...(sinceMs !== undefined && { sinceMs }),
+      ...(grep !== undefined && { grep }),
+    }
+    const batches = resumeAtNextLeader((from) => control.mergedLogs(selector, from, signal), options, signal)
+    try {
+      for await (const batch of batches) {
+        // The first batch says that the leader accepts the request. Until then, an error gets its status code.
+        if (exchange.open) exchange.startStream('application/x-ndjson')
+        await exchange.write(encodeBatch(batch))
+      }
+    } catch (thrown) {
+      if (signal.aborted || exchange.open) throw explainOldLeader(thrown)
+      await exchange.write(encodeLine({ Error: messageOf(explainOldLeader(thrown)) }))
+    }
+    exchange.end()
+  }
+}
+
+function explainOldLeader(thrown: unknown): unknown {
+  if (kindOf(thrown) !== ErrorKind.unsupported) return thrown
+  return new StatusError(
+    ErrorKind.unsupported,
+    "the swarm's leader runs skep 0.1.0, which cannot merge or search logs: upgrade it, or read one service at a time without a pattern",
+    { cause: thrown },
+  )
+}
+
+function encodeBatch({ messages, warnings }: MergedLogBatch): string {
+  return [...warnings.map((Warning) => ({ Warning })), ...messages.map(toJson)].map(encodeLine).join('')
+}
+
+function toJson({ timestamp, serviceId, taskId, nodeId, stream, data, details }: LogMessage): MergedLogJson {
+  return {
+    Time: timestamp,
+    ServiceID: serviceId,
+    TaskID: taskId,
+    NodeID: nodeId,
+    Stream: stream,
+    Data: Buffer.from(data.buffer, data.byteOffset, data.length).toString('base64'),
+    ...(details && { Details: details }),
+  }
+}
+
+function encodeLine(line: MergedLogJson): string {
+  return `${JSON.stringify(line)}\n`
+}

@@ -1,0 +1,48 @@
+import { ErrorKind, kindOf, notFound } from '#base/errors.js'
+import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
+import type { Context } from '../context.js'
+
+/** A service or task whose log is read. */
+export interface LogSource {
+  kind: 'service' | 'task'
+  id: string
+  tty: boolean
+  /** The number of digits of the highest slot, to which slots are padded. */
+  digits: number
+}
+
+export function serviceSource({ ID: id = '', Spec: spec }: SwarmService): LogSource {
+  const replicas = spec?.Mode?.Replicated?.Replicas ?? 1
+  return { kind: 'service', id, tty: spec?.TaskTemplate?.ContainerSpec?.TTY ?? false, digits: String(replicas).length }
+}
+
+/** The service with this name or id, or else the task. */
+export async function findSource({ api }: Context, ref: string): Promise<LogSource> {
+  try {
+    return serviceSource(await api.services.inspect(ref))
+  } catch (thrown) {
+    if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+  }
+  try {
+    const task = await api.tasks.inspect(ref)
+    return {
+      kind: 'task',
+      id: task.ID ?? ref,
+      tty: task.Spec?.ContainerSpec?.TTY ?? false,
+      digits: String(task.Slot ?? 1).length,
+    }
+  } catch (thrown) {
+    if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+    throw notFound(`no such task or service: ${ref}`, thrown)
+  }
+}
+
+export function idsOf(sources: readonly LogSource[], kind: LogSource['kind']): string[] {
+  return sources.filter((source) => source.kind === kind).map(({ id }) => id)
+}
+
+export async function tasksOf({ api }: Context, sources: readonly LogSource[]): Promise<SwarmTask[]> {
+  const list = async (filter: string, ids: string[]): Promise<SwarmTask[]> =>
+    ids.length === 0 ? [] : api.tasks.list({ [filter]: ids })
+  return (await Promise.all([list('service', idsOf(sources, 'service')), list('id', idsOf(sources, 'task'))])).flat()
+}

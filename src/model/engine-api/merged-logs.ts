@@ -1,0 +1,16 @@
+/** A line of a task's log in the answer of `GET /skep/v1/logs`. */
+export interface LogLineJson {
+  /** RFC 3339 with nanoseconds, by the clock of the task's node. */
+  Time: string
+  ServiceID: string
+  TaskID: string
+  NodeID: string
+  Stream: 'stdout' | 'stderr'
+  /** In base64: one line with its newline, or a part of a line. */
+  Data: string
+  /** The attributes that the log options select: `name=value` pairs, URL-encoded and separated by commas. */
+  Details?: string
+}
+
+/** A line of that answer. `Warning` names a node whose lines are missing or out of order. `Error` comes last. */
+export type MergedLogJson = LogLineJson | { Warning: string } | { Error: string }
