@@ -57,7 +57,8 @@ export class SortedSink implements LogSink {
       this.warn(nodeId, `${name} runs skep 0.1.0, which does not sort its lines: they may be out of order`)
       // Such a node says neither when it has caught up nor that it is still there.
       if (follow) this.unwatch(nodeId)
-    } else if (lines.length > 0) {
+    } else if (this.warned.has(nodeId)) {
+      this.warn(nodeId, `${this.deps.describeNode(nodeId)} is back: its lines follow, later than those of others`)
       this.warned.delete(nodeId)
     }
     const sent = this.merge.send(nodeId, lines)
