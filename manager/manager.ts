@@ -1,3 +1,4 @@
+import type { TLSSocket } from 'node:tls'
 import { unlessAborted } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
 import type { IdSource } from '#base/id.js'
@@ -5,6 +6,8 @@ import { Scope } from '#base/scope.js'
 import type { ClusterEvent, Control } from '#model/control.js'
 import type { CaMethods } from '#wire/services/ca-service.js'
 import type { Client } from '#wire/service-table.js'
+import { TunnelClient } from '#wire/tunnel/tunnel-client.js'
+import { tunnelQuestion } from '#wire/tunnel/tunnel-session.js'
 import { defaultIngressNetwork, ensurePredefinedNetworks } from './allocator/initial-networks.js'
 import type { FoundedCluster } from './ca/found-cluster.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
@@ -55,6 +58,8 @@ export class Manager implements AsyncDisposable {
     readonly store: Store,
     readonly raft: RaftNode,
     services: Pick<Manager, 'control' | 'ca'>,
+    /** Opens streams to nodes. */
+    readonly tunnels: TunnelClient,
     /** The port of the services. */
     readonly port: number,
     private readonly leadership: LeaderTracker,
@@ -97,9 +102,17 @@ export class Manager implements AsyncDisposable {
     // The other members send messages as soon as this manager joins their group, so the services come first.
     const services = createServices({ ...deps, connections: forwarding, probeNode: options.probeNode })
     const isRevoked = (nodeId: string): boolean => isBlacklisted(store.view().list('cluster')[0], nodeId)
+    const askToDial = (nodeId: string, signal: AbortSignal): Promise<unknown> =>
+      services.control.askNode(nodeId, tunnelQuestion, Buffer.from(identity.current().nodeId), signal)
+    const tunnels = new TunnelClient({ askToDial, clock })
+    const onTunnel = (nodeId: string, socket: TLSSocket): void => tunnels.accept(nodeId, socket)
+    const address = options.listenAddress
     const server = scope.use(
-      await network.listen({ address: options.listenAddress, identity, isRevoked, clock, log }, services.methods),
+      await network.listen({ address, identity, isRevoked, onTunnel, clock, log }, services.methods),
     )
+
+    // It ends before the server, which would wait for its connections.
+    scope.use(tunnels)
 
     const wanted = options.signal ? AbortSignal.any([scope.signal, options.signal]) : scope.signal
     const node = scope.use(await openRaft({ ...options, store, released, connections }, wanted))
@@ -132,7 +145,7 @@ export class Manager implements AsyncDisposable {
         ...deps,
         log: log.child({ part: 'keys' }),
       })
-    return new Manager(scope, store, node, services, server.port, leadership, clock)
+    return new Manager(scope, store, node, services, tunnels, server.port, leadership, clock)
   }
 
   /** Whether this manager leads and is ready to serve as the leader. */

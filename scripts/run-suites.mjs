@@ -166,6 +166,7 @@ const endToEndBesideOthers = [
       'host-troubles',
       'image-policies',
       'tutorial',
+      'any-node',
     ],
   ],
   [

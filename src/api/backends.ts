@@ -6,6 +6,7 @@ import type { ExecBackend } from './exec/backend.js'
 import type { ImagesBackend } from './images/backend.js'
 import type { NetworksBackend } from './networks/backend.js'
 import type { PluginsBackend } from './plugins/backend.js'
+import type { RemoteBackend } from './remote/backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
 import type { SystemBackend } from './system/backend.js'
 import type { VolumesBackend } from './volumes/backend.js'
@@ -22,6 +23,7 @@ export interface Backends {
   swarm: SwarmBackend
   system: SystemBackend
   events: EventsBackend
+  remote: RemoteBackend
 }
 
 /** Other needs of the handlers, such as time and randomness. */

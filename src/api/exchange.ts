@@ -3,10 +3,12 @@ import { PassThrough, type Duplex, type Readable } from 'node:stream'
 import { createWebSocketStream, WebSocketServer, type WebSocket } from 'ws'
 import { invalid, StatusError } from '#base/errors.js'
 import { discardedBytesMax, readJson } from './body.js'
+import { userOf, usersOfManagers } from './connection-user.js'
+import type { ApiUser } from '#model/api-user.js'
 import type { Check } from '#model/json-check.js'
 import { Query } from './query.js'
 import type { Review } from './review.js'
-import type { ApiVersion } from './versions.js'
+import { splitVersion, type ApiVersion } from './versions.js'
 
 /** A connection taken over from HTTP. Each direction can be closed on its own. */
 export interface HijackedConnection {
@@ -48,7 +50,7 @@ export class Exchange {
     /** An older version if the client may still read fields that newer versions removed. See `writtenFor`. */
     readonly writtenFor: ApiVersion,
     /** The decoded values of the path's `:names`. */
-    readonly params: Readonly<Record<string, string | undefined>>,
+    public params: Readonly<Record<string, string | undefined>>,
     search: URLSearchParams,
     private readonly abort: AbortController,
     /** Headers of every answer. */
@@ -62,6 +64,32 @@ export class Exchange {
   /** Aborted when the client disconnects or the server closes. Node.js creates it on first use, which most do without. */
   get signal(): AbortSignal {
     return this.abort.signal
+  }
+
+  get method(): string {
+    return this.request.method ?? 'GET'
+  }
+
+  get user(): ApiUser {
+    return userOf(this.request.socket)
+  }
+
+  /** Whether a manager has sent the request to this node. */
+  get isFromManager(): boolean {
+    return usersOfManagers.has(this.request.socket)
+  }
+
+  /** The request's version and query around another path. */
+  uriWithPath(path: string): string {
+    const { url = '/' } = this.request
+    const queryAt = url.includes('?') ? url.indexOf('?') : url.length
+    const { isNamed } = splitVersion(url.slice(0, queryAt))
+    return `${isNamed ? `/v${this.version}` : ''}${path}${url.slice(queryAt)}`
+  }
+
+  /** Makes handlers read another value for a parameter. */
+  replaceParam(name: string, value: string): void {
+    this.params = { ...this.params, [name]: value }
   }
 
   /** A parameter in the route's path. */
@@ -186,7 +214,7 @@ export class Exchange {
    * Takes the connection over: raw bytes in both directions after the answer's headers, which are `101 UPGRADED` if the
    * client asked for an upgrade, and a 200 otherwise. The body of a chunked request is the input.
    */
-  async hijack(contentType: string): Promise<HijackedConnection> {
+  async hijack(contentType: string, moreHeaders: Record<string, string> = {}): Promise<HijackedConnection> {
     const { connection } = this.transport
     if (!connection) {
       // Clients read raw bytes, so the answer has no chunks and ends with the connection.
@@ -204,6 +232,7 @@ export class Exchange {
     const isUpgrade = upgrade !== undefined
     const headers = {
       ...this.commonHeaders,
+      ...moreHeaders,
       'Content-Type': contentType,
       ...(isUpgrade ? { Connection: 'Upgrade', Upgrade: upgrade } : { Connection: 'close' }),
     }

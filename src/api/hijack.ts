@@ -9,7 +9,7 @@ import { atLeast, type ApiVersion } from './versions.js'
 /** One stream of bytes, from a terminal. */
 const rawStream = 'application/vnd.docker.raw-stream'
 /** Stdout and stderr in frames. See `stdcopy`. */
-const multiplexedStream = 'application/vnd.docker.multiplexed-stream'
+export const multiplexedStream = 'application/vnd.docker.multiplexed-stream'
 
 /** The content type of a container's output. Clients before 1.42 always get the raw type. */
 export function streamType(tty: boolean, version: ApiVersion): string {

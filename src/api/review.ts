@@ -1,14 +1,15 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { Readable, type Duplex } from 'node:stream'
-import { TLSSocket, type DetailedPeerCertificate } from 'node:tls'
 import { invalid } from '#base/errors.js'
+import type { ApiUser } from '#model/api-user.js'
 import { isJsonType, jsonBytesMax, readBody } from './body.js'
+import { userOf } from './connection-user.js'
 import type { Transport } from './exchange.js'
 import { checkUri } from './unambiguous-request.js'
 import { splitVersion } from './versions.js'
 
 /** A request as its reviewers see it, without credentials. */
-export interface ReviewedRequest {
+export interface ReviewedRequest extends ApiUser {
   method: string
   /** As it was sent, with version and query. */
   uri: string
@@ -16,9 +17,6 @@ export interface ReviewedRequest {
   headers: Readonly<Record<string, string>>
   /** Only JSON. */
   body?: Buffer
-  /** The client's certificates in PEM, its own first, and the common name in it. */
-  certificates?: readonly string[]
-  user?: string
 }
 
 /** An answer before it is sent. */
@@ -39,7 +37,7 @@ export interface Reviewer {
 
 /** BuildKit's clients speak gRPC on a connection of their own, which is reviewed as this request. */
 export function grpcRequest(socket: Duplex): ReviewedRequest {
-  return { method: 'POST', uri: '/grpc', headers: {}, ...clientOf(socket) }
+  return { method: 'POST', uri: '/grpc', headers: {}, ...userOf(socket) }
 }
 
 /** Headers with credentials, which are none of a reviewer's business. */
@@ -74,7 +72,7 @@ export class Review {
       uri,
       headers,
       ...(body?.data && { body: body.data }),
-      ...clientOf(request.socket),
+      ...userOf(request.socket),
     }
     await reviewer.request(asked)
     const unread = body?.data && { ...transport, body: Readable.from(body.size === 0 ? [] : [body.data]) }
@@ -118,25 +116,4 @@ function isLogin(uri: string): boolean {
     // A version that is refused anyway.
     return true
   }
-}
-
-function clientOf(socket: Duplex): Pick<ReviewedRequest, 'certificates' | 'user'> {
-  if (!(socket instanceof TLSSocket)) return {}
-  const certificates: string[] = []
-  const own = socket.getPeerCertificate(true)
-  // The chain of a root ends in itself, and an unverified client has an empty one.
-  for (let one: DetailedPeerCertificate | undefined = own; one?.raw; one = one.issuerCertificate) {
-    const text = pem(one.raw)
-    if (certificates.includes(text)) break
-    certificates.push(text)
-  }
-  if (certificates.length === 0) return {}
-  const name: string | string[] | undefined = own.subject.CN
-  const user = Array.isArray(name) ? name.at(-1) : name
-  return { certificates, ...(user !== undefined && { user }) }
-}
-
-function pem(der: Buffer): string {
-  const lines = der.toString('base64').match(/.{1,64}/g) ?? []
-  return `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`
 }

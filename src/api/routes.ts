@@ -9,6 +9,8 @@ import { networkRoutes } from './networks/handlers.js'
 import { nodeRoutes } from './nodes/handlers.js'
 import { planRoutes } from './plan/handlers.js'
 import { pluginRoutes } from './plugins/handlers.js'
+import { connectionRoutes } from './remote/handlers.js'
+import { withTaskRoutes } from './remote/task-routes.js'
 import type { Route } from './route.js'
 import { secretRoutes } from './secrets/handlers.js'
 import { serviceRoutes } from './services/handlers.js'
@@ -23,8 +25,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
   return [
     ...systemRoutes(deps),
     ...eventRoutes(deps),
-    ...containerRoutes(deps),
-    ...execRoutes(deps),
+    ...withTaskRoutes([...containerRoutes(deps), ...execRoutes(deps), ...connectionRoutes(deps)], deps),
     ...imageRoutes(deps),
     ...buildRoutes(deps),
     ...networkRoutes(deps),

@@ -12,6 +12,8 @@ import { TLSSocket } from 'node:tls'
 import type { Clock } from '#base/clock.js'
 import { StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
+import type { ApiUser } from '#model/api-user.js'
+import { usersOfManagers } from './connection-user.js'
 import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
 import { chooseProtocol, isHttp2Start, releaseHttp2 } from './http2-connection.js'
@@ -54,6 +56,8 @@ const plainHttpAnswer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP req
 export class ApiServer {
   private readonly router: Router
   private readonly servers: Server[] = []
+  /** Listens nowhere: it is handed the connections of managers. */
+  private managersServer: Server | undefined
   private readonly sockets = new Set<Duplex>()
   /** Aborts the current requests. */
   private readonly aborts = new Set<AbortController>()
@@ -81,6 +85,14 @@ export class ApiServer {
     this.options.logger.info(`API listens on ${describe(address)}`)
     const bound = server.address() as AddressInfo | string | null
     return typeof bound === 'object' && bound !== null ? bound.port : 0
+  }
+
+  /** Serves a connection that a manager has opened for a user. Its requests concern only this host. */
+  serveManager(connection: Duplex, user: ApiUser): void {
+    if (this.closing) return void connection.destroy()
+    usersOfManagers.set(connection, user)
+    this.managersServer ??= this.create(undefined)
+    this.managersServer.emit('connection', connection)
   }
 
   /** Stops listening, aborts current requests and closes all connections. */
@@ -216,9 +228,14 @@ export class ApiServer {
       else socket.destroy()
       return
     }
-    if (response.writableEnded) return
-    const timer = this.options.clock.setTimer(lingerMs, () => socket.destroy())
-    socket.once('close', () => timer.cancel())
+    if (response.writableEnded || socket.destroyed) return
+    const linger = (): void => {
+      const timer = this.options.clock.setTimer(lingerMs, () => socket.destroy())
+      socket.once('close', () => timer.cancel())
+    }
+    // A slow reader still gets the end of the output.
+    if (socket.writableEnded && !socket.writableFinished) socket.once('finish', linger)
+    else linger()
   }
 
   /** False if the request needs `serve`. Every command of a client begins with a ping, and monitors send little else. */

@@ -24,6 +24,7 @@ const verbs: Readonly<Record<string, () => Promise<Verb | undefined>>> = {
   exec: async () => topLevelVerb('container', (await import('./commands/container/exec.js')).exec),
   images: async () => topLevelVerb('image', (await import('./commands/image/ls.js')).ls),
   inspect: async () => (await import('./commands/system/inspect.js')).inspect,
+  'port-forward': async () => (await import('./commands/service/port-forward.js')).portForward,
   ps: async () => topLevelVerb('container', (await import('./commands/container/ls.js')).ls),
   run: async () => topLevelVerb('container', (await import('./commands/container/run.js')).run),
   version: async () => (await import('./commands/system/version.js')).version,

@@ -68,8 +68,15 @@ function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
     get api() {
       const { host, tls } = getEndpoint()
       const apiVersion = process.env['DOCKER_API_VERSION']
+      const { node } = flags
       return (api ??= new EngineApi(
-        new Client({ host, dialSsh, ...(tls && { tls }), ...(apiVersion && { apiVersion }) }),
+        new Client({
+          host,
+          dialSsh,
+          ...(tls && { tls }),
+          ...(apiVersion && { apiVersion }),
+          ...(node !== undefined && { node }),
+        }),
       ))
     },
     get host() {

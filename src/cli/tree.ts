@@ -11,6 +11,7 @@ import { plugin } from './commands/plugin/noun.js'
 import { login, logout } from './commands/registry/login.js'
 import { search } from './commands/registry/search.js'
 import { service } from './commands/service/noun.js'
+import { portForward } from './commands/service/port-forward.js'
 import { stack } from './commands/stack/noun.js'
 import { swarm } from './commands/swarm/noun.js'
 import { inspect } from './commands/system/inspect.js'
@@ -22,7 +23,15 @@ import type { Section } from './program.js'
 
 const management: Noun[] = [builder, compose, container, context, image, network, plugin, system, volume]
 const cluster: Noun[] = [config, node, secret, service, stack, swarm]
-const shorthands: Verb[] = [...topLevelVerbs([...management, ...cluster]), inspect, login, logout, search, version]
+const shorthands: Verb[] = [
+  ...topLevelVerbs([...management, ...cluster]),
+  inspect,
+  login,
+  logout,
+  portForward,
+  search,
+  version,
+]
 /** The first commands that people need, in that order. */
 const commonNames = [
   'run',

@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline'
 import { invalid, StatusError } from '#base/errors.js'
 import { HttpClient, type CallOptions, type ClientTls, type HijackedConnection, type SshDialer } from './http.js'
 import { parseHost } from './host.js'
+import { connectNode } from './node-connection.js'
 
 /** The newest version this client speaks. */
 export const clientApiVersion = '1.55'
@@ -15,6 +16,8 @@ export interface ClientOptions {
   tls?: ClientTls
   /** Sets the version (`DOCKER_API_VERSION`). Otherwise the daemon is asked once. */
   apiVersion?: string
+  /** The name or id of a node to use instead, through the manager at `host`. */
+  node?: string
 }
 
 /**
@@ -26,7 +29,10 @@ export class Client {
   private version: string | undefined
 
   constructor(private readonly options: ClientOptions) {
-    this.http = new HttpClient(parseHost(options.host, options.tls !== undefined), options.tls, options.dialSsh)
+    const { tls, dialSsh, node } = options
+    const host = parseHost(options.host, tls !== undefined)
+    const direct = new HttpClient(host, tls, dialSsh)
+    this.http = node === undefined ? direct : new HttpClient(host, tls, dialSsh, () => connectNode(direct, node))
     this.version = options.apiVersion
   }
 

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
-import type { Readable } from 'node:stream'
-import { kindOf, StatusError, messageOf } from '#base/errors.js'
+import type { Duplex, Readable } from 'node:stream'
+import { ErrorKind, kindOf, StatusError, messageOf } from '#base/errors.js'
 import type {
   ContainerCreateResponse,
   ContainerInspectResponse,
@@ -155,6 +155,14 @@ export class ContainersClient {
     },
   ): Promise<Attachment> {
     return attachmentOf(await this.client.hijack('POST', `${at(ref)}/attach`, { query }), tty)
+  }
+
+  /** A connection to a TCP port on the container's loopback address. */
+  async connectPort(ref: string, port: number): Promise<Duplex> {
+    const { socket, head } = await this.client.hijack('POST', `/skep/v1${at(ref)}/connect`, { query: { port } })
+    if (head.length > 0) socket.unshift(head)
+    socket.allowHalfOpen = true
+    return socket
   }
 
   /** Creates an image from the container's changes. */

@@ -52,6 +52,8 @@ export class HttpClient {
     private readonly host: Host,
     private readonly tls: ClientTls | undefined,
     private readonly dialSsh?: SshDialer,
+    /** Makes every connection, if the daemon is reached through another. */
+    private readonly dialNode?: () => Promise<Duplex>,
   ) {}
 
   /** Sends a request and returns the answer once its headers arrive. Throws for 4xx and 5xx. */
@@ -100,6 +102,7 @@ export class HttpClient {
   /** An unused connection. Rejects like a call. */
   async connection(): Promise<Duplex> {
     const { host, tls } = this
+    if (this.dialNode) return this.dialNode()
     if (host.kind === 'ssh') return this.ssh(host)
     const secured = tls && host.kind === 'tcp'
     const target = {
@@ -133,13 +136,25 @@ export class HttpClient {
     // A daemon that refuses early would close the connection while we write, and its answer would be lost.
     if (options.stream) headers['Connection'] = 'keep-alive'
     if (options.stream && options.whenAsked) headers['Expect'] = '100-continue'
-    const target = `${this.host.kind === 'tcp' ? this.host.basePath : ''}${path}${queryText(options.query)}`
+    const target = `${this.host.kind === 'tcp' && !this.dialNode ? this.host.basePath : ''}${path}${queryText(options.query)}`
     const common: RequestOptions = {
       method,
       path: target,
       headers,
       agent: false,
       ...(options.signal && { signal: options.signal }),
+    }
+    const { dialNode } = this
+    if (dialNode) {
+      const { agent: _none, ...call } = common
+      const createConnection: RequestOptions['createConnection'] = (_options, done) => {
+        dialNode().then(
+          (connection) => done(null, connection),
+          (thrown: Error) => (done as (failure: Error) => void)(thrown),
+        )
+        return undefined
+      }
+      return httpRequest({ ...call, host: 'localhost', createConnection })
     }
     // TLS without a server name. Otherwise Node.js looks it up, which takes longer than the call.
     const { host } = this
@@ -182,7 +197,8 @@ export class HttpClient {
   }
 
   private connectionError(cause: Error): StatusError {
-    if (cause.name === 'AbortError') return new StatusError('cancelled', 'cancelled', { cause })
+    if (cause instanceof StatusError) return cause
+    if (cause.name === 'AbortError') return new StatusError(ErrorKind.cancelled, 'cancelled', { cause })
     const where = hostText(this.host)
     const code = errnoOf(cause)
     if (code === 'ECONNREFUSED' || code === 'ENOENT') {

@@ -29,6 +29,7 @@ import { eventsBackend } from './backends/events.js'
 import { imagesBackend } from './backends/images.js'
 import { networksBackend } from './backends/networks.js'
 import { pluginsBackend } from './backends/plugins.js'
+import { remoteBackend, tunnelServices } from './backends/remote.js'
 import { askServiceNeeds, isOfLiveTask } from './backends/service-needs.js'
 import { swarmBackend } from './backends/swarm.js'
 import { systemBackend } from './backends/system.js'
@@ -102,7 +103,7 @@ export async function startDaemon(
     })
     // A failed timer of one container must not stop the daemon for the others.
     const boundary = new ErrorBoundary((err) => log.error('a timer of the container engine failed', { err }))
-    const opened: { metrics?: DaemonMetrics } = {}
+    const opened: { metrics?: DaemonMetrics; server?: ApiServer } = {}
     const parts = await openHostParts(scope, {
       config,
       ...(rootless && { rootless }),
@@ -124,6 +125,7 @@ export async function startDaemon(
       dataRoot: config['data-root'],
       engineId: id,
       agent,
+      tunnelServices: () => tunnelServices(config, opened.server),
       defaultAdvertiseAddress: config['swarm-default-advertise-addr'] ?? '',
       onManager: (manager, signal) => void clusterEvents.follow(manager, signal),
       ...(rootless && parts.outside && { outside: { interfaces: rootless.interfaces, network: parts.outside } }),
@@ -188,6 +190,7 @@ export async function startDaemon(
         metrics: () => metrics.read(),
       }),
       events: eventsBackend(parts.events, clusterEvents),
+      remote: remoteBackend(swarm, parts.engine, clock),
     }
     const server = new ApiServer({
       reviewer: authorization,
@@ -199,6 +202,7 @@ export async function startDaemon(
       grpc: (connection) => buildkit.serve(connection),
     })
     scope.defer(() => server.close())
+    opened.server = server
     const tls = await tlsFiles(config)
     for (const address of addresses) await server.listen(address, tls)
     if (config['metrics-addr'] !== undefined) {

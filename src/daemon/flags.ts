@@ -85,6 +85,9 @@ export const daemonFlags = {
     default: 'info',
   }),
   'log-opt': flag.list('Default log driver options for containers', { valueName: 'name=value' }),
+  'manager-access': flag.bool("Let the swarm's managers use this node's API, for exec, logs and --node", {
+    default: true,
+  }),
   'max-concurrent-downloads': flag.int('Set the max concurrent downloads for each pull', { default: 3 }),
   'max-concurrent-uploads': flag.int('Set the max concurrent uploads for each push', { default: 5 }),
   'max-download-attempts': flag.int('Set the max download attempts for each pull', { default: 5 }),

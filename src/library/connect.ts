@@ -68,7 +68,7 @@ function withId<Answer extends object, Id extends keyof Answer>(answer: Answer, 
 function endpoint({ host, context, tls }: ConnectOptions): Endpoint {
   if (tls && host === undefined) throw invalid('connect: tls needs a host; a context has certificates of its own')
   if (tls) return { host: host ?? '', tls: { ...tls, verify: true } }
-  const none = { config: undefined, tlscacert: undefined, tlscert: undefined, tlskey: undefined }
+  const none = { config: undefined, node: undefined, tlscacert: undefined, tlscert: undefined, tlskey: undefined }
   const flags = { debug: false, 'log-level': 'info', tls: false, tlsverify: false, version: false }
   return endpointOf({ ...none, ...flags, context, host: host === undefined ? [] : [host] }, process.env)
 }

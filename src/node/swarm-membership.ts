@@ -9,6 +9,8 @@ import { NodeRole } from '#model/node.js'
 import { caService } from '#wire/services/ca-service.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { clientOf } from '#wire/transport.js'
+import { TunnelServer, type TunnelServices } from '#wire/tunnel/tunnel-server.js'
+import { tunnelQuestion } from '#wire/tunnel/tunnel-session.js'
 import type { NodeIdentity } from '#agent/identity/node-identity.js'
 import { probeOnce } from '#agent/network/probe/data-path-probe.js'
 import { ManagerList } from '#agent/managers.js'
@@ -30,6 +32,8 @@ interface SwarmMembershipDeps {
   identity: NodeIdentity
   disk: ManagerDisk
   agent: AgentSide
+  /** What managers reach on this node. Throws the reason if it is nothing. */
+  tunnelServices: () => TunnelServices
   /** Saves the state after a change. */
   save: (state: SwarmState) => Promise<void>
   /** Called for each manager that this node becomes, and when it ends. */
@@ -75,6 +79,11 @@ export class SwarmMembership {
       stopConnecting: (address) => pool.stopConnecting(route(address)),
       check: (address) => pool.check(route(address)),
     }
+    const findManager = (nodeId: string): { host: string; port: number } | undefined => {
+      const peer = this.managers.known.find((known) => known.nodeId === nodeId)
+      return peer?.nodeId ? splitAddress(route(peer.address), defaults.remoteApiPort) : undefined
+    }
+    const tunnels = this.scope.use(new TunnelServer({ identity, findManager, services: deps.tunnelServices, clock }))
     this.session = new Session({
       identity,
       managers: this.managers,
@@ -89,11 +98,16 @@ export class SwarmMembership {
       describe: () => agent.describe(identity.current().certPem, identity.current().rootsPem),
       advertiseAddress: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
       onNode: (node) => agent.onNode(node),
-      onQuestion: (kind, body) => agent.answer(kind, body),
+      onQuestion: async (kind, body) => {
+        if (kind !== tunnelQuestion) return agent.answer(kind, body)
+        await tunnels.dial(Buffer.from(body).toString())
+        return new Uint8Array()
+      },
       onCopy: deps.onCopy,
       onManagers: (known) => {
         if (this.scope.signal.aborted) return
         state.managers = [...known]
+        tunnels.closeFormerManagers()
         this.locateManagers()
         this.saved = this.saved
           .then(() => deps.save(state))

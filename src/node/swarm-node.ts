@@ -15,6 +15,7 @@ import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { NotAManagerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import { CertificateTimeError } from '#pki/node-certificate.js'
 import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
+import type { TunnelServices } from '#wire/tunnel/tunnel-server.js'
 import { IdentityFiles } from '#agent/identity/identity-files.js'
 import { joinCluster } from '#agent/identity/join.js'
 import { NodeIdentity } from '#agent/identity/node-identity.js'
@@ -41,6 +42,8 @@ export interface SwarmNodeDeps {
   /** The daemon's id. A backup of the swarm's directory does not have it. */
   engineId: string
   agent: AgentSide
+  /** What managers reach on this node. Throws the reason if it is nothing. */
+  tunnelServices: () => TunnelServices
   /** `--swarm-default-advertise-addr` */
   defaultAdvertiseAddress: string
   /** Called for each manager that this node becomes, and when it ends. */
@@ -425,6 +428,7 @@ export class SwarmNode implements AsyncDisposable {
       identity,
       disk,
       agent,
+      tunnelServices: this.deps.tunnelServices,
       save: (changed) => this.files.save(changed),
       onCopy: (reason) => this.onCopy(membership, reason),
       ...(onManager && { onManager }),

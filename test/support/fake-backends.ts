@@ -520,6 +520,11 @@ export function fakeDeps(): FakeDeps {
     swarm: new FakeSwarm(),
     system: new FakeSystem(),
     events: new FakeEvents(),
+    remote: {
+      locateTask: () => undefined,
+      connectNode: () => Promise.reject(new Error('there are no other nodes')),
+      connectPort: () => Promise.reject(new Error('these containers have no ports')),
+    },
     clock: systemClock,
     randomName: () => 'brave_euler',
   }

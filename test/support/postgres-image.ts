@@ -16,7 +16,7 @@ exec $as_nobody ${programs}/postgres -- -c 'listen_addresses=*' -c unix_socket_d
 `
 
 /**
- * An image with the PostgreSQL of this machine's package, and its `psql`. The data is below `/data`. Stop it with
+ * An image with the PostgreSQL of this machine's package, and its `psql` and `pg_dump`. The data is below `/data`. Stop it with
  * SIGINT, as its official image does. Its task counts as running only once it accepts connections.
  */
 export function postgresImage(name: string): ImageRecipe {
@@ -29,7 +29,7 @@ export function postgresImage(name: string): ImageRecipe {
     env: ['PGDATA=/data/postgres', 'PGUSER=postgres'],
     files: {
       ...filesWithLibraries([
-        ...['postgres', 'initdb', 'psql', 'pg_isready'].map((program) => `${programs}/${program}`),
+        ...['postgres', 'initdb', 'psql', 'pg_dump', 'pg_isready'].map((program) => `${programs}/${program}`),
         ...['plpgsql', 'dict_snowball'].map((library) => `${installed}/lib/${library}.so`),
         ...readdirSync(`/usr/share/postgresql/${version}`)
           .filter((entry) => entry !== 'man')
@@ -37,6 +37,7 @@ export function postgresImage(name: string): ImageRecipe {
         '/usr/share/zoneinfo/UTC',
       ]),
       '/entrypoint.sh': { content: entrypoint(programs), mode: 0o755 },
+      '/usr/bin/pg_dump': { content: `#!/bin/sh\nexec ${programs}/pg_dump "$@"\n`, mode: 0o755 },
       '/usr/bin/psql': { content: `#!/bin/sh\nexec ${programs}/psql "$@"\n`, mode: 0o755 },
     },
     healthcheck: {

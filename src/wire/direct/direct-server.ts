@@ -12,12 +12,15 @@ import { toFailure } from '../grpc/error-status.js'
 import { CallKind, type CallContext, type Caller } from '../service-table.js'
 import type { IdentitySource } from '../grpc/tls-identity.js'
 import { only, type ServedMethod } from '../transport.js'
+import { tunnelServerName } from '../tunnel/tunnel-session.js'
 
 export interface DirectServerDeps {
   identity: IdentitySource
   clock: Clock
   log: Logger
   methods: ReadonlyMap<string, ServedMethod>
+  /** Takes over the connection of a node that opens a tunnel. */
+  onTunnel?: (nodeId: string, socket: TLSSocket) => void
   /** Throws if the peer may not call the method. */
   contextOf(served: ServedMethod, peer: { identity: Caller; address: string; signal: AbortSignal }): CallContext
 }
@@ -50,9 +53,11 @@ export class DirectServer implements Disposable {
   }
 
   private async serve(socket: TLSSocket): Promise<void> {
-    const { clock, methods, contextOf } = this.deps
-    const identity = this.managerAt(socket)
+    const { clock, methods, contextOf, onTunnel } = this.deps
+    const identity = this.nodeAt(socket)
     if (!identity || this.isClosed) return void socket.destroy()
+    if (socket.servername === tunnelServerName && onTunnel) return onTunnel(identity.nodeId, socket)
+    if (identity.role !== 'manager') return void socket.destroy()
     const gone = new AbortController()
     const cancelledError = (): StatusError => new StatusError('cancelled', 'the caller went away')
     let timer: Timer = clock.setTimer(handshakeTimeoutMs, () => socket.destroy())
@@ -94,10 +99,10 @@ export class DirectServer implements Disposable {
     }
   }
 
-  /** The manager of this cluster whose certificate TLS has verified. */
-  private managerAt(socket: TLSSocket): Caller | undefined {
+  /** The node of this cluster whose certificate TLS has verified. */
+  private nodeAt(socket: TLSSocket): Caller | undefined {
     const caller = socket.authorized ? identityOfSubject(socket.getPeerCertificate().subject) : undefined
     const isOurs = caller?.clusterId === this.deps.identity.current().clusterId
-    return isOurs && caller?.role === 'manager' ? caller : undefined
+    return isOurs ? caller : undefined
   }
 }

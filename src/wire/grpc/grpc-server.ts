@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events'
+import type { TLSSocket } from 'node:tls'
 import { waitForDrain, unlessAborted } from '#base/abort.js'
 import {
   experimental,
@@ -36,6 +37,8 @@ export interface GrpcServerOptions {
   identity: IdentitySource
   /** Whether a node was removed. Its certificate is then refused although it is still valid. */
   isRevoked: (nodeId: string) => boolean
+  /** Takes over the connection of a node that opens a tunnel. */
+  onTunnel?: (nodeId: string, socket: TLSSocket) => void
   clock: Clock
   log: Logger
 }

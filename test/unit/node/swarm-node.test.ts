@@ -52,6 +52,7 @@ describe('a swarm node', () => {
       dataRoot,
       engineId: dataRoot === root ? 'engine' : dataRoot,
       agent,
+      tunnelServices: () => assert.fail('no manager asks for a tunnel'),
       defaultAdvertiseAddress: '',
       clock,
       rng: systemRng,

@@ -1,10 +1,23 @@
 import { invalid, unavailable } from '#base/errors.js'
-import { flag } from '#base/flags.js'
+import { flag, type FlagValues } from '#base/flags.js'
 import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
 import { ExitError } from '../../errors.js'
 import { environmentOf } from '../../options/key-value.js'
 import { runSession, followSize, terminalSize } from '../../streams/session.js'
 import { detachKeysOf } from '../../options/configured.js'
+
+export const execFlags = {
+  detach: flag.bool('Detached mode: run command in the background', { short: 'd' }),
+  'detach-keys': flag.string('Override the key sequence for detaching a container'),
+  env: flag.list('Set environment variables', { short: 'e' }),
+  'env-file': flag.list('Read in a file of environment variables'),
+  interactive: flag.bool('Keep STDIN open even if not attached', { short: 'i' }),
+  privileged: flag.bool('Give extended privileges to the command'),
+  tty: flag.bool('Allocate a pseudo-TTY', { short: 't' }),
+  user: flag.string('Username or UID (format: "<name|uid>[:<group|gid>]")', { short: 'u' }),
+  workdir: flag.string('Working directory inside the container', { short: 'w' }),
+} as const
 
 export const exec = verb({
   name: 'exec',
@@ -14,60 +27,58 @@ export const exec = verb({
   minArgs: 2,
   maxArgs: Infinity,
   interspersed: false,
-  flags: {
-    detach: flag.bool('Detached mode: run command in the background', { short: 'd' }),
-    'detach-keys': flag.string('Override the key sequence for detaching a container'),
-    env: flag.list('Set environment variables', { short: 'e' }),
-    'env-file': flag.list('Read in a file of environment variables'),
-    interactive: flag.bool('Keep STDIN open even if not attached', { short: 'i' }),
-    privileged: flag.bool('Give extended privileges to the command'),
-    tty: flag.bool('Allocate a pseudo-TTY', { short: 't' }),
-    user: flag.string('Username or UID (format: "<name|uid>[:<group|gid>]")', { short: 'u' }),
-    workdir: flag.string('Working directory inside the container', { short: 'w' }),
-  },
-  async run({ context, args: [ref = '', ...command], flags }) {
-    const { api } = context
-    const { detach, tty, interactive } = flags
-    if (command.length === 0) throw invalid('exec needs a command')
-    if (!detach && interactive && tty && !context.stdin.isTTY) throw new ExitError(1, 'the input device is not a TTY')
-    // Report a missing container before anything else.
-    const { Id: container = ref } = await api.containers.inspect(ref)
-    const size = tty ? terminalSize(context) : undefined
-    const keys = detachKeysOf(context, flags)
-    const id = await api.exec.create(container, {
-      Cmd: command,
-      Tty: tty,
-      AttachStdin: !detach && interactive,
-      AttachStdout: !detach,
-      AttachStderr: !detach,
-      Privileged: flags.privileged,
-      Env: environmentOf(flags['env-file'], flags.env, context.environment),
-      ...(flags.user !== undefined && { User: flags.user }),
-      ...(flags.workdir !== undefined && { WorkingDir: flags.workdir }),
-      ...(keys !== undefined && { DetachKeys: keys }),
-      ...(size && { ConsoleSize: [size.rows, size.columns] as [number, number] }),
-    })
-    if (detach) {
-      await api.exec.startDetached(id, tty)
-      return 0
-    }
-    const attachment = await api.exec.start(id, {
-      tty,
-      ...(size && { consoleSize: [size.rows, size.columns] as [number, number] }),
-    })
-    using _size = tty ? followSize(context, (one) => api.exec.resize(id, one)) : undefined
-    const end = await runSession(context, attachment, {
-      tty,
-      stdin: interactive,
-      stdout: true,
-      stderr: true,
-      detachKeys: keys,
-    })
-    if (end === 'detached') return 0
-    // The output also ends if the connection is cut.
-    const { ExitCode: code } = await api.exec.inspect(id)
-    if (code === null)
-      throw unavailable(`the connection to ${context.host} ended before the command did: it may still run in ${ref}`)
-    return code
-  },
+  flags: execFlags,
+  run: ({ context, args: [ref = '', ...command], flags }) => runExec(context, ref, command, flags),
 })
+
+/** Runs a command in a container and returns its exit code. */
+export async function runExec(
+  context: Context,
+  ref: string,
+  command: string[],
+  flags: FlagValues<typeof execFlags>,
+): Promise<number> {
+  const { api } = context
+  const { detach, tty, interactive } = flags
+  if (command.length === 0) throw invalid('exec needs a command')
+  if (!detach && interactive && tty && !context.stdin.isTTY) throw new ExitError(1, 'the input device is not a TTY')
+  // Report a missing container before anything else.
+  const { Id: container = ref } = await api.containers.inspect(ref)
+  const size = tty ? terminalSize(context) : undefined
+  const keys = detachKeysOf(context, flags)
+  const id = await api.exec.create(container, {
+    Cmd: command,
+    Tty: tty,
+    AttachStdin: !detach && interactive,
+    AttachStdout: !detach,
+    AttachStderr: !detach,
+    Privileged: flags.privileged,
+    Env: environmentOf(flags['env-file'], flags.env, context.environment),
+    ...(flags.user !== undefined && { User: flags.user }),
+    ...(flags.workdir !== undefined && { WorkingDir: flags.workdir }),
+    ...(keys !== undefined && { DetachKeys: keys }),
+    ...(size && { ConsoleSize: [size.rows, size.columns] as [number, number] }),
+  })
+  if (detach) {
+    await api.exec.startDetached(id, tty)
+    return 0
+  }
+  const attachment = await api.exec.start(id, {
+    tty,
+    ...(size && { consoleSize: [size.rows, size.columns] as [number, number] }),
+  })
+  using _size = tty ? followSize(context, (one) => api.exec.resize(id, one)) : undefined
+  const end = await runSession(context, attachment, {
+    tty,
+    stdin: interactive,
+    stdout: true,
+    stderr: true,
+    detachKeys: keys,
+  })
+  if (end === 'detached') return 0
+  // The output also ends if the connection is cut.
+  const { ExitCode: code } = await api.exec.inspect(id)
+  if (code === null)
+    throw unavailable(`the connection to ${context.host} ended before the command did: it may still run in ${ref}`)
+  return code
+}

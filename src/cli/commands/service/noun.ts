@@ -4,6 +4,7 @@ import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { create } from './create.js'
+import { exec } from './exec.js'
 import { inspect } from './inspect.js'
 import { logs } from './logs.js'
 import { ls } from './ls.js'
@@ -50,6 +51,7 @@ const rm = verb({
 
 export const service = noun('service', 'Manage Swarm services', [
   create,
+  exec,
   inspect,
   logs,
   ls,

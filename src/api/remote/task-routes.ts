@@ -1,0 +1,131 @@
+import { conflict, kindOf, messageOf, notFound } from '#base/errors.js'
+import { isTerminal } from '#model/task-state.js'
+import type { ApiDeps } from '../backends.js'
+import { encodeInspect } from '../containers/encode.js'
+import type { Exchange } from '../exchange.js'
+import type { Route } from '../route.js'
+import { encodeTask } from '../tasks/encode.js'
+import type { LocatedTask } from './backend.js'
+import { forward, type Forwarding, type WholeAnswer } from './forward.js'
+
+const inspectPath = '/containers/:id/json'
+const createExecPath = '/containers/:id/exec'
+const startExecPath = '/exec/:id/start'
+
+/** Routes that serve any task that has a container. */
+const pathsForAnyTask = [
+  inspectPath,
+  ...['logs', 'changes', 'archive', 'stats', 'wait', 'resize'].map((verb) => `/containers/:id/${verb}`),
+]
+/** Routes that serve a task until it has ended. */
+const pathsForLiveTasks = [
+  createExecPath,
+  ...['top', 'attach', 'attach/ws', 'kill', 'restart'].map((verb) => `/containers/:id/${verb}`),
+  '/skep/v1/containers/:id/connect',
+]
+
+/** The most execs on other nodes to remember. Beyond that, the oldest is forgotten. */
+const execsMax = 10_000
+
+type Deps = Pick<ApiDeps, 'remote' | 'containers'>
+
+/** The routes, of which those for one container now also serve the tasks of the swarm, on whichever node they are. */
+export function withTaskRoutes(routes: readonly Route[], deps: Deps): Route[] {
+  const tasks = new TaskRequests(deps)
+  return routes.map((route) => {
+    if (route.path.startsWith('/exec/')) return { ...route, handle: (exchange) => tasks.serveExec(route, exchange) }
+    if (!pathsForAnyTask.includes(route.path) && !pathsForLiveTasks.includes(route.path)) return route
+    return { ...route, handle: (exchange) => tasks.serveContainer(route, exchange) }
+  })
+}
+
+class TaskRequests {
+  /** Node ids by exec id. */
+  private readonly execs = new Map<string, string>()
+
+  constructor(private readonly deps: Deps) {}
+
+  serveContainer(route: Route, exchange: Exchange): Promise<void> | void {
+    const ref = exchange.param('id')
+    const located = exchange.isFromManager ? undefined : this.deps.remote.locateTask(ref)
+    if (!located) return route.handle(exchange)
+    if (route.path === inspectPath && located.task.id.startsWith(ref)) return this.inspectByTaskId(exchange, located)
+    return this.serveTask(route, exchange, located)
+  }
+
+  serveExec(route: Route, exchange: Exchange): Promise<void> | void {
+    const id = exchange.param('id')
+    const nodeId = exchange.isFromManager ? undefined : this.execs.get(id)
+    return nodeId === undefined ? route.handle(exchange) : this.forward(exchange, nodeId, forwardingOf(route, id))
+  }
+
+  private async serveTask(route: Route, exchange: Exchange, located: LocatedTask): Promise<void> {
+    const { task, container, isLocal } = located
+    const hasEnded = isTerminal(task.status.state)
+    if (container === undefined || (hasEnded && pathsForLiveTasks.includes(route.path)))
+      throw conflict(located.describe())
+    if (isLocal) {
+      exchange.replaceParam('id', container)
+      return route.handle(exchange)
+    }
+    const amend = (answer: WholeAnswer): string => {
+      if (answer.status === 404 && answer.text.includes('No such container'))
+        throw notFound(`No such container: ${exchange.param('id')}: ${located.describe()}`)
+      if (answer.status === 201 && route.path === createExecPath) this.rememberExec(answer.text, task.nodeId)
+      return answer.text
+    }
+    try {
+      await this.forward(exchange, task.nodeId, { ...forwardingOf(route, container), amend })
+    } catch (thrown) {
+      const isAway = kindOf(thrown) === 'unavailable' || kindOf(thrown) === 'deadline'
+      throw isAway && hasEnded ? conflict(`${located.describe()} (${messageOf(thrown)})`, thrown) : thrown
+    }
+  }
+
+  /**
+   * `docker exec TASK` inspects the container first, with the same request as `docker inspect TASK`, from which scripts
+   * read the task's fields. So the answer has the fields of both, and each failure is a 404, after which
+   * `docker inspect` asks for the task itself.
+   */
+  private async inspectByTaskId(exchange: Exchange, located: LocatedTask): Promise<void> {
+    const { task, container, isLocal } = located
+    const missing = (reason: string): Error => notFound(`No such container: ${exchange.param('id')}: ${reason}`)
+    if (container === undefined) throw missing(located.describe())
+    const path = `/containers/${encodeURIComponent(container)}/json`
+    // Go takes the last of `ID` and `Id`, which has to be the container's.
+    const addTask = (inspected: object): object => ({ ...encodeTask(task), ...inspected })
+    const amend = ({ status, text }: WholeAnswer): string => {
+      if (status === 404) throw new Error(located.describe())
+      const answer = JSON.parse(text) as { message?: string }
+      if (status !== 200) throw new Error(answer.message)
+      return `${JSON.stringify(addTask(answer))}\n`
+    }
+    try {
+      if (!isLocal) return await this.forward(exchange, task.nodeId, { path, amend })
+      const found = await this.deps.containers.inspect(container, { size: exchange.query.flag('size') })
+      exchange.json(200, addTask(encodeInspect(found, exchange.version, exchange.writtenFor)))
+    } catch (thrown) {
+      throw missing(isLocal ? located.describe() : messageOf(thrown))
+    }
+  }
+
+  private async forward(exchange: Exchange, nodeId: string, forwarding: Forwarding): Promise<void> {
+    await forward(exchange, await this.deps.remote.connectNode(nodeId, exchange.user), forwarding)
+  }
+
+  private rememberExec(answer: string, nodeId: string): void {
+    const { Id: id } = JSON.parse(answer) as { Id: string }
+    // A node must not take over the exec of another.
+    if (!/^[0-9a-f]{64}$/.test(id) || this.execs.has(id)) throw conflict(`node ${nodeId} gave an invalid exec id`)
+    this.execs.set(id, nodeId)
+    const [oldest = ''] = this.execs.keys()
+    if (this.execs.size > execsMax) this.execs.delete(oldest)
+  }
+}
+
+function forwardingOf({ path, takesConnection }: Route, id: string): Forwarding {
+  return {
+    path: path.replace(':id', encodeURIComponent(id)),
+    upgrade: takesConnection && (path === startExecPath ? 'afterBody' : 'atOnce'),
+  }
+}

@@ -1,0 +1,78 @@
+import { strict as assert } from 'node:assert'
+import type { NodeDescription } from '#model/node.js'
+import { TaskState } from '#model/task-state.js'
+import type { Manager } from '#manager/manager.js'
+import type { Store } from '#manager/store/store.js'
+import { connectNode, locateTask } from '#node/remote-nodes.js'
+import { createTestStore } from '../../support/memory-cluster.js'
+import { node, service, task } from '../../support/objects.js'
+
+const idOf = (letter: string): string => letter.repeat(25)
+
+function taskOf(
+  letter: string,
+  name: string,
+  slot: number,
+  state: TaskState,
+  desiredState: TaskState,
+  containerId = '',
+) {
+  const status = { ...task('').status, state, container: { containerId, pid: 0, exitCode: 0 } }
+  const serviceAnnotations = { name, labels: {} }
+  return task(idOf(letter), {
+    serviceId: service(name).id,
+    serviceAnnotations,
+    slot,
+    nodeId: node('n1').id,
+    status,
+    desiredState,
+  })
+}
+
+describe('tasks and nodes that a manager is asked for', () => {
+  let store: Store
+  const locate = (ref: string) => locateTask(store.view(), 'own', ref)
+
+  beforeEach(async () => {
+    store = createTestStore().store
+    const { running, failed, shutdown, ready } = TaskState
+    await store.update((tx) => {
+      const description = { hostname: 'w1.example.com', engineVersion: '0.1.0' } as NodeDescription
+      tx.create('node', node('n1', { description }))
+      tx.create('node', node('n2', { status: { state: 'down', message: '', address: '' } }))
+      for (const name of ['web', 'agent']) tx.create('service', service(name))
+      tx.create('task', taskOf('p', 'web', 1, failed, shutdown, `${'db'.repeat(6)}01`))
+      tx.create('task', taskOf('q', 'web', 1, running, running, `${'db'.repeat(6)}02`))
+      tx.create('task', taskOf('r', 'web', 1, ready, running))
+      tx.create('task', taskOf('s', 'agent', 0, running, running, 'ab'))
+    })
+  })
+
+  it('are the running task of a slot, and of a node for a global service', () => {
+    assert.equal(locate('web.1')?.task.id, idOf('q'))
+    for (const ref of ['agent.n1', 'agent.w1.example.com', `agent.n1.${idOf('s')}`])
+      assert.equal(locate(ref)?.task.id, idOf('s'))
+  })
+
+  it('are not found by a short start of an id, or by the name of another slot', () => {
+    for (const ref of ['db', 'qqq', 'web', 'web.0', 'web.2', 'web.n1', '', '.', `web.2.${idOf('q')}`])
+      assert.equal(locate(ref), undefined, ref)
+    assert.throws(() => locate('db'.repeat(6)), /Multiple IDs found/)
+  })
+
+  it('name the successor of a task that has ended or is gone', () => {
+    const successor = 'Use web.1, which is now running on node w1.example.com'
+    assert.equal(
+      locate(idOf('p'))?.describe(),
+      `task web.1.${idOf('p')} has ended: it is failed on node w1.example.com. ${successor}`,
+    )
+    assert.throws(() => locate(`web.1.${idOf('z')}`), { kind: 'notFound', message: new RegExp(successor) })
+    assert.equal(locate(idOf('r'))?.container, undefined)
+  })
+
+  it('are named at once if they are down or run 0.1.0', async () => {
+    const manager = { store } as Manager
+    await assert.rejects(connectNode(manager, 'n2', {}), /node n2 is down/)
+    await assert.rejects(connectNode(manager, 'n1', {}), /node w1.example.com runs skep 0.1.0/)
+  })
+})
