@@ -36,6 +36,7 @@ describe('a tunnel from a manager to a node', () => {
   let serve: TunnelServices['api']
   let askToDial: () => Promise<unknown>
   let dials: number
+  let lastSocket: Duplex | undefined
 
   const open = (user = {}): Promise<Duplex> => manager.open({ nodeId: 'w1', nodeName: 'one', service: 'api', user })
   /** Both ends of a new stream. */
@@ -47,7 +48,7 @@ describe('a tunnel from a manager to a node', () => {
     const server = await GrpcServer.listen({
       ...{ address: '127.0.0.1:0', clock: systemClock, log: nullLogger, isRevoked: () => false },
       identity: await cluster.identity(nodeId, role),
-      onTunnel: (id, socket) => manager.accept(id, socket),
+      onTunnel: (id, socket) => manager.accept(id, (lastSocket = socket)),
     })
     return scope.use(server).port
   }
@@ -60,6 +61,7 @@ describe('a tunnel from a manager to a node', () => {
     clock = new ManualClock()
     managers = new Map([['m1', await listen('m1', 'manager')]])
     dials = 0
+    lastSocket = undefined
     serve = (stream) => stream.pipe(stream)
     askToDial = () => node.dial('m1').then(() => dials++)
     manager = scope.use(new TunnelClient({ askToDial: () => askToDial(), clock }))
@@ -148,6 +150,11 @@ describe('a tunnel from a manager to a node', () => {
     isSilent = false
     await openPair()
     assert.equal(dials, 2)
+  })
+
+  it('is closed if a node connects without being asked', async () => {
+    await node.dial('m1')
+    await eventually('the manager has closed it', () => lastSocket?.destroyed === true)
   })
 
   it('is closed and refused to a manager that was demoted', async () => {
