@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex, Readable } from 'node:stream'
-import { ErrorKind, kindOf, StatusError, messageOf } from '#base/errors.js'
+import { kindOf, StatusError, messageOf } from '#base/errors.js'
 import type {
   ContainerCreateResponse,
   ContainerInspectResponse,

@@ -198,7 +198,7 @@ export class HttpClient {
 
   private connectionError(cause: Error): StatusError {
     if (cause instanceof StatusError) return cause
-    if (cause.name === 'AbortError') return new StatusError(ErrorKind.cancelled, 'cancelled', { cause })
+    if (cause.name === 'AbortError') return new StatusError('cancelled', 'cancelled', { cause })
     const where = hostText(this.host)
     const code = errnoOf(cause)
     if (code === 'ECONNREFUSED' || code === 'ENOENT') {

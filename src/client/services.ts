@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceCreateResponse, ServiceSpec, ServiceUpdateResponse } from '#model/engine-api/swarm.js'
@@ -61,9 +61,9 @@ export class ServicesClient {
         await this.client.send('GET', '/skep/v1/logs', { query: { ...query }, ...(signal && { signal }) }),
       )
     } catch (thrown) {
-      if (kindOf(thrown) !== ErrorKind.notFound || !messageOf(thrown).includes('page not found')) throw thrown
+      if (kindOf(thrown) !== 'notFound' || !messageOf(thrown).includes('page not found')) throw thrown
       throw new StatusError(
-        ErrorKind.unsupported,
+        'unsupported',
         'this daemon cannot merge or search logs: it is skep 0.1.0, or another engine. Upgrade it, or read one service at a time without --grep',
       )
     }

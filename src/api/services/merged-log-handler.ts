@@ -1,4 +1,4 @@
-import { ErrorKind, invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { LogMessage, LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import { readLogsOptions } from '../containers/stream-handlers.js'
@@ -40,9 +40,9 @@ export function mergedLogHandler(swarm: SwarmBackend): Handler {
 }
 
 function explainOldLeader(thrown: unknown): unknown {
-  if (kindOf(thrown) !== ErrorKind.unsupported) return thrown
+  if (kindOf(thrown) !== 'unsupported') return thrown
   return new StatusError(
-    ErrorKind.unsupported,
+    'unsupported',
     "the swarm's leader runs skep 0.1.0, which cannot merge or search logs: upgrade it, or read one service at a time without a pattern",
     { cause: thrown },
   )

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { LogMessage, LogOptions } from '#model/control.js'
 import { LogPositions } from '#model/log-positions.js'
 
@@ -20,7 +20,7 @@ export async function* resumeAtNextLeader<Batch extends LogMessage[] | { message
       }
       return
     } catch (thrown) {
-      if (!options.follow || !accepted || signal.aborted || kindOf(thrown) !== ErrorKind.unavailable) throw thrown
+      if (!options.follow || !accepted || signal.aborted || kindOf(thrown) !== 'unavailable') throw thrown
     }
   }
 }

@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import { shortId } from '#base/short-id.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
@@ -89,7 +89,7 @@ export class Prefixes {
     try {
       return await this.context.api.tasks.inspect(id)
     } catch (thrown) {
-      if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+      if (kindOf(thrown) !== 'notFound') throw thrown
       return undefined
     }
   }

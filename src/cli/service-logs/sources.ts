@@ -1,4 +1,4 @@
-import { ErrorKind, kindOf, notFound } from '#base/errors.js'
+import { kindOf, notFound } from '#base/errors.js'
 import type { SwarmService, SwarmTask } from '#model/engine-api/extensions.js'
 import type { Context } from '../context.js'
 
@@ -21,7 +21,7 @@ export async function findSource({ api }: Context, ref: string): Promise<LogSour
   try {
     return serviceSource(await api.services.inspect(ref))
   } catch (thrown) {
-    if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+    if (kindOf(thrown) !== 'notFound') throw thrown
   }
   try {
     const task = await api.tasks.inspect(ref)
@@ -32,7 +32,7 @@ export async function findSource({ api }: Context, ref: string): Promise<LogSour
       digits: String(task.Slot ?? 1).length,
     }
   } catch (thrown) {
-    if (kindOf(thrown) !== ErrorKind.notFound) throw thrown
+    if (kindOf(thrown) !== 'notFound') throw thrown
     throw notFound(`no such task or service: ${ref}`, thrown)
   }
 }
