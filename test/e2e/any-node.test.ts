@@ -77,8 +77,10 @@ describe('tasks on other nodes, through a manager', function () {
 
   it('are found by slot, task id, and name and id of the container, and are not listed', async () => {
     const id = containerOf(box)
-    for (const ref of ['box.1', box.ID, box.ID.slice(0, 12), `box.1.${box.ID}`, id, id.slice(0, 12)])
+    for (const ref of ['box.1', `box.1.${box.ID}`, id, id.slice(0, 12)])
       assert.equal(await leader.docker('exec', ref, 'hostname'), id.slice(0, 12), ref)
+    for (const ref of [box.ID, box.ID.slice(0, 12)]) assert.match(await leader.docker('top', ref), /echo ready/)
+    await assertFails(leader.tryDocker('exec', box.ID, 'true'), new RegExp(`Use its name, box\\.1\\.${box.ID}`))
     assert.equal(await leader.docker('ps', '-aq'), '')
     assert.equal(await follower.docker('exec', 'near.1', 'echo', 'own node'), 'own node')
     const unknown = await follower.api('GET', '/containers/box.2/json')
@@ -109,8 +111,10 @@ describe('tasks on other nodes, through a manager', function () {
       assert.match(await run('port', 'box.1'), /80\/tcp -> .*:8080/)
       assert.equal(await run('stats', '--no-stream', '--format', '{{.Name}}', 'box.1'), `box.1.${box.ID}`)
       // Scripts read the fields of the task.
-      const format = '{{.Status.ContainerStatus.ContainerID}} {{.NodeID}} {{.State.Status}}'
-      assert.equal(await run('inspect', '-f', format, box.ID), `${containerOf(box)} ${box.NodeID} running`)
+      const format = '{{.Status.ContainerStatus.ContainerID}} {{.NodeID}}'
+      assert.equal(await run('inspect', '-f', format, box.ID), `${containerOf(box)} ${box.NodeID}`)
+      assert.equal(await run('inspect', '-f', '{{.ID}}', box.ID), box.ID)
+      assert.equal(await run('inspect', '-f', '{{.State.Status}}', 'box.1'), 'running')
 
       const attached = spawnClient(client, 'attach', '--no-stdin', '--sig-proxy=false', 'box.1')
       await eventually('the signal is seen', async () => {
@@ -193,8 +197,8 @@ describe('tasks on other nodes, through a manager', function () {
     await follower.skep('kill', 'box.1')
     await eventually('the task is replaced', async () => (await converged(follower, 'box', 1))[0]?.ID !== box.ID)
     const ended = new RegExp(`has ended: it is \\w+ on node ${worker.name}.* Use box.1, which is now running on node`)
-    await assertFails(follower.tryDocker('exec', box.ID, 'true'), ended)
-    assert.match(await follower.docker('logs', box.ID), /^ready/)
+    await assertFails(follower.tryDocker('exec', `box.1.${box.ID}`, 'true'), ended)
+    assert.match(await follower.docker('logs', `box.1.${box.ID}`), /^ready/)
 
     await createService('stuck', worker, '--constraint', 'node.labels.none==1', 'busybox')
     const stuck = await eventually('it is pending', async () =>

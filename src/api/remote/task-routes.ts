@@ -1,10 +1,9 @@
 import { conflict, kindOf, messageOf, notFound } from '#base/errors.js'
 import { isTerminal } from '#model/task-state.js'
+import { taskName } from '#model/task.js'
 import type { ApiDeps } from '../backends.js'
-import { encodeInspect } from '../containers/encode.js'
 import type { Exchange } from '../exchange.js'
 import type { Route } from '../route.js'
-import { encodeTask } from '../tasks/encode.js'
 import type { LocatedTask } from './backend.js'
 import { forward, type Forwarding, type WholeAnswer } from './forward.js'
 
@@ -27,7 +26,7 @@ const pathsForLiveTasks = [
 /** The most execs on other nodes to remember. Beyond that, the oldest is forgotten. */
 const execsMax = 10_000
 
-type Deps = Pick<ApiDeps, 'remote' | 'containers'>
+type Deps = Pick<ApiDeps, 'remote'>
 
 /** The routes, of which those for one container now also serve the tasks of the swarm, on whichever node they are. */
 export function withTaskRoutes(routes: readonly Route[], deps: Deps): Route[] {
@@ -49,7 +48,9 @@ class TaskRequests {
     const ref = exchange.param('id')
     const located = exchange.isFromManager ? undefined : this.deps.remote.locateTask(ref)
     if (!located) return route.handle(exchange)
-    if (route.path === inspectPath && located.task.id.startsWith(ref)) return this.inspectByTaskId(exchange, located)
+    // `docker inspect TASK` asks for a container first, and prints the task only after a 404. Scripts rely on that.
+    if (route.path === inspectPath && located.task.id.startsWith(ref))
+      throw notFound(`No such container: ${ref}: this is the id of a task. Use its name, ${taskName(located.task)}`)
     return this.serveTask(route, exchange, located)
   }
 
@@ -79,33 +80,6 @@ class TaskRequests {
     } catch (thrown) {
       const isAway = kindOf(thrown) === 'unavailable' || kindOf(thrown) === 'deadline'
       throw isAway && hasEnded ? conflict(`${located.describe()} (${messageOf(thrown)})`, thrown) : thrown
-    }
-  }
-
-  /**
-   * `docker exec TASK` inspects the container first, with the same request as `docker inspect TASK`, from which scripts
-   * read the task's fields. So the answer has the fields of both, and each failure is a 404, after which
-   * `docker inspect` asks for the task itself.
-   */
-  private async inspectByTaskId(exchange: Exchange, located: LocatedTask): Promise<void> {
-    const { task, container, isLocal } = located
-    const missing = (reason: string): Error => notFound(`No such container: ${exchange.param('id')}: ${reason}`)
-    if (container === undefined) throw missing(located.describe())
-    const path = `/containers/${encodeURIComponent(container)}/json`
-    // Go takes the last of `ID` and `Id`, which has to be the container's.
-    const addTask = (inspected: object): object => ({ ...encodeTask(task), ...inspected })
-    const amend = ({ status, text }: WholeAnswer): string => {
-      if (status === 404) throw new Error(located.describe())
-      const answer = JSON.parse(text) as { message?: string }
-      if (status !== 200) throw new Error(answer.message)
-      return `${JSON.stringify(addTask(answer))}\n`
-    }
-    try {
-      if (!isLocal) return await this.forward(exchange, task.nodeId, { path, amend })
-      const found = await this.deps.containers.inspect(container, { size: exchange.query.flag('size') })
-      exchange.json(200, addTask(encodeInspect(found, exchange.version, exchange.writtenFor)))
-    } catch (thrown) {
-      throw missing(isLocal ? located.describe() : messageOf(thrown))
     }
   }
 
