@@ -156,18 +156,8 @@ function ended(child, report, limitMs) {
  */
 const endToEndBesideOthers = [
   [
-    ...['churn', 'autolock', 'network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
-    ...[
-      'root-rotation',
-      'membership',
-      'addresses',
-      'docker-answers',
-      'ipam-plugin',
-      'host-troubles',
-      'image-policies',
-      'tutorial',
-      'any-node',
-    ],
+    ...['autolock', 'network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
+    ...['root-rotation', 'membership', 'docker-answers', 'ipam-plugin', 'image-policies', 'tutorial', 'any-node'],
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
@@ -231,10 +221,11 @@ const all = {
   'e2e-1': (shared) => endToEnd('e2e-1', shared, endToEndBesideOthers[0]),
   'e2e-2': (shared) => endToEnd('e2e-2', shared, endToEndBesideOthers[1]),
   'e2e-3': (shared) => endToEnd('e2e-3', shared, readdirSync(join(root, 'test/e2e')).filter(endToEndAlone)),
+  long: (shared) => suite('long', shared, 'test/long', 600_000, { env: withCurrentDocker }),
   host: (shared) => suite('host', shared, 'test/host', 60_000, { limitMs: hostMaxMs }),
 }
-/** Only when they are named, because an emulated machine is slow. */
-const optional = ['host']
+/** Only when they are named, because they take long. */
+const optional = ['long', 'host']
 /** Two of these run at a time. The next one starts when one ends, so the long ones come first. */
 const besideOthers = [
   'kernel',
@@ -249,7 +240,7 @@ const besideOthers = [
   'generated',
   'format',
 ]
-const alone = ['e2e-3', 'host']
+const alone = ['e2e-3', 'long', 'host']
 const wanted = process.argv.slice(2).flatMap((name) => (name === 'e2e' ? ['e2e-1', 'e2e-2', 'e2e-3'] : [name]))
 const folders = wanted.filter((one) => one.includes('=')).map((one) => one.split('=', 2))
 for (const name of wanted) {

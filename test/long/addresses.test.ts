@@ -8,8 +8,8 @@ import { createJoinToken } from '#pki/join-token.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { ask, loadNetworkImages, netnsOf } from './network-support.js'
-import { converged, printLogs, startLab, startSwarm } from './support.js'
+import { ask, loadNetworkImages, netnsOf } from '../e2e/network-support.js'
+import { converged, printLogs, startLab, startSwarm } from '../e2e/support.js'
 
 const ip = (host: LabHost, command: string): Promise<string> => host.runOk('ip', command.split(' '))
 

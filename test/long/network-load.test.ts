@@ -6,8 +6,8 @@ import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { nginxImage } from '../support/nginx-image.js'
-import { ask, Load, netnsOf, virtualIp } from './network-support.js'
-import { converged, nodes, printLogs, running, startSwarm } from './support.js'
+import { ask, Load, netnsOf, virtualIp } from '../e2e/network-support.js'
+import { converged, nodes, printLogs, running, startSwarm } from '../e2e/support.js'
 
 const leastAnswers = 20_000
 /** Longer than the managers need to give up a host's tasks. */

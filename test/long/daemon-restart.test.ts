@@ -5,9 +5,9 @@ import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { processesOf, signal } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
-import { allWell, containerProcesses, runningContainers } from './faults.js'
+import { allWell, containerProcesses, runningContainers } from '../e2e/faults.js'
 import { lookUpOverTcp, NameLookups, slowNameServer } from './name-lookups.js'
-import { converged, nodes, printLogs, spread, startSwarm } from './support.js'
+import { converged, nodes, printLogs, spread, startSwarm } from '../e2e/support.js'
 
 describe('a restart of skepd', function () {
   this.timeout(120_000)

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { printLogs, startLab } from './support.js'
+import { printLogs, startLab } from '../e2e/support.js'
 
 const total = 1_000
 const atOnce = 6

@@ -7,7 +7,7 @@ import type { LabHost } from '../lab/lab-host.js'
 import { programsFolder } from '../lab/lab-paths.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
-import { converged, nodes, printLogs, spread, tasks } from './support.js'
+import { converged, nodes, printLogs, spread, tasks } from '../e2e/support.js'
 
 /** Ends with 0 when it is asked to stop, as servers do. */
 const server = ['busybox', 'sh', '-c', 'trap "exit 0" TERM; sleep 1000 & wait']

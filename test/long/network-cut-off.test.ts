@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { addressOn, ask, loadNetworkImages, netnsOf, virtualIp } from './network-support.js'
-import { converged, nodes, printLogs, startSwarm } from './support.js'
+import { addressOn, ask, loadNetworkImages, netnsOf, virtualIp } from '../e2e/network-support.js'
+import { converged, nodes, printLogs, startSwarm } from '../e2e/support.js'
 
 /** A host that loses its connection. The others must notice before the managers give it up. */
 describe('flows to a host that is cut off', function () {
