@@ -1,5 +1,6 @@
 import type { Node, NodeDescription } from '#model/node.js'
 import type { ReportDataPathRequest } from '#wire/services/dispatcher-service.js'
+import type { HostPeers } from '#wire/peer/peers.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import type { AssignmentConsumer } from '#agent/assignments.js'
 import type { NetworkConsumer } from '#agent/network-stream.js'
@@ -35,6 +36,8 @@ export interface AgentSide {
   readonly reporter: Reporter
   /** Tells the tasks whether the node has a manager. */
   readonly contact?: ManagerContact
+  /** Streams to and from other nodes. */
+  readonly peers: HostPeers
   /** Called when this host takes part in a swarm as this node. Known tasks continue. */
   begin(nodeId: string, swarm: SwarmAccess): Promise<void>
   /** Stops managing tasks. Their containers keep running. */

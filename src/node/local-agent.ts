@@ -18,6 +18,7 @@ import { DriverWatch } from '#agent/csi/driver-watch.js'
 import { Dependencies } from '#agent/dependencies.js'
 import { ContainerExecutor } from '#agent/executor/container-executor.js'
 import { TemporaryError } from '#agent/executor/controller.js'
+import { HostPeers } from '#wire/peer/peers.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
@@ -56,6 +57,7 @@ const stepsAtOnce = 16
 export class LocalAgent implements AgentSide {
   readonly reporter = new Reporter()
   readonly contact: ManagerContact
+  readonly peers = new HostPeers()
   readonly consumer: AgentSide['consumer'] = {
     onAssignments: (assignments) =>
       this.worker ? this.worker.onAssignments(assignments) : Promise.reject(new Error('this node is not ready')),

@@ -19,6 +19,7 @@ import { createCsr } from '#pki/csr.js'
 import { issueNodeCertificate } from '#pki/node-certificate.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
+import { HostPeers } from '#wire/peer/peers.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
 import { testNode } from '../../support/manager-loops.js'
@@ -40,6 +41,7 @@ describe('a swarm node', () => {
       consumer: { onAssignments: () => Promise.resolve() },
       networks: { onNetworks: () => undefined },
       reporter: new Reporter(),
+      peers: new HostPeers(),
       begin: () => Promise.resolve(),
       end: () => Promise.resolve(),
       clear: () => Promise.resolve(),
