@@ -65,6 +65,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
     case 'task':
     case 'volume':
     case 'volumeLocation':
+    case 'volumeMove':
     case 'cluster':
     case 'commit':
     case 'restore':

@@ -485,6 +485,7 @@ export class Dispatcher {
         case 'service':
         case 'network':
         case 'volumeLocation':
+        case 'volumeMove':
         case 'commit':
         case 'restore':
       }

@@ -12,6 +12,7 @@ import {
   serviceTable,
   taskTable,
   volumeLocationTable,
+  volumeMoveTable,
   volumeTable,
 } from './tables.js'
 
@@ -26,6 +27,7 @@ export const tableNames = [
   'service',
   'task',
   'volumeLocation',
+  'volumeMove',
 ] as const satisfies TableName[]
 
 export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[K]> } = {
@@ -37,6 +39,7 @@ export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[
   config: configTable,
   volume: volumeTable,
   volumeLocation: volumeLocationTable,
+  volumeMove: volumeMoveTable,
   cluster: clusterTable,
 }
 
@@ -66,6 +69,7 @@ export const emptyState: State = {
   config: emptyTable('config'),
   volume: emptyTable('volume'),
   volumeLocation: emptyTable('volumeLocation'),
+  volumeMove: emptyTable('volumeMove'),
   cluster: emptyTable('cluster'),
 }
 

@@ -158,6 +158,12 @@ export const volumeTable = table('volume', { name: (volume) => volume.spec.name,
 
 export const volumeLocationTable = table('volumeLocation')
 
+export const volumeMoveTable = table('volumeMove', {
+  indexes: {
+    volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },
+  },
+})
+
 /** Whether a task needs neither networks nor secrets nor configs. */
 function usesNothing({ networks, container }: TaskSpec): boolean {
   return networks.length === 0 && !container?.secrets.length && !container?.configs.length && !container?.privileges

@@ -35,6 +35,7 @@ function toWire(action: StoreAction): wire.StoreAction {
     volume: objectIf('volume'),
     cluster: objectIf('cluster'),
     volumeLocation: objectIf('volumeLocation'),
+    volumeMove: objectIf('volumeMove'),
   } satisfies Record<typeof table | 'action' | 'table' | 'id', unknown> as wire.StoreAction
 }
 

@@ -5,6 +5,7 @@ import type { Config, Secret } from './secret.js'
 import type { Service } from './service.js'
 import type { Task } from './task.js'
 import type { VolumeLocation } from './volume-location.js'
+import type { VolumeMove } from './volume-move.js'
 import type { Volume } from './volume.js'
 
 /** The tables of the replicated store with their types. Objects are immutable: change a copy and write that. */
@@ -17,6 +18,7 @@ export interface ObjectsByKind {
   config: Config
   volume: Volume
   volumeLocation: VolumeLocation
+  volumeMove: VolumeMove
   cluster: Cluster
 }
 /** The name of a table. */

@@ -5,6 +5,7 @@ import type { ObjectKind, ObjectsByKind } from '#model/objects.js'
 import type { Config, Secret } from '#model/secret.js'
 import type { Service } from '#model/service.js'
 import type { Task, TaskStatus } from '#model/task.js'
+import type { VolumeMove } from '#model/volume-move.js'
 import type { Volume } from '#model/volume.js'
 import { codec, type Codec } from './codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -22,6 +23,7 @@ export const networkCodec = codec<Network>(skep.v1.Network)
 export const secretCodec = codec<Secret>(skep.v1.Secret)
 export const configCodec = codec<Config>(skep.v1.Config)
 export const volumeCodec = codec<Volume>(skep.v1.Volume)
+export const volumeMoveCodec = codec<VolumeMove>(skep.v1.VolumeMove)
 export const clusterCodec = codec<Cluster>(skep.v1.Cluster)
 
 /** The codec of each table's objects. */
@@ -34,6 +36,7 @@ export const objectCodecs: { readonly [K in ObjectKind]: Codec<ObjectsByKind[K]>
   config: configCodec,
   volume: volumeCodec,
   volumeLocation: codec(skep.v1.VolumeLocation),
+  volumeMove: volumeMoveCodec,
   cluster: clusterCodec,
 }
 

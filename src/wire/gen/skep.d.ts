@@ -7656,6 +7656,148 @@ export namespace skep {
         }
 
         /**
+         * Properties of a MoveVolumeRequest.
+         * @deprecated Use skep.v1.MoveVolumeRequest.$Properties instead.
+         */
+        interface IMoveVolumeRequest extends skep.v1.MoveVolumeRequest.$Properties {
+        }
+
+        /** Represents a MoveVolumeRequest. */
+        class MoveVolumeRequest {
+
+            /**
+             * Constructs a new MoveVolumeRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.MoveVolumeRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MoveVolumeRequest volume. */
+            volume: string;
+
+            /** MoveVolumeRequest target. */
+            target: string;
+
+            /** MoveVolumeRequest source. */
+            source?: (string|null);
+
+            /**
+             * Creates a new MoveVolumeRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MoveVolumeRequest instance
+             */
+            static create(properties: skep.v1.MoveVolumeRequest.$Shape): skep.v1.MoveVolumeRequest & skep.v1.MoveVolumeRequest.$Shape;
+            static create(properties?: skep.v1.MoveVolumeRequest.$Properties): skep.v1.MoveVolumeRequest;
+
+            /**
+             * Encodes the specified MoveVolumeRequest message. Does not implicitly {@link skep.v1.MoveVolumeRequest.verify|verify} messages.
+             * @param message MoveVolumeRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.MoveVolumeRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MoveVolumeRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.MoveVolumeRequest & skep.v1.MoveVolumeRequest.$Shape} MoveVolumeRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MoveVolumeRequest & skep.v1.MoveVolumeRequest.$Shape;
+        }
+
+        namespace MoveVolumeRequest {
+
+            /** Properties of a MoveVolumeRequest. */
+            interface $Properties {
+
+                /** MoveVolumeRequest volume */
+                volume?: (string|null);
+
+                /** MoveVolumeRequest target */
+                target?: (string|null);
+
+                /** MoveVolumeRequest source */
+                source?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MoveVolumeRequest. */
+            type $Shape = skep.v1.MoveVolumeRequest.$Properties;
+        }
+
+        /**
+         * Properties of a VolumeMovesPart.
+         * @deprecated Use skep.v1.VolumeMovesPart.$Properties instead.
+         */
+        interface IVolumeMovesPart extends skep.v1.VolumeMovesPart.$Properties {
+        }
+
+        /** Represents a VolumeMovesPart. */
+        class VolumeMovesPart {
+
+            /**
+             * Constructs a new VolumeMovesPart.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeMovesPart.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeMovesPart items. */
+            items: skep.v1.VolumeMove.$Properties[];
+
+            /**
+             * Creates a new VolumeMovesPart instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeMovesPart instance
+             */
+            static create(properties: skep.v1.VolumeMovesPart.$Shape): skep.v1.VolumeMovesPart & skep.v1.VolumeMovesPart.$Shape;
+            static create(properties?: skep.v1.VolumeMovesPart.$Properties): skep.v1.VolumeMovesPart;
+
+            /**
+             * Encodes the specified VolumeMovesPart message. Does not implicitly {@link skep.v1.VolumeMovesPart.verify|verify} messages.
+             * @param message VolumeMovesPart message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeMovesPart.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeMovesPart message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeMovesPart & skep.v1.VolumeMovesPart.$Shape} VolumeMovesPart
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeMovesPart & skep.v1.VolumeMovesPart.$Shape;
+        }
+
+        namespace VolumeMovesPart {
+
+            /** Properties of a VolumeMovesPart. */
+            interface $Properties {
+
+                /** VolumeMovesPart items */
+                items?: (skep.v1.VolumeMove.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeMovesPart. */
+            type $Shape = skep.v1.VolumeMovesPart.$Properties;
+        }
+
+        /**
          * Properties of a TokenRotation.
          * @deprecated Use skep.v1.TokenRotation.$Properties instead.
          */
@@ -11983,6 +12125,167 @@ export namespace skep {
         }
 
         /**
+         * Properties of a VolumeMove.
+         * @deprecated Use skep.v1.VolumeMove.$Properties instead.
+         */
+        interface IVolumeMove extends skep.v1.VolumeMove.$Properties {
+        }
+
+        /** Represents a VolumeMove. */
+        class VolumeMove {
+
+            /**
+             * Constructs a new VolumeMove.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeMove.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeMove id. */
+            id: string;
+
+            /** VolumeMove meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** VolumeMove volumes. */
+            volumes: string[];
+
+            /** VolumeMove services. */
+            services: string[];
+
+            /** VolumeMove sourceId. */
+            sourceId: string;
+
+            /** VolumeMove sourceName. */
+            sourceName: string;
+
+            /** VolumeMove targetId. */
+            targetId: string;
+
+            /** VolumeMove targetName. */
+            targetName: string;
+
+            /** VolumeMove cause. */
+            cause: string;
+
+            /** VolumeMove phase. */
+            phase: string;
+
+            /** VolumeMove error. */
+            error: string;
+
+            /** VolumeMove totalBytes. */
+            totalBytes: number;
+
+            /** VolumeMove copiedBytes. */
+            copiedBytes: number;
+
+            /** VolumeMove pausedAtMs. */
+            pausedAtMs?: (number|null);
+
+            /** VolumeMove endedAtMs. */
+            endedAtMs?: (number|null);
+
+            /** VolumeMove uncleanNodeIds. */
+            uncleanNodeIds: string[];
+
+            /** VolumeMove triedNodeIds. */
+            triedNodeIds: string[];
+
+            /**
+             * Creates a new VolumeMove instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeMove instance
+             */
+            static create(properties: skep.v1.VolumeMove.$Shape): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
+            static create(properties?: skep.v1.VolumeMove.$Properties): skep.v1.VolumeMove;
+
+            /**
+             * Encodes the specified VolumeMove message. Does not implicitly {@link skep.v1.VolumeMove.verify|verify} messages.
+             * @param message VolumeMove message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeMove message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape} VolumeMove
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
+        }
+
+        namespace VolumeMove {
+
+            /** Properties of a VolumeMove. */
+            interface $Properties {
+
+                /** VolumeMove id */
+                id?: (string|null);
+
+                /** VolumeMove meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** VolumeMove volumes */
+                volumes?: (string[]|null);
+
+                /** VolumeMove services */
+                services?: (string[]|null);
+
+                /** VolumeMove sourceId */
+                sourceId?: (string|null);
+
+                /** VolumeMove sourceName */
+                sourceName?: (string|null);
+
+                /** VolumeMove targetId */
+                targetId?: (string|null);
+
+                /** VolumeMove targetName */
+                targetName?: (string|null);
+
+                /** VolumeMove cause */
+                cause?: (string|null);
+
+                /** VolumeMove phase */
+                phase?: (string|null);
+
+                /** VolumeMove error */
+                error?: (string|null);
+
+                /** VolumeMove totalBytes */
+                totalBytes?: (number|null);
+
+                /** VolumeMove copiedBytes */
+                copiedBytes?: (number|null);
+
+                /** VolumeMove pausedAtMs */
+                pausedAtMs?: (number|null);
+
+                /** VolumeMove endedAtMs */
+                endedAtMs?: (number|null);
+
+                /** VolumeMove uncleanNodeIds */
+                uncleanNodeIds?: (string[]|null);
+
+                /** VolumeMove triedNodeIds */
+                triedNodeIds?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeMove. */
+            type $Shape = skep.v1.VolumeMove.$Properties;
+        }
+
+        /**
          * Properties of a StoreAction.
          * @deprecated Use skep.v1.StoreAction.$Properties instead.
          */
@@ -12037,8 +12340,11 @@ export namespace skep {
             /** StoreAction volumeLocation. */
             volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
 
+            /** StoreAction volumeMove. */
+            volumeMove?: (skep.v1.VolumeMove.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -12108,8 +12414,11 @@ export namespace skep {
                 /** StoreAction volumeLocation */
                 volumeLocation?: (skep.v1.VolumeLocation.$Properties|null);
 
+                /** StoreAction volumeMove */
+                volumeMove?: (skep.v1.VolumeMove.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12129,9 +12438,10 @@ export namespace skep {
               volume?: skep.v1.Volume.$Shape|null;
               cluster?: skep.v1.Cluster.$Shape|null;
               volumeLocation?: skep.v1.VolumeLocation.$Shape|null;
+              volumeMove?: skep.v1.VolumeMove.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape })
             );
         }
 

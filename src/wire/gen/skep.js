@@ -11875,6 +11875,209 @@ export const skep = $root.skep = (() => {
             return VolumeWarningsResponse;
         })();
 
+        v1.MoveVolumeRequest = (function() {
+
+            const MoveVolumeRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MoveVolumeRequest.prototype.volume = "";
+            MoveVolumeRequest.prototype.target = "";
+            MoveVolumeRequest.prototype.source = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(MoveVolumeRequest.prototype, "_source", {
+                get: $util.oneOfGetter($oneOfFields = ["source"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            MoveVolumeRequest.create = function(properties) {
+                return new MoveVolumeRequest(properties);
+            };
+
+            MoveVolumeRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.volume != null && message.volume !== "")
+                    writer.uint32(10).string(message.volume);
+                if (message.target != null && message.target !== "")
+                    writer.uint32(18).string(message.target);
+                if (message.source != null)
+                    writer.uint32(26).string(message.source);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MoveVolumeRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MoveVolumeRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.volume = value;
+                            else
+                                delete message.volume;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.target = value;
+                            else
+                                delete message.target;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.source = reader.stringVerify();
+                            message._source = "source";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MoveVolumeRequest;
+        })();
+
+        v1.VolumeMovesPart = (function() {
+
+            const VolumeMovesPart = function (properties) {
+                this.items = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeMovesPart.prototype.items = $util.emptyArray;
+
+            VolumeMovesPart.create = function(properties) {
+                return new VolumeMovesPart(properties);
+            };
+
+            VolumeMovesPart.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.items != null && message.items.length)
+                    for (let i = 0; i < message.items.length; ++i)
+                        $root.skep.v1.VolumeMove.encode(message.items[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeMovesPart.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeMovesPart();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.items && message.items.length))
+                                message.items = [];
+                            message.items.push($root.skep.v1.VolumeMove.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VolumeMovesPart;
+        })();
+
         v1.TokenRotation = (function() {
 
             const TokenRotation = function (properties) {
@@ -18308,6 +18511,295 @@ export const skep = $root.skep = (() => {
             return VolumeLocation;
         })();
 
+        v1.VolumeMove = (function() {
+
+            const VolumeMove = function (properties) {
+                this.volumes = [];
+                this.services = [];
+                this.uncleanNodeIds = [];
+                this.triedNodeIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeMove.prototype.id = "";
+            VolumeMove.prototype.meta = null;
+            VolumeMove.prototype.volumes = $util.emptyArray;
+            VolumeMove.prototype.services = $util.emptyArray;
+            VolumeMove.prototype.sourceId = "";
+            VolumeMove.prototype.sourceName = "";
+            VolumeMove.prototype.targetId = "";
+            VolumeMove.prototype.targetName = "";
+            VolumeMove.prototype.cause = "";
+            VolumeMove.prototype.phase = "";
+            VolumeMove.prototype.error = "";
+            VolumeMove.prototype.totalBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            VolumeMove.prototype.copiedBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            VolumeMove.prototype.pausedAtMs = null;
+            VolumeMove.prototype.endedAtMs = null;
+            VolumeMove.prototype.uncleanNodeIds = $util.emptyArray;
+            VolumeMove.prototype.triedNodeIds = $util.emptyArray;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeMove.prototype, "_pausedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["pausedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(VolumeMove.prototype, "_endedAtMs", {
+                get: $util.oneOfGetter($oneOfFields = ["endedAtMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            VolumeMove.create = function(properties) {
+                return new VolumeMove(properties);
+            };
+
+            VolumeMove.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(26).string(message.volumes[i]);
+                if (message.services != null && message.services.length)
+                    for (let i = 0; i < message.services.length; ++i)
+                        writer.uint32(34).string(message.services[i]);
+                if (message.sourceId != null && message.sourceId !== "")
+                    writer.uint32(42).string(message.sourceId);
+                if (message.sourceName != null && message.sourceName !== "")
+                    writer.uint32(50).string(message.sourceName);
+                if (message.targetId != null && message.targetId !== "")
+                    writer.uint32(58).string(message.targetId);
+                if (message.targetName != null && message.targetName !== "")
+                    writer.uint32(66).string(message.targetName);
+                if (message.cause != null && message.cause !== "")
+                    writer.uint32(74).string(message.cause);
+                if (message.phase != null && message.phase !== "")
+                    writer.uint32(82).string(message.phase);
+                if (message.error != null && message.error !== "")
+                    writer.uint32(90).string(message.error);
+                if (message.totalBytes != null && (typeof message.totalBytes === "object" ? message.totalBytes.low || message.totalBytes.high : message.totalBytes !== 0))
+                    writer.uint32(96).uint64(message.totalBytes);
+                if (message.copiedBytes != null && (typeof message.copiedBytes === "object" ? message.copiedBytes.low || message.copiedBytes.high : message.copiedBytes !== 0))
+                    writer.uint32(104).uint64(message.copiedBytes);
+                if (message.pausedAtMs != null)
+                    writer.uint32(113).double(message.pausedAtMs);
+                if (message.endedAtMs != null)
+                    writer.uint32(121).double(message.endedAtMs);
+                if (message.uncleanNodeIds != null && message.uncleanNodeIds.length)
+                    for (let i = 0; i < message.uncleanNodeIds.length; ++i)
+                        writer.uint32(130).string(message.uncleanNodeIds[i]);
+                if (message.triedNodeIds != null && message.triedNodeIds.length)
+                    for (let i = 0; i < message.triedNodeIds.length; ++i)
+                        writer.uint32(138).string(message.triedNodeIds[i]);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeMove.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeMove();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.services && message.services.length))
+                                message.services = [];
+                            message.services.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.sourceId = value;
+                            else
+                                delete message.sourceId;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.sourceName = value;
+                            else
+                                delete message.sourceName;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetId = value;
+                            else
+                                delete message.targetId;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetName = value;
+                            else
+                                delete message.targetName;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.cause = value;
+                            else
+                                delete message.cause;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.phase = value;
+                            else
+                                delete message.phase;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.totalBytes = value;
+                            else
+                                delete message.totalBytes;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.copiedBytes = value;
+                            else
+                                delete message.copiedBytes;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 1)
+                                break;
+                            message.pausedAtMs = reader.double();
+                            message._pausedAtMs = "pausedAtMs";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 1)
+                                break;
+                            message.endedAtMs = reader.double();
+                            message._endedAtMs = "endedAtMs";
+                            continue;
+                        }
+                    case 16: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.uncleanNodeIds && message.uncleanNodeIds.length))
+                                message.uncleanNodeIds = [];
+                            message.uncleanNodeIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 17: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.triedNodeIds && message.triedNodeIds.length))
+                                message.triedNodeIds = [];
+                            message.triedNodeIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VolumeMove;
+        })();
+
         v1.StoreAction = (function() {
 
             const StoreAction = function (properties) {
@@ -18329,11 +18821,12 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.volume = null;
             StoreAction.prototype.cluster = null;
             StoreAction.prototype.volumeLocation = null;
+            StoreAction.prototype.volumeMove = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -18372,6 +18865,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Cluster.encode(message.cluster, writer.uint32(90).fork(), _depth + 1).ldelim();
                 if (message.volumeLocation != null)
                     $root.skep.v1.VolumeLocation.encode(message.volumeLocation, writer.uint32(98).fork(), _depth + 1).ldelim();
+                if (message.volumeMove != null)
+                    $root.skep.v1.VolumeMove.encode(message.volumeMove, writer.uint32(106).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18493,6 +18988,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.volumeLocation = $root.skep.v1.VolumeLocation.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeLocation);
                             message.object = "volumeLocation";
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            message.volumeMove = $root.skep.v1.VolumeMove.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeMove);
+                            message.object = "volumeMove";
                             continue;
                         }
                     }

@@ -1,0 +1,68 @@
+import type { NodeId } from './ids.js'
+import type { Meta } from './object.js'
+
+/** The first release whose managers keep moves, and whose nodes answer `volumeMoveQuestion`. */
+export const volumeMovesSince = '0.2.0'
+
+/**
+ * The phases of a move, in order. Until `switched` the source has the data, and the move can end as `failed` or
+ * `cancelled`.
+ *
+ * - `queued`: other moves of its nodes come first.
+ * - `checking`: the nodes check rsync and room.
+ * - `copying`: the first pass, while the tasks run.
+ * - `stopping`: the tasks stop, and the source holds the volumes.
+ * - `finishing`: the last pass.
+ * - `switched`: the target counts as the place of the volumes, and takes its copies into use.
+ * - `done`: the tasks may start on the target.
+ */
+export type MovePhase =
+  'queued' | 'checking' | 'copying' | 'stopping' | 'finishing' | 'switched' | 'done' | 'failed' | 'cancelled'
+
+/** A move of local volumes from one node to another. Volumes that one task uses move together. */
+export interface VolumeMove {
+  id: string
+  meta: Meta
+  /** Sorted. */
+  volumes: string[]
+  /** The names of the services that used them when the move began. */
+  services: string[]
+  sourceId: NodeId
+  sourceName: string
+  /** Empty if a drain found no target. Such a move is `failed` from the start. */
+  targetId: NodeId | ''
+  targetName: string
+  cause: 'user' | 'drain'
+  phase: MovePhase
+  /** Why it failed, was cancelled or waits, with the remedy. Otherwise empty. */
+  error: string
+  /** The disk space that the volumes take on the source. 0 before the check. */
+  totalBytes: number
+  /** How far the current pass is. It lags by a few seconds. */
+  copiedBytes: number
+  /** When the tasks were told to stop. */
+  pausedAtMs?: number
+  /** When it became `done`, `failed` or `cancelled`. */
+  endedAtMs?: number
+  /** The nodes that have yet to clean up after its end. The record stays while there are any. */
+  uncleanNodeIds: NodeId[]
+  /** The targets of the same drain's earlier attempts to move these volumes. */
+  triedNodeIds: NodeId[]
+}
+
+/** A user's request to move a volume. Nodes are references. */
+export interface MoveRequest {
+  volume: string
+  target: string
+  /** Needed only if several nodes have a volume of that name. */
+  source?: string
+}
+
+export function hasEnded({ phase }: Pick<VolumeMove, 'phase'>): boolean {
+  return phase === 'done' || phase === 'failed' || phase === 'cancelled'
+}
+
+/** Whether the move is under way and can still be undone. */
+export function isBeforeSwitch(move: Pick<VolumeMove, 'phase'>): boolean {
+  return !hasEnded(move) && move.phase !== 'switched'
+}
