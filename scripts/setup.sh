@@ -80,6 +80,9 @@ if [ $with_test = 1 ]; then
   need catatonit catatonit /usr/libexec/podman/catatonit
   need passt pasta
   need fuse-overlayfs fuse-overlayfs
+  need e2fsprogs mkfs.ext4
+  need xfsprogs mkfs.xfs
+  need btrfs-progs mkfs.btrfs
 fi
 if [ $with_bench = 1 ]; then
   need iperf3 iperf3
@@ -113,7 +116,7 @@ What skepd needs, with busybox and util-linux for the demo:
   Alpine:        apk add crun conmon iproute2 nftables procps busybox util-linux bash coreutils gcompat
 What the tests need too: curl, git, the OpenSSH client, openssl, nginx, PostgreSQL's and redis' servers, the registry of
 the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
-ethtool, runc, catatonit, pasta (passt) and fuse-overlayfs.
+ethtool, runc, catatonit, pasta (passt), fuse-overlayfs, and mkfs for ext4, xfs and btrfs.
 Encrypted networks use the kernel's WireGuard; only kernels without it need the program wireguard-go."
   fi
 fi

@@ -33,7 +33,7 @@ export async function powerOff(lab: Lab, host: LabHost): Promise<void> {
 export async function powerCut(lab: Lab, host: LabHost): Promise<void> {
   await powerOff(lab, host)
   for (const path of netnsFilesOf(host.folder)) deleteNetns(path)
-  for (const path of mountsOf(host.folder)) spawnSync('umount', ['-l', path])
+  for (const path of mountsOf(host.folder)) if (path !== host.dataRoot) spawnSync('umount', ['-l', path])
   inNetns(host.netns, () => {
     using links = Links.open()
     for (const { name, index, kind } of links.list())

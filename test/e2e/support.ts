@@ -23,7 +23,7 @@ export const recipes: ImageRecipe[] = [
 export async function startLab(
   hosts: number,
   flags: readonly string[] = [],
-  options: Pick<LabOptions, 'daemon'> = {},
+  options: Pick<LabOptions, 'daemon' | 'disks'> = {},
 ): Promise<Lab> {
   const lab = await Lab.create({ hosts, ...options })
   try {
@@ -57,7 +57,10 @@ export async function startSwarm({
   managers,
   flags = [],
   ...options
-}: { hosts: number; managers: number; flags?: readonly string[] } & Pick<LabOptions, 'daemon'>): Promise<Lab> {
+}: { hosts: number; managers: number; flags?: readonly string[] } & Pick<
+  LabOptions,
+  'daemon' | 'disks'
+>): Promise<Lab> {
   const lab = await startLab(hosts, flags, options)
   try {
     const first = lab.host(1)

@@ -17,6 +17,7 @@ import {
   startTicksOf,
 } from './lab-paths.js'
 import { eventually } from '../support/eventually.js'
+import { mountDisk, type LabDisk } from './lab-disk.js'
 import { builtDaemon, LabHost } from './lab-host.js'
 import { Underlay } from './underlay.js'
 
@@ -28,6 +29,8 @@ export interface LabOptions {
   hosts: number
   /** The daemon's program and its first arguments. The default is `node dist/skepd`. */
   daemon?: readonly string[]
+  /** The file systems of the hosts' data directories, from host 1 on. Hosts without one use the machine's. */
+  disks?: readonly (LabDisk | undefined)[]
 }
 
 /**
@@ -52,6 +55,10 @@ export class Lab implements AsyncDisposable {
     const plug = (n: number): LabHost => new LabHost({ n, labFolder: folder, cgroupName: name, underlay, daemon })
     for (let n = 1; n <= options.hosts; n++) this.hosts.push(plug(n))
     this.outside = plug(outsideNumber)
+    for (const host of this.hosts) {
+      const disk = options.disks?.[host.n - 1]
+      if (disk) mountDisk(join(folder, `${host.name}.disk`), host.dataRoot, disk)
+    }
   }
 
   /** Creates a lab, after removing those of crashed tests. Needs root. */
@@ -164,7 +171,9 @@ export class Lab implements AsyncDisposable {
     const processes = processesOf(host.folder).filter(({ command }) => !command.includes('skepd-socket-holder'))
     return [
       ...processes.map(({ pid, command }) => `${host.name}: process ${pid}: ${command}`),
-      ...mountsOf(host.folder).map((path) => `${host.name}: mount ${path}`),
+      ...mountsOf(host.folder)
+        .filter((path) => path !== host.dataRoot)
+        .map((path) => `${host.name}: mount ${path}`),
       ...links
         .list()
         .filter((link) => link.kind === 'veth' && link.name !== 'eth0')

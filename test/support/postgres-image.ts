@@ -2,6 +2,11 @@ import { readdirSync } from 'node:fs'
 import type { ImageRecipe } from './busybox-image.js'
 import { filesWithLibraries } from './host-files.js'
 
+const installedVersion = (): string => readdirSync('/usr/lib/postgresql').sort().at(-1) ?? ''
+
+/** The directory with the programs of this machine's PostgreSQL. */
+export const postgresPrograms = (): string => `/usr/lib/postgresql/${installedVersion()}/bin`
+
 /** Like the official image, it makes a new database in an empty volume without a word. */
 const entrypoint = (programs: string): string => `#!/bin/sh
 set -e
@@ -20,9 +25,9 @@ exec $as_nobody ${programs}/postgres -- -c 'listen_addresses=*' -c unix_socket_d
  * SIGINT, as its official image does. Its task counts as running only once it accepts connections.
  */
 export function postgresImage(name: string): ImageRecipe {
-  const version = readdirSync('/usr/lib/postgresql').sort().at(-1) ?? ''
+  const version = installedVersion()
   const installed = `/usr/lib/postgresql/${version}`
-  const programs = `${installed}/bin`
+  const programs = postgresPrograms()
   return {
     name,
     command: ['/entrypoint.sh'],
