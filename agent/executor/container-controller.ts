@@ -5,6 +5,7 @@ import type { Semaphore } from '#base/semaphore.js'
 import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import type { EventMessage } from '#model/engine-api/system.js'
 import { defaults } from '#model/defaults.js'
+import { buildFor } from '#model/fixed-image.js'
 import { exitCodeUnknown, hostShutDown } from '#model/host-shutdown.js'
 import type { PortConfig } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -105,7 +106,9 @@ export class ContainerController implements Controller {
     signal.throwIfAborted()
     const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
     try {
-      const { Id: id } = await this.deps.limit.run(() => engine.create(this.name, request), signal)
+      const imageId = this.fixedImageId
+      const create = () => engine.create(this.name, request, undefined, imageId === undefined ? {} : { imageId })
+      const { Id: id } = await this.deps.limit.run(create, signal)
       this.id = id
     } catch (thrown) {
       // Created by an interrupted attempt.
@@ -289,8 +292,18 @@ export class ContainerController implements Controller {
     return true
   }
 
+  /** Undefined if the task runs the image that its name means on this node. */
+  private get fixedImageId(): string | undefined {
+    return buildFor(this.task.spec.container?.fixedImage, this.deps.node().platform)?.id
+  }
+
   private async ensureImage(spec: ContainerSpec, signal: AbortSignal): Promise<void> {
     const { image, registryAuth, pullPolicy } = spec
+    const id = this.fixedImageId
+    if (id !== undefined) {
+      if (!this.deps.images.has(id)) await this.deps.puller?.fetch?.(id, image, signal)
+      return
+    }
     // A digest always means the same image.
     const isCurrent = pullPolicy !== 'always' || image.includes('@')
     if ((this.deps.images.has(image) && isCurrent) || !this.deps.puller) return
@@ -308,7 +321,7 @@ export class ContainerController implements Controller {
     if (!gate || !puller || pullPolicy === 'never') return
     const mounted = mounts.filter(({ type }) => type === 'image').map(({ source }) => source)
     for (const ref of [image, ...mounted]) {
-      if (!gate.lacksProof(ref)) continue
+      if (!gate.lacksProof(ref, ref === image ? this.fixedImageId : undefined)) continue
       try {
         await puller.pull(ref, registryAuth, signal)
       } catch (thrown) {

@@ -15,7 +15,12 @@ import type { ListFilters } from '#engine/containers/types.js'
 export interface TaskEngine {
   list(options: { all: boolean; size: boolean; filters: ListFilters }): Promise<ContainerSummary[]>
   /** Throws `notFound` ("No such image: ...") and `conflict` for a name in use. */
-  create(name: string | undefined, body: CreateRequest, platform?: string): Promise<ContainerCreateResponse>
+  create(
+    name: string | undefined,
+    body: CreateRequest,
+    platform?: string,
+    options?: { imageId?: string },
+  ): Promise<ContainerCreateResponse>
   inspect(ref: string, options: { size: boolean }): Promise<ContainerInspectResponse>
   /** Throws `notModified` if it runs. */
   start(ref: string): Promise<void>
@@ -56,7 +61,7 @@ export interface TaskImages {
 /** The part of the node's signature policies that tasks need. */
 export interface TaskGate {
   /** Whether the image is on this node, and is refused only until a pull has verified its signature. */
-  lacksProof(ref: string): boolean
+  lacksProof(ref: string, id?: string): boolean
 }
 
 /** Gets images from elsewhere. */
@@ -66,6 +71,8 @@ export interface ImagePuller {
    * `TemporaryError` for temporary failures.
    */
   pull(ref: string, registryAuth: string | undefined, signal: AbortSignal): Promise<void>
+  /** Resolves when the image with this id, which no registry has, is on this node. `name` is for messages. */
+  fetch?(id: string, name: string, signal: AbortSignal): Promise<void>
 }
 
 /** Whether the container was ever started. */

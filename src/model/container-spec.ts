@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { address, anyObject, hostLine, shape } from './json-check.js'
 import { isAddress } from './address-text.js'
 import { blockLimits, containerHook, deviceRequest } from './container-extensions.js'
+import { fixedImage } from './fixed-image.js'
 import {
   bytes,
   count32,
@@ -283,6 +284,8 @@ export const containerSpec = message('ContainerSpec', {
   postStart: field(52, 'Skep.PostStart', listOf(containerHook)),
   /** Run before the container is stopped, within its grace period. */
   preStop: field(53, 'Skep.PreStop', listOf(containerHook)),
+  /** Set by the daemon that takes the spec. Older agents run their own image of that name, as they always did. */
+  fixedImage: optional(54, 'Skep.FixedImage', fixedImage),
 })
 
 const securityOption =
@@ -295,7 +298,8 @@ export const newestContainerField = Math.max(...Object.values(containerSpec.fiel
 
 /** The newest field that a container uses. Undefined if every release knows all of them. */
 export function newestFieldOf(container: ContainerSpec): { id: number; name: string } | undefined {
-  const values = containerSpec.toJson(container).Skep ?? {}
+  const { fixedImage: _, ...needed } = container
+  const values = containerSpec.toJson(needed).Skep ?? {}
   return Object.values(containerSpec.fields)
     .filter(({ id, name }) => id > firstFieldMax && !isEmpty(values[name.replace('Skep.', '') as keyof typeof values]))
     .map(({ id, name }) => ({ id, name: name.replace('Skep.', '') }))

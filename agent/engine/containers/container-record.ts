@@ -20,6 +20,8 @@ export interface ContainerRecord {
   /** The client's request, unchanged. */
   imageRef: string
   imageId: string
+  /** The image was chosen by its id, so `imageRef` need not lead to it on this host. */
+  hasFixedImage?: boolean
   /** The limit that the client asked for by a label. Labels that come from the image set none. */
   vulnerabilityLimit?: string
   platform: string

@@ -44,10 +44,13 @@ interface ImageGateDeps {
 export class ImageGate {
   constructor(private readonly deps: ImageGateDeps) {}
 
-  /** Finds the image for a new container or mount. Also throws like `ImageStore.find`. */
-  async admitForRun(use: ImageUse & { platform?: string | undefined }, signal: AbortSignal): Promise<ImageForRun> {
+  /** Finds the image for a new container or mount. With `id`, the name only selects the rules. Also throws like `ImageStore.find`. */
+  async admitForRun(
+    use: ImageUse & { platform?: string | undefined; id?: Digest | undefined },
+    signal: AbortSignal,
+  ): Promise<ImageForRun> {
     const { store } = this.deps
-    const { id } = store.find(use.ref, use.platform)
+    const { id } = store.find(use.id ?? use.ref, use.platform)
     await this.admit({ ...use, id }, signal)
     // During a scan the name may have moved, and the image may have been removed.
     return store.forRun(id)
@@ -75,8 +78,8 @@ export class ImageGate {
   }
 
   /** Whether the image is here, and is refused only until a pull has verified its signature. */
-  lacksProof(ref: string): boolean {
-    const image = this.deps.trust.hasPolicy && this.deps.store.lookUp(ref)
+  lacksProof(ref: string, id?: Digest): boolean {
+    const image = this.deps.trust.hasPolicy && this.deps.store.lookUp(id ?? ref)
     if (!image || this.isId(ref)) return false
     try {
       this.requireSignature(ref, image.id)

@@ -1,3 +1,5 @@
+import type { ContainerSpec } from '#model/container-spec.js'
+import { isSameImageName } from '#model/fixed-image.js'
 import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
@@ -22,6 +24,13 @@ export function hookOf(job: Service, service: Service): number | undefined {
   return ownerOf(job) === service.id && version === String(service.specVersion) ? Number(hook) : undefined
 }
 
+/** The service's fixed image does not hold for a hook with another image. */
+function withImage(container: ContainerSpec, image: string): ContainerSpec {
+  if (image === '') return container
+  const { fixedImage: _, ...unfixed } = container
+  return { ...(isSameImageName(image, container.image) ? container : unfixed), image }
+}
+
 /** A job with the settings of the service's tasks, and the command of one hook. */
 export function jobSpec(service: Service, hook: PreStartHook, index: number): ServiceSpec {
   const { spec } = service
@@ -40,8 +49,7 @@ export function jobSpec(service: Service, hook: PreStartHook, index: number): Se
       ...jobResources(spec.task),
       ...(container && {
         container: {
-          ...container,
-          image: hook.image || container.image,
+          ...withImage(container, hook.image),
           args: hook.command.length > 0 ? hook.command : container.args,
           env: [...container.env, ...hook.env],
           user: hook.user || container.user,

@@ -6880,6 +6880,203 @@ export const skep = $root.skep = (() => {
             return ContainerHook;
         })();
 
+        v1.ImageBuild = (function() {
+
+            const ImageBuild = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ImageBuild.prototype.platform = "";
+            ImageBuild.prototype.id = "";
+
+            ImageBuild.create = function(properties) {
+                return new ImageBuild(properties);
+            };
+
+            ImageBuild.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.platform != null && message.platform !== "")
+                    writer.uint32(10).string(message.platform);
+                if (message.id != null && message.id !== "")
+                    writer.uint32(18).string(message.id);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ImageBuild.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ImageBuild();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.platform = value;
+                            else
+                                delete message.platform;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ImageBuild;
+        })();
+
+        v1.FixedImage = (function() {
+
+            const FixedImage = function (properties) {
+                this.builds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            FixedImage.prototype.builds = $util.emptyArray;
+            FixedImage.prototype.taggedAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            FixedImage.create = function(properties) {
+                return new FixedImage(properties);
+            };
+
+            FixedImage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.builds != null && message.builds.length)
+                    for (let i = 0; i < message.builds.length; ++i)
+                        $root.skep.v1.ImageBuild.encode(message.builds[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.taggedAtMs != null && (typeof message.taggedAtMs === "object" ? message.taggedAtMs.low || message.taggedAtMs.high : message.taggedAtMs !== 0))
+                    writer.uint32(16).int64(message.taggedAtMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            FixedImage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.FixedImage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.builds && message.builds.length))
+                                message.builds = [];
+                            message.builds.push($root.skep.v1.ImageBuild.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.taggedAtMs = value;
+                            else
+                                delete message.taggedAtMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return FixedImage;
+        })();
+
         v1.ContainerSpec = (function() {
 
             const ContainerSpec = function (properties) {
@@ -6962,6 +7159,7 @@ export const skep = $root.skep = (() => {
             ContainerSpec.prototype.pullPolicy = null;
             ContainerSpec.prototype.postStart = $util.emptyArray;
             ContainerSpec.prototype.preStop = $util.emptyArray;
+            ContainerSpec.prototype.fixedImage = null;
 
             let $oneOfFields;
 
@@ -7216,6 +7414,8 @@ export const skep = $root.skep = (() => {
                 if (message.preStop != null && message.preStop.length)
                     for (let i = 0; i < message.preStop.length; ++i)
                         $root.skep.v1.ContainerHook.encode(message.preStop[i], writer.uint32(426).fork(), _depth + 1).ldelim();
+                if (message.fixedImage != null)
+                    $root.skep.v1.FixedImage.encode(message.fixedImage, writer.uint32(434).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7738,6 +7938,12 @@ export const skep = $root.skep = (() => {
                             if (!(message.preStop && message.preStop.length))
                                 message.preStop = [];
                             message.preStop.push($root.skep.v1.ContainerHook.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 54: {
+                            if (wireType !== 2)
+                                break;
+                            message.fixedImage = $root.skep.v1.FixedImage.decode(reader, reader.size(), $undefined, _depth + 1, message.fixedImage);
                             continue;
                         }
                     }

@@ -36,6 +36,8 @@ export interface CreateOptions {
   withoutImageVolumes?: boolean
   /** The image's required platform: `os[/arch[/variant]]`. */
   platform?: string
+  /** The image to run, whatever the request's name means on this host. Policies still apply to that name. */
+  imageId?: string
 }
 
 /**
@@ -65,9 +67,12 @@ export async function createContainer(
     mainNetwork(hostConfig),
     ...Object.keys(networking.EndpointsConfig ?? {}),
   ])
-  const { temporary = false, platform } = options
+  const { temporary = false, platform, imageId } = options
   const limit = asked.Labels?.[vulnerabilityLimitLabel]
-  const image = await context.gate.admitForRun({ ref: asked.Image, platform, limit, isStep: temporary }, context.ending)
+  const image = await context.gate.admitForRun(
+    { ref: asked.Image, id: imageId, platform, limit, isStep: temporary },
+    context.ending,
+  )
   const config = mergeConfig(asked, image.config)
   if (options.withoutImageVolumes) config.Volumes = { ...asked.Volumes }
   if (config.StopSignal) signalNumber(config.StopSignal)
@@ -97,6 +102,7 @@ export async function createContainer(
     createdMs: context.clock.nowMs(),
     imageRef: asked.Image,
     imageId: image.id,
+    ...(imageId !== undefined && { hasFixedImage: true }),
     ...(limit !== undefined && { vulnerabilityLimit: limit }),
     platform: image.platform,
     ...(image.chainId !== undefined && { chainId: image.chainId }),

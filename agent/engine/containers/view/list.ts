@@ -38,7 +38,7 @@ async function summarise(
   return {
     Id: id,
     Names: [`/${record.name}`, ...links.map(({ parent, alias }) => `/${parent.name}/${alias}`)],
-    Image: imageDisplayName(context, record.imageRef, record.imageId),
+    Image: record.hasFixedImage ? record.imageRef : imageDisplayName(context, record.imageRef, record.imageId),
     ImageID: record.imageId,
     Command: commandText(container),
     Created: Math.floor(record.createdMs / 1000),
