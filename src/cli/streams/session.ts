@@ -2,7 +2,7 @@ import { DetachScanner, detachKeysDefault, parseDetachKeys } from '#base/detach-
 import type { Attachment } from '#client/streams.js'
 import { messageOf } from '#base/errors.js'
 import type { ContainerWaitResponse } from '#model/engine-api/container.js'
-import type { Context, OutputStream } from '../context.js'
+import type { Context, InputStream, OutputStream } from '../context.js'
 
 interface SessionOptions {
   /** The other side has a terminal, so each key is sent at once. */
@@ -26,7 +26,7 @@ export async function runSession(
 ): Promise<'ended' | 'detached'> {
   const { stdin, stdout, stderr } = context
   const raw = options.tty && options.stdin && stdin.isTTY === true
-  if (raw) stdin.setRawMode?.(true)
+  if (raw) enterRawMode(stdin)
   let stopInput = (): void => undefined
   try {
     const detached = new Promise<'detached'>((resolve) => {
@@ -41,6 +41,19 @@ export async function runSession(
     if (raw) stdin.setRawMode?.(false)
     attachment.close()
   }
+}
+
+/**
+ * The raw mode of Node.js still turns each line feed of the output into CR LF, which the other terminal has done
+ * already, and which misplaces the cursor of full-screen programs. Leaving raw mode restores this setting too.
+ */
+function enterRawMode(stdin: InputStream): void {
+  stdin.setRawMode?.(true)
+  if (!('fd' in stdin) || typeof stdin.fd !== 'number') return
+  // Without `stty`, the session works with the extra carriage returns.
+  process
+    .getBuiltinModule('node:child_process')
+    .spawnSync('stty', ['-opost'], { stdio: [stdin.fd, 'ignore', 'ignore'] })
 }
 
 async function pumpOutput(
