@@ -49,7 +49,8 @@ export class ContainersClient {
     return this.client.json('POST', '/containers/create', { query: { ...options }, body })
   }
 
-  inspect(ref: string, options: { size?: boolean } = {}): Promise<ContainerInspectResponse> {
+  /** With `task`, which is not in Docker's API, `ref` may be the id of a task. */
+  inspect(ref: string, options: { size?: boolean; task?: boolean } = {}): Promise<ContainerInspectResponse> {
     return this.client.json('GET', `${at(ref)}/json`, { query: { ...options } })
   }
 

@@ -49,7 +49,8 @@ class TaskRequests {
     const located = exchange.isFromManager ? undefined : this.deps.remote.locateTask(ref)
     if (!located) return route.handle(exchange)
     // `docker inspect TASK` asks for a container first, and prints the task only after a 404. Scripts rely on that.
-    if (route.path === inspectPath && located.task.id.startsWith(ref))
+    // `docker exec TASK` begins with the same request, so only a client that adds `task=1` gets the container.
+    if (route.path === inspectPath && !exchange.query.flag('task') && located.task.id.startsWith(ref))
       throw notFound(`No such container: ${ref}: this is the id of a task. Use its name, ${taskName(located.task)}`)
     return this.serveTask(route, exchange, located)
   }

@@ -18,7 +18,7 @@ export const attach = verb({
   },
   async run({ context, args: [ref = ''], flags }) {
     const { containers } = context.api
-    const { Id: id = ref, State: state = {}, Config: config = {} } = await containers.inspect(ref)
+    const { Id: id = ref, State: state = {}, Config: config = {} } = await containers.inspect(ref, { task: true })
     if (!state.Running) throw conflict('cannot attach to a stopped container, start it first')
     if (state.Paused) throw conflict('cannot attach to a paused container, unpause it first')
     if (state.Restarting) throw conflict('cannot attach to a restarting container, wait until it is running')

@@ -43,7 +43,7 @@ export async function runExec(
   if (command.length === 0) throw invalid('exec needs a command')
   if (!detach && interactive && tty && !context.stdin.isTTY) throw new ExitError(1, 'the input device is not a TTY')
   // Report a missing container before anything else.
-  const { Id: container = ref } = await api.containers.inspect(ref)
+  const { Id: container = ref } = await api.containers.inspect(ref, { task: true })
   const size = tty ? terminalSize(context) : undefined
   const keys = detachKeysOf(context, flags)
   const id = await api.exec.create(container, {

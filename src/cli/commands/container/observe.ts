@@ -52,7 +52,7 @@ export const port = verb({
   maxArgs: 2,
   flags: {},
   async run({ context, args: [ref = '', wanted] }) {
-    const { NetworkSettings: settings = {} } = await context.api.containers.inspect(ref)
+    const { NetworkSettings: settings = {} } = await context.api.containers.inspect(ref, { task: true })
     const ports = settings.Ports ?? {}
     const formatBinding = ({ HostIp: ip = '', HostPort: number = '' }): string =>
       `${ip.includes(':') ? `[${ip}]` : ip}:${number}`
@@ -111,7 +111,7 @@ export const logs = verb({
   },
   async run({ context, args: [ref = ''], flags }) {
     const { containers } = context.api
-    const { Id: id = ref, Config: config = {} } = await containers.inspect(ref)
+    const { Id: id = ref, Config: config = {} } = await containers.inspect(ref, { task: true })
     const now = context.clock.nowMs()
     const query = {
       stdout: true,
