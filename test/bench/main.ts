@@ -15,6 +15,7 @@ import { repositoryRoot } from '../lab/lab-paths.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
+import { benchAnyNode } from './any-node.js'
 import type { Bench, BenchContext } from './bench.js'
 import { benchBuild } from './build.js'
 import { BuildahEngine } from './buildah-engine.js'
@@ -70,6 +71,7 @@ const peers: Readonly<Record<string, (host: LabHost) => MeasuredEngine>> = {
 const otherBenches: Readonly<Record<string, Bench>> = {
   network: (context) => benchNetwork(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
+  'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   raft: benchRaft,
   writes: (context) =>
     values.peer === 'etcd' ? benchReplicated(context) : benchWrites(context, [resolve(values.daemon)]),
