@@ -45,6 +45,11 @@ export function printPruned(
   names: readonly string[] | null | undefined,
   bytes?: number,
 ): void {
-  if (names && names.length > 0) context.stdout.write(`${title}:\n${names.map((name) => `${name}\n`).join('')}\n`)
-  if (bytes !== undefined) context.stdout.write(`Total reclaimed space: ${humanSize(bytes)}\n`)
+  context.stdout.write(prunedText(title, names, bytes))
+}
+
+/** The text that `printPruned` prints. */
+export function prunedText(title: string, names: readonly string[] | null | undefined, bytes?: number): string {
+  const list = names && names.length > 0 ? `${title}:\n${names.map((name) => `${name}\n`).join('')}\n` : ''
+  return bytes === undefined ? list : `${list}Total reclaimed space: ${humanSize(bytes)}\n`
 }

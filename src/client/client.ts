@@ -40,6 +40,11 @@ export class Client {
     return this.options.host
   }
 
+  /** A client for a node, by its name or id, through this daemon. */
+  onNode(node: string): Client {
+    return new Client({ ...this.options, node })
+  }
+
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
     return this.http.json<T>(method, await this.versionedPath(path), options)
   }

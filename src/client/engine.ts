@@ -30,7 +30,7 @@ export class EngineApi {
   readonly plans: PlansClient
   readonly system: SystemClient
 
-  constructor(client: Client) {
+  constructor(private readonly client: Client) {
     this.build = new BuildClient(client)
     this.containers = new ContainersClient(client)
     this.exec = new ExecClient(client)
@@ -46,5 +46,10 @@ export class EngineApi {
     this.configs = new ConfigsClient(client)
     this.plans = new PlansClient(client)
     this.system = new SystemClient(client)
+  }
+
+  /** The Engine API of a node, by its name or id, through this daemon, which has to be a manager. */
+  onNode(node: string): EngineApi {
+    return new EngineApi(this.client.onNode(node))
   }
 }

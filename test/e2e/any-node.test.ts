@@ -81,6 +81,9 @@ describe('tasks on other nodes, through a manager', function () {
       assert.equal(await leader.docker('exec', ref, 'hostname'), id.slice(0, 12), ref)
     for (const ref of [box.ID, box.ID.slice(0, 12)]) assert.match(await leader.docker('top', ref), /echo ready/)
     await assertFails(leader.tryDocker('exec', box.ID, 'true'), new RegExp(`Use its name, box\\.1\\.${box.ID}`))
+    assert.equal(await leader.skep('exec', box.ID, 'hostname'), id.slice(0, 12))
+    assert.match(await leader.skep('logs', box.ID.slice(0, 12)), /^ready/)
+    assert.match(await leader.skep('port', box.ID), /:8080/)
     assert.equal(await leader.docker('ps', '-aq'), '')
     assert.equal(await follower.docker('exec', 'near.1', 'echo', 'own node'), 'own node')
     const unknown = await follower.api('GET', '/containers/box.2/json')
@@ -116,7 +119,8 @@ describe('tasks on other nodes, through a manager', function () {
       assert.equal(await run('inspect', '-f', '{{.ID}}', box.ID), box.ID)
       assert.equal(await run('inspect', '-f', '{{.State.Status}}', 'box.1'), 'running')
 
-      const attached = spawnClient(client, 'attach', '--no-stdin', '--sig-proxy=false', 'box.1')
+      const ref = client === 'skep' ? box.ID : 'box.1'
+      const attached = spawnClient(client, 'attach', '--no-stdin', '--sig-proxy=false', ref)
       await eventually('the signal is seen', async () => {
         await run('kill', '-s', 'USR1', 'box.1')
         return attached.child.stdout?.readableDidRead
@@ -130,9 +134,12 @@ describe('tasks on other nodes, through a manager', function () {
       const inside = 'until [ "$(stty size)" = "31 97" ]; do sleep 0.1; done; tty; exit 5'
       // The terminal gets its size once the command runs.
       const resize = `until $D top box.1 | grep -q "stty size"; do sleep 0.1; done; stty -F /dev/tty rows 31 cols 97`
-      const line = `(${resize}) & $${client === 'skep' ? 'S' : 'D'} exec -it box.1 sh -c '${inside}'; echo code $?`
+      const line = `(${resize}) & $${client === 'skep' ? 'S' : 'D'} exec -it box.1 sh -c '${inside}'; echo code $?; stty -a | grep -o ' *-*opost'`
       writeFileSync(join(lab.folder, 'terminal.sh'), line)
-      assert.match(await shell(`script -qec "sh ${lab.folder}/terminal.sh" /dev/null`), /\/dev\/pts\/\d+\s+code 5/)
+      assert.match(
+        await shell(`script -qec "sh ${lab.folder}/terminal.sh" /dev/null`),
+        /\/dev\/pts\/\d+\r\ncode 5\r\nopost/,
+      )
     })
   }
 
@@ -186,7 +193,50 @@ describe('tasks on other nodes, through a manager', function () {
     await assertFails(follower.trySkep('--node', 'nowhere', 'rm', '-f', 'x'), /node nowhere not found/)
   })
 
+  it('are listed, followed and pruned with --all-nodes', async () => {
+    const lines = async (...args: string[]) => (await follower.skep(...args, '--all-nodes')).split('\n')
+    const following = spawnClient('skep', 'events', '--all-nodes', '--since', '1m', '-f', 'event=create')
+    try {
+      for (const host of lab.hosts) await host.docker('create', '--name', 'idle', '-l', 'spare', 'busybox')
+      await leader.docker('network', 'create', '-d', 'overlay', '--label', 'spare', 'unused')
+      for (const { name } of lab.hosts) await following.waitFor(new RegExp(`Z ${name} container create .*name=idle`))
+      await following.waitFor(/Z - network create .*name=unused/)
+    } finally {
+      following.child.kill()
+      await following.closed
+    }
+    const past = ['--until', '0s', '-f', 'network=unused', '--format', '{{.Node}}:{{.Action}}']
+    assert.deepEqual(
+      (await lines('events', ...past)).filter((line) => line.endsWith('create')),
+      [':create'],
+    )
+
+    const names = lab.hosts.map(({ name }) => name)
+    assert.deepEqual(await lines('container', 'ls', '-a', '-f', 'name=idle', '--format', '{{.Node}}'), names)
+    assert.match(
+      (await lines('ps')).join('\n'),
+      new RegExp(`^NODE +CONTAINER ID[^]*^${worker.name} .* box\\.1\\.`, 'm'),
+    )
+    assert.deepEqual(await lines('images', 'postgres', '--format', '{{.Node}}'), [worker.name])
+    assert.deepEqual(await lines('volume', 'ls', '--format', '{{.Node}} {{.Name}}'), [`${worker.name} there`])
+    assert.ok(
+      (await lines('system', 'df', '--format', '{{.Node}} {{.Type}} {{.TotalCount}}')).includes(
+        `${worker.name} Local Volumes 1`,
+      ),
+    )
+    await assertFails(follower.trySkep('ps', '--all-nodes', '-f', 'color=red'), /^[^\n]*invalid filter 'color'\n$/)
+    await assertFails(follower.trySkep('--node', worker.name, 'ps', '--all-nodes'), /either --node or --all-nodes/)
+
+    const prune = '$S system prune --all-nodes --filter label=spare'
+    assert.match(await shell(`echo n | ${prune}`), /on ALL NODES of the swarm \(3\)[^]*\[y\/N\] $/)
+    const pruned = await shell(`echo y | ${prune}`)
+    for (const name of names) assert.ok(pruned.includes(`Node ${name}:\nDeleted Containers:`), pruned)
+    assert.match(pruned, /^unused$[^]*on 3 of 3 nodes/m)
+    assert.deepEqual(await lines('ps', '-aq', '-f', 'name=idle'), [''])
+  })
+
   it('are refused to a worker', async () => {
+    await assertFails(worker.trySkep('ps', '--all-nodes'), /not a swarm manager/)
     await assertFails(worker.tryDocker('exec', 'near.1', 'true'), /No such container: near.1/)
     await assertFails(worker.trySkep('--node', follower.name, 'ps'), /not a swarm manager/)
   })
@@ -212,7 +262,12 @@ describe('tasks on other nodes, through a manager', function () {
   it('fail with the name of a node that is away or has switched it off', async () => {
     worker.freeze()
     try {
+      const listed = follower.trySkep('ps', '--all-nodes')
       await assertFails(follower.tryDocker('logs', 'box.1'), new RegExp(`node ${worker.name} did not answer`))
+      const { code, stdout, stderr } = await listed
+      assert.match(stdout, / near\.1\./)
+      assert.match(stderr, new RegExp(`node ${worker.name} did not answer`))
+      assert.equal(code, 1)
     } finally {
       worker.thaw()
     }
@@ -225,6 +280,10 @@ describe('tasks on other nodes, through a manager', function () {
     await worker.startDaemon(['--manager-access=false'])
     await eventually('the node refuses', async () =>
       /"manager-access" is off/.test((await leader.tryDocker('logs', 'box.1')).stderr),
+    )
+    await assertFails(
+      leader.trySkep('images', '--all-nodes'),
+      new RegExp(`node ${worker.name}.*"manager-access" is off`),
     )
   })
 

@@ -1,7 +1,8 @@
 import type { ContainerSummary } from '#model/engine-api/container.js'
 import { flag } from '#base/flags.js'
+import { allNodesFlag, printNodeListing, showAnswers } from '../../all-nodes.js'
 import { verb } from '../../command.js'
-import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
+import { filterValues, listFlags, type Listing } from '../../formatter.js'
 import { ago, ellipsis, goTime } from '../../units.js'
 import { shortId } from '#base/short-id.js'
 import { humanSize } from '#base/byte-size.js'
@@ -66,6 +67,7 @@ export const ls = verb({
   summary: 'List containers',
   flags: {
     ...listFlags,
+    ...allNodesFlag,
     quiet: flag.bool('Only display container IDs', { short: 'q' }),
     all: flag.bool('Show all containers (default shows just running)', { short: 'a' }),
     last: flag.int('Show n last created containers (includes all states)', { short: 'n', default: -1 }),
@@ -73,19 +75,27 @@ export const ls = verb({
     'no-trunc': flag.bool("Don't truncate output"),
     size: flag.bool('Display total file sizes', { short: 's' }),
   },
-  async run({ context, flags: given }) {
-    const flags = withConfiguredFormat(context, 'psFormat', given)
+  run({ context, flags: given }) {
+    const flags = given['all-nodes'] ? given : withConfiguredFormat(context, 'psFormat', given)
     const limit = flags.latest && flags.last === -1 ? 1 : flags.last
     // Only if they are shown, because the daemon reads every file for the sizes.
     const size = flags.size || (!flags.quiet && /\.Size\b/.test(flags.format ?? ''))
-    const containers = await context.api.containers.list({
+    const query = {
       filters: filterValues(flags.filter),
       ...(flags.all && { all: true }),
       ...(limit > 0 && { limit, all: true }),
       ...(size && { size }),
-    })
-    const listing = containerListing(flags['no-trunc'], context.clock.nowMs())
-    printListing(context, containers, flags.size ? { ...listing, table: [...listing.table, 'Size'] } : listing, flags)
+    }
+    return showAnswers(
+      context,
+      flags,
+      (api) => api.containers.list(query),
+      (answers) => {
+        const listing = containerListing(flags['no-trunc'], context.clock.nowMs())
+        const table = flags.size ? [...listing.table, 'Size'] : listing.table
+        printNodeListing(context, answers, (containers) => containers, { ...listing, table }, flags)
+      },
+    )
   },
 })
 

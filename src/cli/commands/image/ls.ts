@@ -1,8 +1,9 @@
 import type { ImageSummary } from '#model/engine-api/image.js'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { allNodesFlag, nodeHeading, printNodeListing, showAnswers } from '../../all-nodes.js'
 import { verb } from '../../command.js'
-import { filterValues, listFlags, printListing, type Listing } from '../../formatter.js'
+import { filterValues, listFlags, type Listing } from '../../formatter.js'
 import { splitReference } from '#model/image-reference.js'
 import { printImageTree } from './tree.js'
 import { countsText } from './scan.js'
@@ -63,32 +64,48 @@ export const ls = verb({
   maxArgs: 1,
   flags: {
     ...listFlags,
+    ...allNodesFlag,
     quiet: flag.bool('Only show image IDs', { short: 'q' }),
     all: flag.bool('Show all images (default hides intermediate images)', { short: 'a' }),
     digests: flag.bool('Show digests'),
     'no-trunc': flag.bool("Don't truncate output"),
     tree: flag.bool('List multi-platform images as a tree'),
   },
-  async run({ context, args: [reference], flags, given }) {
+  run({ context, args: [reference], flags, given }) {
     const filters = filterValues(flags.filter)
     if (reference !== undefined) filters['reference'] = [...(filters['reference'] ?? []), reference]
+    const query = { filters, ...(flags.all && { all: true }) }
     if (flags.tree) {
       const other = ['quiet', 'no-trunc', 'digests', 'format'].find((name) => given.has(name))
       if (other !== undefined) throw invalid(`--${other} is not yet supported with --tree`)
-      printImageTree(
+      return showAnswers(
         context,
-        await context.api.images.list({ filters, manifests: true, ...(flags.all && { all: true }) }),
+        flags,
+        (api) => api.images.list({ ...query, manifests: true }),
+        (answers) => {
+          for (const { node, value } of answers) {
+            if (node !== undefined) context.stdout.write(nodeHeading(node))
+            printImageTree(context, value)
+          }
+        },
       )
-      return
     }
-    const images = await context.api.images.list({ filters, ...(flags.all && { all: true }) })
-    const shown = withConfiguredFormat(context, 'imagesFormat', flags)
+    const shown = flags['all-nodes'] ? flags : withConfiguredFormat(context, 'imagesFormat', flags)
     const digests = flags.digests || /\.Digest\b/.test(shown.format ?? '')
-    const listing = listingOf(flags['no-trunc'], context.clock.nowMs())
-    const usual = flags.digests ? ['Repository', 'Tag', 'Digest', 'ID', 'CreatedSince', 'Size'] : listing.table
-    const table = images.some((image) => image.Skep) ? [...usual, 'Vulnerabilities'] : usual
-    const rows = images.flatMap((image) => rowsOf(image, digests))
-    printListing(context, flags.quiet ? distinct(rows) : rows, { ...listing, table }, shown)
+    const shownRows = (images: ImageSummary[]): Row[] =>
+      images.flatMap((image) => rowsOf(image, digests).slice(0, flags.quiet ? 1 : undefined))
+    return showAnswers(
+      context,
+      flags,
+      (api) => api.images.list(query),
+      (answers) => {
+        const listing = listingOf(flags['no-trunc'], context.clock.nowMs())
+        const usual = flags.digests ? ['Repository', 'Tag', 'Digest', 'ID', 'CreatedSince', 'Size'] : listing.table
+        const isScanned = answers.some(({ value }) => value.some((image) => image.Skep))
+        const table = isScanned ? [...usual, 'Vulnerabilities'] : usual
+        printNodeListing(context, answers, shownRows, { ...listing, table }, shown)
+      },
+    )
   },
 })
 
@@ -107,8 +124,4 @@ function rowsOf(image: ImageSummary, digests: boolean): Row[] {
       .slice(0, digests ? known.length : 1)
       .map(({ name, digest }) => ({ image, repository: name, tag: none, digest }))
   return [{ image, repository: none, tag: none, digest: none }]
-}
-
-function distinct(rows: readonly Row[]): Row[] {
-  return rows.filter((row, index) => rows.findIndex(({ image }) => image === row.image) === index)
 }

@@ -4,9 +4,10 @@ import type { ImageSummary } from '#model/engine-api/image.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { allNodesFlag, printNodeListing, showAnswers, type NodeAnswer } from '../../all-nodes.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
-import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { listFormatHelp, type Listing } from '../../formatter.js'
 import { splitReference } from '#model/image-reference.js'
 import { ago, ellipsis } from '../../units.js'
 import { shortId } from '#base/short-id.js'
@@ -39,16 +40,24 @@ export const df = verb({
   name: 'df',
   summary: 'Show skep disk usage',
   flags: {
+    ...allNodesFlag,
     format: flag.string(listFormatHelp),
     verbose: flag.bool('Show detailed information on space usage', { short: 'v' }),
   },
-  async run({ context, flags }) {
+  run({ context, flags }) {
     if (flags.verbose && flags.format !== undefined && !flags.format.startsWith('json'))
       throw invalid('--verbose has tables of its own: leave --format out')
-    const usage = await context.api.system.diskUsage()
-    if (!flags.verbose) printListing(context, summaryRows(usage), summary, flags)
-    else if (flags.format === 'json') context.stdout.write(`${JSON.stringify(usage)}\n`)
-    else printDetails(context, usage)
+    return showAnswers(
+      context,
+      flags,
+      (api) => api.system.diskUsage(),
+      (answers) => {
+        if (!flags.verbose) printNodeListing(context, answers, summaryRows, summary, flags)
+        else if (flags.format !== 'json') printDetails(context, answers)
+        else
+          for (const { node, value } of answers) context.stdout.write(`${JSON.stringify({ Node: node, ...value })}\n`)
+      },
+    )
   },
 })
 
@@ -94,7 +103,7 @@ function summaryRows({ LayersSize: layers = 0, Images, Containers, Volumes, Buil
   ]
 }
 
-function printDetails(context: Context, { Images, Containers, Volumes, BuildCache }: DiskUsage): void {
+function printDetails(context: Context, answers: readonly NodeAnswer<DiskUsage>[]): void {
   const now = context.clock.nowMs()
   const size = (bytes: number | null | undefined): string => humanSize(Math.max(0, bytes ?? 0))
   const images: Listing<ImageSummary> = {
@@ -141,11 +150,13 @@ function printDetails(context: Context, { Images, Containers, Volumes, BuildCach
     table: ['Name', 'Links', 'Size'],
   }
   context.stdout.write('Images space usage:\n\n')
-  printListing(context, Images ?? [], images, {})
+  printNodeListing(context, answers, ({ Images }) => Images ?? [], images, {})
   context.stdout.write('\nContainers space usage:\n\n')
-  printListing(context, Containers ?? [], containers, {})
+  printNodeListing(context, answers, ({ Containers }) => Containers ?? [], containers, {})
   context.stdout.write('\nLocal Volumes space usage:\n\n')
-  printListing(context, Volumes ?? [], volumes, {})
-  const cached = (BuildCache ?? []).reduce((sum, { Size: bytes = 0 }) => sum + bytes, 0)
+  printNodeListing(context, answers, ({ Volumes }) => Volumes ?? [], volumes, {})
+  const cached = answers
+    .flatMap(({ value }) => value.BuildCache ?? [])
+    .reduce((sum, { Size: bytes = 0 }) => sum + bytes, 0)
   context.stdout.write(`\nBuild cache usage: ${humanSize(cached)}\n\n`)
 }

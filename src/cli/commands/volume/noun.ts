@@ -1,16 +1,10 @@
 import type { Volume } from '#model/engine-api/volume.js'
 import { flag } from '#base/flags.js'
 import { invalid } from '#base/errors.js'
+import { allNodesFlag, printNodeListing, showAnswers } from '../../all-nodes.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument, inspectEach } from '../../each.js'
-import {
-  filterValues,
-  inspectFormatHelp,
-  listFlags,
-  printInspect,
-  printListing,
-  type Listing,
-} from '../../formatter.js'
+import { filterValues, inspectFormatHelp, listFlags, printInspect, type Listing } from '../../formatter.js'
 import { labelsOf, optionsOf } from '../../options/key-value.js'
 import { naturalOrder } from '../../table.js'
 import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
@@ -130,18 +124,23 @@ const ls = verb({
   summary: 'List volumes',
   flags: {
     ...listFlags,
+    ...allNodesFlag,
     cluster: flag.bool('Display only cluster volumes, and use cluster volume list formatting'),
     quiet: flag.bool('Only display volume names', { short: 'q' }),
   },
-  async run({ context, flags }) {
-    const all = await context.api.volumes.list(filterValues(flags.filter))
-    const volumes = flags.cluster ? all.filter(({ ClusterVolume: cluster }) => cluster) : all
-    volumes.sort((a, b) => naturalOrder(a.Name ?? '', b.Name ?? ''))
-    printListing(
+  run({ context, flags }) {
+    const filters = filterValues(flags.filter)
+    const isShown = ({ ClusterVolume: cluster }: Volume, isOwn: boolean): boolean =>
+      // Every manager lists the cluster volumes.
+      cluster ? isOwn : !flags.cluster
+    const sortByName = (volumes: Volume[]): Volume[] => volumes.sort((a, b) => naturalOrder(a.Name ?? '', b.Name ?? ''))
+    const shown = flags['all-nodes'] ? flags : withConfiguredFormat(context, 'volumesFormat', flags)
+    return showAnswers(
       context,
-      volumes,
-      flags.cluster ? clusterListing : volumeListing,
-      withConfiguredFormat(context, 'volumesFormat', flags),
+      flags,
+      async (api) => (await api.volumes.list(filters)).filter((volume) => isShown(volume, api === context.api)),
+      (answers) =>
+        printNodeListing(context, answers, sortByName, flags.cluster ? clusterListing : volumeListing, shown),
     )
   },
 })
