@@ -10,6 +10,7 @@ import { signingLoop } from './ca/signing-loop.js'
 import type { Dispatcher } from './dispatcher/dispatcher.js'
 import type { LeaderLoop } from './leader.js'
 import type { LogBroker } from './logbroker/log-broker.js'
+import { moveLoop } from './moves/move-loop.js'
 import { constraintEnforcerLoop } from './orchestrator/constraint-enforcer.js'
 import { cutOffTasksLoop } from './orchestrator/cut-off-tasks.js'
 import { fileVersionReaperLoop } from './orchestrator/file-version-reaper.js'
@@ -77,6 +78,7 @@ export function leaderLoops({
       ...orchestration,
       askVolumeKinds: (nodeId, names, signal) => askInJson<VolumeKind[]>(nodeId, volumeKindsQuestion, names, signal),
     }),
+    moveLoop({ ...orchestration, askNode: askInJson }),
     schedulerLoop(orchestration),
     taskReaperLoop(orchestration),
     fileVersionReaperLoop(orchestration),

@@ -7,6 +7,7 @@ import { ConfigControl, SecretControl } from './files.js'
 import { NetworkControl } from './networks.js'
 import { NodeControl } from './nodes.js'
 import { ServiceControl } from './services.js'
+import { VolumeMoveControl } from './volume-moves.js'
 import { volumeRisksOf, volumeWaitsFor, volumeWaitsOf } from './volume-warnings.js'
 import { VolumeControl } from './volumes.js'
 import { watchCluster } from './watch.js'
@@ -24,6 +25,7 @@ export function createControl(deps: ControlDeps): Control {
   const secrets = new SecretControl(deps)
   const configs = new ConfigControl(deps)
   const volumes = new VolumeControl(deps)
+  const moves = new VolumeMoveControl(deps)
   return {
     getCluster: async () => clusters.get(),
     updateCluster: async (version, spec, rotate) => clusters.update(version, spec, rotate),
@@ -77,6 +79,10 @@ export function createControl(deps: ControlDeps): Control {
       const service = resolve(view, 'service', serviceId)
       return [...(onlyWaits ? [] : volumeRisksOf(view, service)), ...volumeWaitsOf(view, service)]
     },
+
+    moveVolume: (request) => moves.start(request),
+    listVolumeMoves: async () => moves.list(),
+    cancelVolumeMove: (id) => moves.cancel(id),
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),
     serviceLogs: async function* (selector, options, signal) {

@@ -5,6 +5,7 @@ import type { Cluster } from '#model/cluster.js'
 import { defaults } from '#model/defaults.js'
 import { Availability, NodeRole, NodeState, type Node, type NodeSpec } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
+import { followAvailability } from '../moves/transitions.js'
 import { checkNodeMayManage } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { WriteTx } from '../store/store.js'
@@ -44,6 +45,7 @@ export class NodeControl {
         if (node.spec.role === NodeRole.manager && spec.role === NodeRole.worker) this.checkDemotion(tx, node)
         if (node.spec.role === NodeRole.worker && spec.role === NodeRole.manager) checkNodeMayManage(tx, node)
         tx.update('node', { ...node, spec, specChangedAfter: node.meta.version })
+        followAvailability(tx, this.deps, node, { ...node, spec })
         return must(tx.get('node', node.id), 'an updated node is there')
       })
       if (updated) return updated

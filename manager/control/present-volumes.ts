@@ -53,10 +53,19 @@ export async function findPresentVolumes(deps: ControlDeps, service: NewService)
   })
 }
 
+/** The ids of the nodes that say that they have the volume. Empty if there are too many to ask. */
+export async function findNodesWithVolume(deps: ControlDeps, volume: string): Promise<string[]> {
+  const nodes = deps.store.view().list('node').filter(canAnswer)
+  if (nodes.length > nodesMax) return []
+  const answers = await Promise.all(nodes.map((node) => askVolumeKinds(deps, node, [volume])))
+  return nodes.filter((_, at) => ['local', 'mounted'].includes(answers[at]?.[0] ?? '')).map(({ id }) => id)
+}
+
 /** Ties the new service to the nodes on which its volumes were found. */
 export function recordPresentVolumes(tx: WriteTx, locations: readonly Location[]): void {
   for (const location of locations) {
-    if (tx.get('volumeLocation', location.id)) continue
+    // The volume may have moved since the nodes answered.
+    if (tx.byIdPrefix('volumeLocation', volumeLocationId(location.volume), 1).length > 0) continue
     useRelease(tx, volumeLocationsSince, 'recording where volumes are')
     tx.create('volumeLocation', location)
   }

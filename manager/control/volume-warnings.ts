@@ -3,7 +3,9 @@ import { UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { volumeLocationsSince } from '#model/volume-location.js'
+import { hasEnded } from '#model/volume-move.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
+import { movesConcerning } from '../store/moving-volumes.js'
 import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import { boundVolumes, homeProblem, ownLocation, VolumeHomes, waitText } from '../store/volume-homes.js'
@@ -92,6 +94,9 @@ function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: st
     const homes = volumeHomes.of(task)
     const [home] = homes
     if (!home || home.nodeId !== (onlyNodeId ?? home.nodeId)) return []
+    const moves = movesConcerning(tx, task).filter(({ sourceId }) => sourceId === home.nodeId)
+    // The task goes along with its volume.
+    if (!moves.every(hasEnded)) return []
     const problem =
       homeProblem(homes, tx.get('node', home.nodeId), task) ??
       (volumeHomes.allows(task, home.nodeId)

@@ -5,9 +5,10 @@ import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
-import type { Store, StoreEvent } from '../store/store.js'
+import type { VolumeMove } from '#model/volume-move.js'
+import type { Store, StoreEvent, TableName } from '../store/store.js'
 
-const tables: readonly string[] = ['node', 'service', 'network', 'secret', 'config'] satisfies ClusterEvent['table'][]
+const tables: readonly string[] = ['node', 'service', 'network', 'secret', 'config', 'volumeMove'] satisfies TableName[]
 
 /** Changes of the cluster's objects as Docker's event stream shows them, from now on until the signal is aborted. */
 export function watchCluster(store: Store, clock: Clock, signal: AbortSignal): AsyncIterable<ClusterEvent> {
@@ -28,6 +29,7 @@ async function* clusterEvents(
     for await (const event of events) {
       const found = clusterEvent(event, clock.nowMs())
       if (found) yield found
+      if (event.table === 'volumeMove' && event.action !== 'remove') yield* moveEvents(event.old, event.object)
     }
   } finally {
     end()
@@ -71,6 +73,21 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
     case 'restore':
       return undefined
   }
+}
+
+/** One event for each volume of a move that has reached another phase. */
+function moveEvents(old: VolumeMove | undefined, move: VolumeMove): ClusterEvent[] {
+  const { id, phase, sourceName: source, targetName: target, error, meta } = move
+  if (old?.phase === phase) return []
+  const attributes = { move: id, phase, source, target, ...(error !== '' && { error }) }
+  return move.volumes.map((name) => ({
+    table: 'volume',
+    action: 'move',
+    id: name,
+    name,
+    timeMs: meta.updatedAtMs,
+    attributes,
+  }))
 }
 
 function eventOf(

@@ -1,9 +1,10 @@
 import type { ServiceId, TaskId } from '#model/ids.js'
-import { NodeState, type Node } from '#model/node.js'
+import { Availability, NodeState, type Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { TransactionTooLargeError } from '../store/memory-store.js'
+import { staysForMove, stopsForMove } from '../store/moving-volumes.js'
 import { wantedBeside } from '../store/slot-tasks.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -109,8 +110,7 @@ export class ServiceLoop implements LoopHandler {
       for (const { task, remainingMs, old } of delayed) this.restarts.delayStart(tx, task.id, remainingMs, old)
       for (const [at, task] of tasks.entries()) {
         if (at % stepsMax === 0) yield
-        if (isWanted(task) && this.verdict(service, task, tx.get('node', task.nodeId)) !== 'keep')
-          this.changedTasks.add(task.id)
+        if (isWanted(task) && this.verdict(tx, service, task) !== 'keep') this.changedTasks.add(task.id)
         const { state } = task.status
         // If nobody saw the task end, only its creation shows how long it may have run.
         const sinceMs = state === TaskState.running ? statusTimeMs(task) : task.meta.createdAtMs
@@ -124,6 +124,8 @@ export class ServiceLoop implements LoopHandler {
     if (change.table === 'service') this.observeService(change.object, change.action === 'remove')
     else if (change.table === 'task') this.observeTask(change.object, change.action === 'remove')
     else if (change.table === 'node') this.observeNode(change.object, change.old)
+    else if (change.table === 'volumeMove' && change.object.phase !== change.old?.phase && this.services.size > 0)
+      this.changedNodes.add(change.object.sourceId)
   }
 
   async run(): Promise<void> {
@@ -179,7 +181,7 @@ export class ServiceLoop implements LoopHandler {
     // Most changes are steps on the way to running, about which nothing is to decide. Each later one is observed too.
     const view = this.deps.store.view()
     const service = view.get('service', serviceId)
-    if (service && this.verdict(service, task, view.get('node', task.nodeId)) !== 'keep') this.changedTasks.add(task.id)
+    if (service && this.verdict(view, service, task) !== 'keep') this.changedTasks.add(task.id)
     // After a failure that an update tolerated, a later attempt has got its image. A rollout has to stop the old task.
     const isPrepared = task.desiredState === TaskState.ready && task.status.state === TaskState.ready
     if (isPrepared && !this.updates.isReplacing(serviceId, task) && wantedBeside(view, task).length > 0)
@@ -268,8 +270,7 @@ export class ServiceLoop implements LoopHandler {
     if (!task || !isWanted(task) || task.serviceId === '') return 0
     const service = tx.get('service', task.serviceId)
     if (!service || service.pendingDelete || !this.kind.relates(service)) return 0
-    const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
-    switch (this.verdict(service, task, node)) {
+    switch (this.verdict(tx, service, task)) {
       case 'keep':
         return 0
       case 'restart':
@@ -285,10 +286,11 @@ export class ServiceLoop implements LoopHandler {
   }
 
   /** A task that the managers have rejected is replaced like one that has ended. */
-  private verdict(service: Service, task: Task, node: Node | undefined): TaskVerdict {
+  private verdict(tx: ReadTx, service: Service, task: Task): TaskVerdict {
+    if (stopsForMove(tx, task)) return 'restart'
     const isRejected = task.rejection !== undefined && task.status.state <= TaskState.running
     const seen = isRejected ? { ...task, status: { ...task.status, state: TaskState.rejected } } : task
-    return this.kind.verdict(service, seen, node)
+    return this.kind.verdict(service, seen, nodeOf(tx, task))
   }
 
   private viewOf(tx: ReadTx, service: Service): ServiceView {
@@ -299,8 +301,16 @@ export class ServiceLoop implements LoopHandler {
       node: (id) => tx.get('node', id),
       restarts: (slot) => this.restarts.history.get(service.id, slot),
       slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
+      staysForMove: (task) => staysForMove(tx, task),
     }
   }
+}
+
+/** The task's node. A drain does not count for a task that will leave together with its volume. */
+function nodeOf(tx: ReadTx, task: Task): Node | undefined {
+  const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
+  if (node?.spec.availability !== Availability.drain || !staysForMove(tx, task)) return node
+  return { ...node, spec: { ...node.spec, availability: Availability.pause } }
 }
 
 function fillsSlot(step: Step): step is FillingStep {

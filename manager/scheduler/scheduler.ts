@@ -12,6 +12,7 @@ import {
   type TaskStatus,
 } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
+import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
@@ -114,7 +115,7 @@ export class Scheduler implements LoopHandler {
       if (change.action === 'remove') this.volumes.removeVolume(change.object.id)
       else this.volumes.setVolume(change.object)
       this.retry((task) => clusterMounts(task).length > 0)
-    } else if (change.table === 'volumeLocation') {
+    } else if (change.table === 'volumeLocation' || change.table === 'volumeMove') {
       this.retry(hasLocalVolumes)
     } else if (change.table === 'service' && change.action !== 'create') {
       const { id, spec, specVersion } = change.object
@@ -211,9 +212,10 @@ export class Scheduler implements LoopHandler {
   }
 
   /** The reason why the task may not start yet. Undefined if it may. */
-  private startsLater({ serviceId, specVersion }: Task): string | undefined {
-    const service = serviceId === '' ? undefined : this.deps.store.view().get('service', serviceId)
-    if (!service || mayStart(service, specVersion)) return undefined
+  private startsLater(task: Task): string | undefined {
+    const view = this.deps.store.view()
+    const service = task.serviceId === '' ? undefined : view.get('service', task.serviceId)
+    if (!service || mayStart(service, task.specVersion)) return waitForMove(view, task)
     return service.startOrder?.waitsFor || 'waits for other services'
   }
 
@@ -286,6 +288,7 @@ export class Scheduler implements LoopHandler {
     const node = tx.get('node', decision.nodeId)
     const seen = this.nodes.get(decision.nodeId)?.node
     if (!node || !seen || node.meta.version !== seen.meta.version) return false
+    if (isOvertakenByMove(tx, task, node.id)) return false
     const { volumes = [] } = decision
     if (!volumes.every(({ id }) => isUsable(tx.get('volume', id)))) return false
     const message =
@@ -327,6 +330,12 @@ export class Scheduler implements LoopHandler {
 /** Whether new tasks may use the volume. Only the scheduler adds users, so they need no second check. */
 function isUsable(volume: Volume | undefined): boolean {
   return volume !== undefined && !volume.pendingDelete && volume.spec.availability === 'active'
+}
+
+/** Whether a move has paused or switched the task's volumes since the node was chosen. */
+function isOvertakenByMove(tx: ReadTx, task: Task, nodeId: string): boolean {
+  if (movesConcerning(tx, task).length === 0) return false
+  return waitForMove(tx, task) !== undefined || new VolumeHomes(tx).of(task).some((home) => home.nodeId !== nodeId)
 }
 
 function hasLocalVolumes({ spec }: Task): boolean {

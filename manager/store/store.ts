@@ -3,6 +3,7 @@ import type { ObjectKind, ObjectsByKind } from '#model/objects.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import type { VolumeMove } from '#model/volume-move.js'
 import type { ReleasedAddress } from './change.js'
 
 export type Tables = ObjectsByKind
@@ -42,6 +43,8 @@ export interface ReadTx {
   tasksUsing(table: 'network' | 'secret' | 'config' | 'volume', id: string): Task[]
   /** Tasks with a slot whose spec names this local volume. Templates are not filled in. */
   tasksWithLocalVolume(name: string): Task[]
+  /** The moves of local volumes of this name, including those that have ended. */
+  movesOfVolume(name: string): VolumeMove[]
   /**
    * Tasks with a slot that write to a named volume or a path, or have `--stop-on-disconnect`, of all services that have
    * had this name.

@@ -1,6 +1,7 @@
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import type { VolumeMove } from '#model/volume-move.js'
 import { idsIn, idsNamed, type State } from './state.js'
 import type { ReadTx, TableName, Tables } from './store.js'
 import { indexKey, slotKey } from './tables.js'
@@ -75,6 +76,10 @@ export class View implements ReadTx {
 
   tasksWithLocalVolume(name: string): Task[] {
     return this.tasks('localVolumes', name)
+  }
+
+  movesOfVolume(name: string): VolumeMove[] {
+    return idsIn(this.state, 'volumeMove', 'volumes', name).flatMap((id) => this.get('volumeMove', id) ?? [])
   }
 
   tasksWithData(serviceName: string, slot?: number): Task[] {

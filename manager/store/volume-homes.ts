@@ -22,6 +22,8 @@ export interface VolumeHome {
   nodeName: string
   /** Set if the node is down or removed, and a newer node has its hostname. */
   rejoinedHostname?: string
+  /** Set if the node is drained, and the last move of the volume away from it has failed. */
+  moveError?: string
 }
 
 /** A node on which some service has or had a volume. */
@@ -157,10 +159,17 @@ export class VolumeHomes {
     const name = node ? nodeName(node) : recorded
     const namesakes = this.view.allByName('node', name).filter(({ id }) => id !== nodeId)
     const home = { volume, nodeId, nodeName: node && namesakes.length > 0 ? nodeId : name }
-    if (node && node.status.state !== NodeState.down) return home
+    if (node && node.status.state !== NodeState.down) return { ...home, ...this.failedMove(volume, node) }
     const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
     const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
     return isNewer && only.description ? { ...home, rejoinedHostname: only.description.hostname } : home
+  }
+
+  private failedMove(volume: string, { id, spec }: Node): Pick<VolumeHome, 'moveError'> {
+    if (spec.availability !== Availability.drain) return {}
+    const moves = this.view.movesOfVolume(volume).filter(({ sourceId }) => sourceId === id)
+    const [last] = moves.sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
+    return last?.phase === 'failed' ? { moveError: last.error } : {}
   }
 
   private holder(volume: string, { serviceId, serviceAnnotations }: VolumeUser, nodeId: NodeId): Holder {
@@ -231,7 +240,9 @@ export function homeProblem(
   if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)
   if (node.spec.availability === Availability.active) return undefined
   const state = node.spec.availability === Availability.drain ? 'is drained' : 'is paused'
-  return explain(state, `Run "skep node update --availability active ${name}"`)
+  const activate = `"skep node update --availability active ${name}"`
+  if (home.moveError === undefined) return explain(state, `Run ${activate}`)
+  return explain(state, `The volume cannot move: ${home.moveError}. Or run ${activate}`)
 }
 
 /** The error of a task that waits for the node with its volume. `problem` continues "but". */

@@ -68,7 +68,9 @@ class LocationChecker implements LoopHandler {
     await batch(store, this.answers.splice(0), (tx, { record, kind }) => {
       const current = tx.get('volumeLocation', record.id)
       if (current?.meta.version !== record.meta.version) return
-      if (kind === 'missing' && isOfRemovedService(tx, record)) tx.remove('volumeLocation', record.id)
+      // The target of a move has the record a moment before it has the volume.
+      const isGone = kind === 'missing' && tx.movesOfVolume(record.volume).length === 0
+      if (isGone && isOfRemovedService(tx, record)) tx.remove('volumeLocation', record.id)
       else if (kind !== undefined && record.kind === 'unchecked')
         tx.update('volumeLocation', { ...record, kind: kind === 'mounted' ? 'mounted' : 'local' })
     })

@@ -123,6 +123,11 @@ function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: Lo
   const node = tx.get('node', task.nodeId)
   if (own?.nodeId === task.nodeId && own.slot === task.slot) return
   if (own && !(hasStarted(task) && (isRunningOrAboutTo(task) || task.meta.createdAtMs > own.meta.updatedAtMs))) return
+  // The times above may come from the clocks of two leaders. A task from before a move must never undo it.
+  const isLeftByMove = tx
+    .movesOfVolume(volume)
+    .some((move) => move.sourceId === task.nodeId && move.targetId === own?.nodeId)
+  if (isLeftByMove && !isRunningOrAboutTo(task)) return
   if (!old && volumePolicyOf(service.spec) === 'fresh') return
   const location = {
     ...{ id, volume, serviceId: service.id, serviceName: service.spec.name, slot: task.slot },

@@ -6,6 +6,7 @@ import type { Node, NodeSpec } from './node.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
 import type { Task } from './task.js'
+import type { MoveRequest, VolumeMove } from './volume-move.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
 /** Selects tasks that match all given fields. */
@@ -87,6 +88,16 @@ export interface Control {
    */
   volumeWarnings(about: { serviceId?: string; nodeId?: string; onlyWaits?: boolean }): Promise<string[]>
 
+  /**
+   * Starts to move a local volume, with all that its tasks use beside it. Throws `conflict` if services or nodes rule it
+   * out. A leader of 0.1.0 throws `unsupported`, as for the next two.
+   */
+  moveVolume(request: MoveRequest): Promise<VolumeMove>
+  /** Oldest first, with those that ended in the last hour. */
+  listVolumeMoves(): Promise<VolumeMove[]>
+  /** Throws `conflict` once the move has switched. */
+  cancelVolumeMove(id: string): Promise<VolumeMove>
+
   /** Changes of the whole cluster from now on, until the signal is aborted. For events and progress. */
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>
   /** Logs of services and tasks, collected from their nodes. Returns as many messages at a time as there are. */
@@ -123,8 +134,9 @@ export interface ServiceTaskCounts {
 
 /** A change of one object. Tasks are included only if `listTasks` asks for them. */
 export interface ClusterEvent {
-  table: 'node' | 'service' | 'network' | 'secret' | 'config'
-  action: 'create' | 'update' | 'remove'
+  table: 'node' | 'service' | 'network' | 'secret' | 'config' | 'volume'
+  /** `move`: a move of a local volume has reached another phase. */
+  action: 'create' | 'update' | 'remove' | 'move'
   id: string
   name: string
   timeMs: number

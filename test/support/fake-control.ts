@@ -15,6 +15,7 @@ import type { Meta } from '#model/object.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import type { VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { cluster, network, node, service } from './objects.js'
 
@@ -235,6 +236,16 @@ export class FakeControl implements Control {
 
   async volumeWarnings() {
     return []
+  }
+
+  async moveVolume({ volume }: { volume: string }): Promise<VolumeMove> {
+    throw notFound(`no node is known to have a volume ${volume}`)
+  }
+  async listVolumeMoves(): Promise<VolumeMove[]> {
+    return []
+  }
+  async cancelVolumeMove(id: string): Promise<VolumeMove> {
+    throw notFound(`move ${id} not found`)
   }
 
   async plan() {

@@ -70,7 +70,10 @@ function remove(tasks: Slot, cause: string, steps: Step[]): void {
 
 /** For a task on a drained node: starts a second task in its slot, and stops the old one when that runs. */
 function handOver(view: ServiceView, slot: number, tasks: Slot, steps: Step[]): Slot {
-  const leaving = tasks.filter((task) => task.status.state === TaskState.running && isDraining(view.node(task.nodeId)))
+  const leaving = tasks.filter(
+    (task) =>
+      task.status.state === TaskState.running && isDraining(view.node(task.nodeId)) && !view.staysForMove?.(task),
+  )
   if (leaving.length === 0) return tasks
   const others = tasks.filter((task) => !leaving.includes(task))
   if (others.length === 0) {

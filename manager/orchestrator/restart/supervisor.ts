@@ -9,6 +9,7 @@ import { stoppedOnDisconnect } from '#model/stop-on-disconnect.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { stopsForMove } from '../../store/moving-volumes.js'
 import { wantedBeside } from '../../store/slot-tasks.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import type { StoreChange } from '../../store/store-loop.js'
@@ -92,9 +93,12 @@ export class RestartSupervisor {
   /**
    * Stops a task and, if its policy allows, creates a replacement in its slot. A task whose node is down, removed,
    * drained, shut down or cut off did not fail: it is replaced without a delay, and this does not count as an attempt. A
-   * task that is still waiting to start is left until then, so that a missing image does not cause a tight loop.
+   * task that is still waiting to start is left until then, so that a missing image does not cause a tight loop. A
+   * task that stops for the move of its volume is replaced at once, whatever its policy says.
    */
   restart(tx: WriteTx, cluster: Cluster | undefined, service: Service, task: Task): void {
+    const isMoved = stopsForMove(tx, task)
+    if (isMoved) this.cancel(task.id)
     if (this.delays.has(task.id) || !isWanted(task)) return
     tx.update('task', { ...task, desiredState: TaskState.shutdown })
     const node = task.nodeId === '' ? undefined : tx.get('node', task.nodeId)
@@ -102,7 +106,7 @@ export class RestartSupervisor {
     const { state, err } = task.status
     const lost =
       state <= TaskState.running
-        ? task.nodeId !== '' && isInvalidNode(node)
+        ? isMoved || (task.nodeId !== '' && isInvalidNode(node))
         : state === TaskState.orphaned || err === hostShutDown || err === stoppedOnDisconnect
     const key = slotKey(service, task)
     const nowMs = this.clock.monotonicMs()
@@ -110,7 +114,7 @@ export class RestartSupervisor {
     this.runningSinceMs.delete(task.id)
     for (let left = attemptsOfNode(task); left > 0; left--) this.history.record(key, task, nowMs)
     const record = this.history.get(service.id, key)
-    const allowed = lost ? conditionAllows(task, job) : shouldRestart(task, job, record, nowMs)
+    const allowed = isMoved || (lost ? conditionAllows(task, job) : shouldRestart(task, job, record, nowMs))
     if (!allowed) return this.history.recordLast(key, task)
 
     const place = isGlobal(service) ? { nodeId: task.nodeId } : { slot: task.slot }

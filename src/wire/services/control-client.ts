@@ -63,6 +63,10 @@ export function controlClient(client: Client<ControlMethods>): Control {
 
     volumeWarnings: async (about) => (await client.volumeWarnings(about)).warnings,
 
+    moveVolume: (request) => client.moveVolume(request),
+    listVolumeMoves: () => all(client.listVolumeMoves({})),
+    cancelVolumeMove: (ref) => client.cancelVolumeMove({ ref }),
+
     watch: async function* (signal) {
       for await (const { events } of client.watch({}, { signal })) yield* events
     },

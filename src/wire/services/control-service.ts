@@ -14,6 +14,7 @@ import type { Node, NodeSpec } from '#model/node.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import type { MoveRequest, VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -27,6 +28,7 @@ import {
   serviceCodec,
   taskCodec,
   volumeCodec,
+  volumeMoveCodec,
 } from '../encoding/object-codecs.js'
 import { emptyCodec, serverStream, service, unary, type CallerRole, type Handlers } from '../service-table.js'
 
@@ -110,6 +112,10 @@ export const controlService = service('Control', {
     readOnly,
   ),
 
+  moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers, onceOnly),
+  listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
+  cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
+
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
   createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers, onceOnly),
@@ -192,6 +198,10 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     plan: (changes) => control.plan(changes),
     volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
+
+    moveVolume: (request) => control.moveVolume(request),
+    listVolumeMoves: () => parts(control.listVolumeMoves()),
+    cancelVolumeMove: ({ ref }) => control.cancelVolumeMove(ref),
 
     listNetworks: () => parts(control.listNetworks()),
     getNetwork: ({ ref }) => control.getNetwork(ref),

@@ -1,0 +1,104 @@
+import { delay, type Clock } from '#base/clock.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { NodeState } from '#model/node.js'
+import { volumeMoveQuestion, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
+import type { VolumeMove } from '#model/volume-move.js'
+import type { Store } from '../store/store.js'
+
+export interface StepDeps {
+  store: Store
+  clock: Clock
+  /** Asks a node a question whose body and answer are JSON. */
+  askNode<T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T>
+}
+
+export type Progress = Partial<Pick<VolumeMove, 'totalBytes' | 'copiedBytes'>>
+
+type Step<S = MoveStep> = S extends unknown ? Omit<S, 'moveId' | 'volumes'> : never
+
+const retryDelayMs = 2_000
+/** A phase survives about a minute without one of its nodes, which is enough for a restart of its daemon. */
+const retriesMax = 30
+/** The tasks have stopped before `hold`, so only a container that is no task can delay it for this many answers. */
+const holdAnswersMax = 30
+/** Keeps a node that answers at once from being asked in a tight loop. */
+const pollDelayMs = 20
+
+/** Has the nodes do their steps of one move. Everything here can be repeated by the next leader. */
+export class MoveSteps {
+  constructor(
+    private readonly deps: StepDeps,
+    private readonly move: VolumeMove,
+    private readonly signal: AbortSignal,
+    private readonly noteProgress: (progress: Progress) => Promise<void>,
+  ) {}
+
+  /** Does the steps of the move's phase, from the start again if a node was out of reach. Throws why it cannot. */
+  async runPhase(): Promise<void> {
+    const { store, clock } = this.deps
+    const { sourceId, targetId } = this.move
+    for (let retries = 0; ; ) {
+      try {
+        return await this.runPhaseOnce()
+      } catch (thrown) {
+        const isPassing = ['unavailable', 'deadline', 'exhausted'].includes(kindOf(thrown))
+        if (!isPassing || retries >= retriesMax) throw thrown
+      }
+      // After an election, nodes have some time to come back before they count as down.
+      if ([sourceId, targetId].every((id) => store.view().get('node', id)?.status.state !== NodeState.unknown))
+        retries++
+      await delay(clock, retryDelayMs, this.signal)
+    }
+  }
+
+  /** Has one node clean up after the move's end. */
+  async cleanUp(nodeId: string): Promise<void> {
+    const { sourceId, phase } = this.move
+    if (nodeId !== sourceId) await this.runStep(nodeId, { step: 'discard' })
+    else await this.runStep(nodeId, { step: phase === 'done' ? 'setAside' : 'release' })
+  }
+
+  private async runPhaseOnce(): Promise<void> {
+    const { sourceId, targetId, phase } = this.move
+    if (phase === 'checking') {
+      const { totalBytes: measured, details } = await this.runStep(sourceId, { step: 'measure' })
+      const totalBytes = byteCount(measured)
+      await this.noteProgress({ totalBytes })
+      await this.runStep(targetId, { step: 'prepare', sourceId, totalBytes, details })
+    } else if (phase === 'switched') {
+      await this.runStep(targetId, { step: 'adopt' })
+    } else {
+      if (phase === 'finishing') await this.runStep(sourceId, { step: 'hold' })
+      await this.runStep(sourceId, { step: 'offer', targetId })
+      await this.runStep(targetId, { step: 'copy', sourceId, pass: phase === 'finishing' ? 'last' : 'first' })
+    }
+  }
+
+  private async runStep(nodeId: string, step: Step): Promise<StepReport> {
+    const question: MoveStep = { moveId: this.move.id, volumes: this.move.volumes, ...step }
+    for (let answers = 1; ; answers++) {
+      const report = await this.ask(nodeId, volumeMoveQuestion, question)
+      if (report.isDone) return report
+      if (step.step === 'hold' && answers >= holdAnswersMax)
+        throw new StatusError('conflict', `a container on ${this.move.sourceName} still uses it. Stop that container`)
+      if (step.step === 'copy') await this.noteProgress({ copiedBytes: byteCount(report.copiedBytes) })
+      await delay(this.deps.clock, pollDelayMs, this.signal)
+    }
+  }
+
+  /** Errors get the name of the node. */
+  private async ask(nodeId: string, kind: string, question: unknown): Promise<StepReport> {
+    try {
+      return await this.deps.askNode<StepReport>(nodeId, kind, question, this.signal)
+    } catch (thrown) {
+      const name = nodeId === this.move.sourceId ? this.move.sourceName : this.move.targetName
+      throw new StatusError(kindOf(thrown), `${name}: ${messageOf(thrown)}`)
+    }
+  }
+}
+
+/** A node's figure as a number that the store can keep. */
+function byteCount(reported: number | undefined): number {
+  const bytes = Math.round(Number(reported))
+  return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : 0
+}

@@ -1,0 +1,59 @@
+import { localVolumesOf, type VolumeUser } from '#model/local-volumes.js'
+import { Availability, NodeState } from '#model/node.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { hasEnded, isBeforeSwitch, type VolumeMove } from '#model/volume-move.js'
+import type { ReadTx } from './store.js'
+import { VolumeHomes } from './volume-homes.js'
+
+/* What moves of volumes mean for tasks. The orchestrator and the scheduler ask for every task, so the usual case is cheap. */
+
+/** The moves of volumes that have the names of the task's volumes, on any node. */
+export function movesConcerning(tx: ReadTx, task: VolumeUser): VolumeMove[] {
+  if (!task.spec.container?.mounts.length || tx.count('volumeMove') === 0) return []
+  return localVolumesOf(task).flatMap(({ name }) => tx.movesOfVolume(name))
+}
+
+/** Whether no task may use the volumes on the source. */
+export function isPausing({ phase }: VolumeMove): boolean {
+  return phase === 'stopping' || phase === 'finishing' || phase === 'switched'
+}
+
+/** Whether the task has to stop now, because its volume leaves its node. */
+export function stopsForMove(tx: ReadTx, task: Task): boolean {
+  return movesFromNodeOf(tx, task).some(isPausing)
+}
+
+/** Whether the task stays on its node even if that is drained, because a move will take it along. */
+export function staysForMove(tx: ReadTx, task: Task): boolean {
+  return movesFromNodeOf(tx, task).some(isBeforeSwitch) && new VolumeHomes(tx).of(task).length > 0
+}
+
+function movesFromNodeOf(tx: ReadTx, task: Task): VolumeMove[] {
+  if (task.slot === 0 || !isPlaced(task)) return []
+  return movesConcerning(tx, task).filter(({ sourceId }) => sourceId === task.nodeId)
+}
+
+/** Why a new task may not get a node before a move has come further. Undefined if no move is in its way. */
+export function waitForMove(tx: ReadTx, task: VolumeUser): string | undefined {
+  const moves = movesConcerning(tx, task).filter((move) => holdsBackTasks(tx, move))
+  if (moves.length === 0) return undefined
+  for (const { volume, nodeId } of new VolumeHomes(tx).of(task)) {
+    const move = moves.find(
+      (one) => one.volumes.includes(volume) && nodeId === (one.phase === 'switched' ? one.targetId : one.sourceId),
+    )
+    if (!move) continue
+    if (hasEnded(move)) return `waits until ${move.sourceName} has released its volume ${volume}, which did not move`
+    const text = `waits for its volume ${volume}, which moves from ${move.sourceName} to ${move.targetName}`
+    return move.error === '' ? text : `${text}: ${move.error}`
+  }
+  return undefined
+}
+
+function holdsBackTasks(tx: ReadTx, move: VolumeMove): boolean {
+  if (isPausing(move)) return true
+  const source = tx.get('node', move.sourceId)
+  if (!hasEnded(move)) return source?.spec.availability === Availability.drain
+  // A source that is not ready gets no task anyway, and the usual reason for that has the better remedy.
+  const mayHold = move.phase !== 'done' && move.pausedAtMs !== undefined && move.uncleanNodeIds.includes(move.sourceId)
+  return mayHold && source?.status.state === NodeState.ready
+}
