@@ -39,6 +39,8 @@ export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'release
   networkPlugins?: NetworkPluginCalls
   /** How a leader asks a node whose daemon is away whether its tasks run. */
   probeNode?: ProbeNode
+  /** Takes over the connection of a node that opens a stream between nodes. */
+  onPeer?: (nodeId: string, socket: TLSSocket) => void
   /** gRPC with mutual TLS, unless a test passes another. */
   network?: ManagerNetwork
 }
@@ -106,9 +108,9 @@ export class Manager implements AsyncDisposable {
       services.control.askNode(nodeId, tunnelQuestion, Buffer.from(identity.current().nodeId), signal)
     const tunnels = new TunnelClient({ askToDial, clock })
     const onTunnel = (nodeId: string, socket: TLSSocket): void => tunnels.accept(nodeId, socket)
-    const address = options.listenAddress
+    const { listenAddress: address, onPeer } = options
     const server = scope.use(
-      await network.listen({ address, identity, isRevoked, onTunnel, clock, log }, services.methods),
+      await network.listen({ address, identity, isRevoked, onTunnel, onPeer, clock, log }, services.methods),
     )
 
     // It ends before the server, which would wait for its connections.

@@ -89,6 +89,8 @@ export interface NodeDescription {
   csi?: { drivers: CsiDriver[] }
   /** Set while it has too little disk space for new tasks. It begins with `shortOfSpace`. */
   spaceProblem?: string
+  /** The TCP port for streams from other nodes, at the address in its status. Absent in release 0.1.0. */
+  peerPort?: number
 }
 
 /** The start of the message of a node whose disk is full. */

@@ -33,6 +33,10 @@ export interface ManagerRoleDeps {
   networkPlugins?: NetworkPluginCalls
   /** Asks the host of a node whose daemon is away whether it is still there. */
   probeNode?: ManagerOptions['probeNode']
+  /** Takes over the connection of a node that opens a stream between nodes. */
+  onPeer?: ManagerOptions['onPeer']
+  /** Has the cluster port while this node is a worker. */
+  workerPort?: { open(): void; close(): void }
   /** The host's own network and disk, unless a test passes others. */
   host?: Pick<ManagerOptions, 'network' | 'storage'>
   clock: Clock
@@ -113,12 +117,14 @@ export class ManagerRole implements AsyncDisposable {
     const was = this.running !== undefined
     await this.stopManager()
     await this.deps.disk.forgetAll()
+    this.deps.workerPort?.open()
     this.reason = ''
     if (was) this.deps.log.info('this node is a worker now')
   }
 
   private async startManager(start: ManagerStart | undefined, signal: AbortSignal): Promise<Manager> {
     const { log } = this.deps
+    this.deps.workerPort?.close()
     const manager = await Manager.start({
       ...(await managerOptions(this.deps, start)),
       ...this.deps.host,
@@ -180,6 +186,7 @@ export async function managerOptions(
     identity,
     networkPlugins,
     probeNode,
+    onPeer,
     clock,
     rng,
     ids,
@@ -205,6 +212,7 @@ export async function managerOptions(
     ...(keys && { seal: { keys, follow, renewed: (keyId) => lock.renewed(keyId) } }),
     ...(networkPlugins && { networkPlugins }),
     ...(probeNode && { probeNode }),
+    ...(onPeer && { onPeer }),
     clock,
     rng,
     ids,

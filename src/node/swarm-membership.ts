@@ -8,6 +8,8 @@ import { defaults } from '#model/defaults.js'
 import { NodeRole } from '#model/node.js'
 import { caService } from '#wire/services/ca-service.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
+import { PeerNode } from '#wire/peer/peer-node.js'
+import { peerQuestion, type CallbackRequest, type PeerAddress } from '#wire/peer/peer-protocol.js'
 import { clientOf } from '#wire/transport.js'
 import { TunnelServer, type TunnelServices } from '#wire/tunnel/tunnel-server.js'
 import { tunnelQuestion } from '#wire/tunnel/tunnel-session.js'
@@ -25,6 +27,7 @@ import type { AgentSide, SwarmAccess } from './agent-side.js'
 import { callAbsentNodes } from './manager-calls.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
+import { createPeerManager } from './peer-manager.js'
 import type { SwarmState } from './state-file.js'
 
 interface SwarmMembershipDeps {
@@ -61,6 +64,7 @@ export class SwarmMembership {
   readonly session: Session
   private readonly scope = new Scope()
   private readonly role: ManagerRole
+  private readonly peers: PeerNode
   /** Ends with the last write of the known managers. */
   private saved: Promise<void> = Promise.resolve()
 
@@ -84,6 +88,21 @@ export class SwarmMembership {
       return peer?.nodeId ? splitAddress(route(peer.address), defaults.remoteApiPort) : undefined
     }
     const tunnels = this.scope.use(new TunnelServer({ identity, findManager, services: deps.tunnelServices, clock }))
+    const listManagers = (): PeerAddress[] =>
+      this.managers.bestFirst.flatMap((address) => {
+        const nodeId = this.managers.known.find((known) => known.address === address)?.nodeId
+        return nodeId ? [{ nodeId, ...splitAddress(route(address), defaults.remoteApiPort) }] : []
+      })
+    this.peers = this.scope.use(
+      new PeerNode({
+        ...{ identity, listManagers, clock, ids },
+        listenAddress: splitAddress(listenAddress, defaults.remoteApiPort),
+        manager: () => this.role.manager && createPeerManager(this.role.manager),
+        findHandler: (service) => agent.peers.findHandler(service),
+        log: log.child({ part: 'peers' }),
+      }),
+    )
+    const advertised = splitAddress(state.advertiseAddress, defaults.remoteApiPort)
     this.session = new Session({
       identity,
       managers: this.managers,
@@ -95,12 +114,17 @@ export class SwarmMembership {
       clock,
       rng,
       log: log.child({ part: 'session' }),
-      describe: () => agent.describe(identity.current().certPem, identity.current().rootsPem),
-      advertiseAddress: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
+      describe: async () => ({
+        ...(await agent.describe(identity.current().certPem, identity.current().rootsPem)),
+        peerPort: advertised.port,
+      }),
+      advertiseAddress: advertised.host,
       onNode: (node) => agent.onNode(node),
       onQuestion: async (kind, body) => {
-        if (kind !== tunnelQuestion) return agent.answer(kind, body)
-        await tunnels.dial(Buffer.from(body).toString())
+        if (kind === tunnelQuestion) await tunnels.dial(Buffer.from(body).toString())
+        else if (kind === peerQuestion)
+          await this.peers.server.callBack(JSON.parse(Buffer.from(body).toString()) as CallbackRequest)
+        else return agent.answer(kind, body)
         return new Uint8Array()
       },
       onCopy: deps.onCopy,
@@ -121,11 +145,12 @@ export class SwarmMembership {
       identity,
       otherManagers,
       probeNode: (peer, signal) => probeOnce(peer, rng, signal),
+      onPeer: (nodeId, socket) => this.peers.server.accept(nodeId, socket),
+      workerPort: this.peers.workerPort,
       signal: this.scope.signal,
       onManager: (manager, ended) => {
         this.managers.addOwn(state.advertiseAddress, ended)
-        const own = splitAddress(state.advertiseAddress, defaults.remoteApiPort)
-        if (hasMoved(state)) void callAbsentNodes(manager, own, deps, ended)
+        if (hasMoved(state)) void callAbsentNodes(manager, advertised, deps, ended)
         deps.onManager?.(manager, ended)
       },
       ...(deps.networkPlugins && { networkPlugins: deps.networkPlugins }),
@@ -160,10 +185,11 @@ export class SwarmMembership {
   async begin(start: ManagerStart | 'again' | undefined): Promise<void> {
     const { state, identity, agent } = this.deps
     const { scope, session, managers, connections, role } = this
-    // Also for a worker, which may be promoted at any time.
     const exposed = this.deps.outside?.forward('tcp', this.listening.host, this.listening.port)
     scope.defer(() => exposed?.close())
     if (identity.role === NodeRole.manager) await (start === 'again' ? role.beginAgain() : this.beginManager(start))
+    else this.peers.workerPort.open()
+    scope.use(agent.peers.useClient(this.peers.client))
     scope.defer(identity.onRole((wanted) => role.change(wanted)))
     // The managers read the issuer of the certificate at the start of a session.
     scope.defer(identity.onChange(() => session.refresh()))

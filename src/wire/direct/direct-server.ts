@@ -11,6 +11,7 @@ import { FrameReader, keepalivePeriodMs, writeFrame } from './direct-frames.js'
 import { toFailure } from '../grpc/error-status.js'
 import { CallKind, type CallContext, type Caller } from '../service-table.js'
 import type { IdentitySource } from '../grpc/tls-identity.js'
+import { peerServerName } from '../peer/peer-protocol.js'
 import { only, type ServedMethod } from '../transport.js'
 import { tunnelServerName } from '../tunnel/tunnel-session.js'
 
@@ -21,6 +22,8 @@ export interface DirectServerDeps {
   methods: ReadonlyMap<string, ServedMethod>
   /** Takes over the connection of a node that opens a tunnel. */
   onTunnel?: (nodeId: string, socket: TLSSocket) => void
+  /** Takes over the connection of a node that opens a stream between nodes. */
+  onPeer?: (nodeId: string, socket: TLSSocket) => void
   /** Throws if the peer may not call the method. */
   contextOf(served: ServedMethod, peer: { identity: Caller; address: string; signal: AbortSignal }): CallContext
 }
@@ -53,10 +56,11 @@ export class DirectServer implements Disposable {
   }
 
   private async serve(socket: TLSSocket): Promise<void> {
-    const { clock, methods, contextOf, onTunnel } = this.deps
+    const { clock, methods, contextOf, onTunnel, onPeer } = this.deps
     const identity = this.nodeAt(socket)
     if (!identity || this.isClosed) return void socket.destroy()
     if (socket.servername === tunnelServerName && onTunnel) return onTunnel(identity.nodeId, socket)
+    if (socket.servername === peerServerName && onPeer) return onPeer(identity.nodeId, socket)
     if (identity.role !== 'manager') return void socket.destroy()
     const gone = new AbortController()
     const cancelledError = (): StatusError => new StatusError('cancelled', 'the caller went away')

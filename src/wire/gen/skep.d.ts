@@ -1379,6 +1379,9 @@ export namespace skep {
             /** NodeDescription spaceProblem. */
             spaceProblem?: (string|null);
 
+            /** NodeDescription peerPort. */
+            peerPort?: (number|null);
+
             /**
              * Creates a new NodeDescription instance using the specified properties.
              * @param [properties] Properties to set
@@ -1455,6 +1458,9 @@ export namespace skep {
 
                 /** NodeDescription spaceProblem */
                 spaceProblem?: (string|null);
+
+                /** NodeDescription peerPort */
+                peerPort?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -1890,6 +1890,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.containerFieldMax = null;
             NodeDescription.prototype.csi = null;
             NodeDescription.prototype.spaceProblem = null;
+            NodeDescription.prototype.peerPort = null;
 
             let $oneOfFields;
 
@@ -1920,6 +1921,12 @@ export const skep = $root.skep = (() => {
             // Virtual OneOf for proto3 optional field
             $Object.defineProperty(NodeDescription.prototype, "_spaceProblem", {
                 get: $util.oneOfGetter($oneOfFields = ["spaceProblem"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NodeDescription.prototype, "_peerPort", {
+                get: $util.oneOfGetter($oneOfFields = ["peerPort"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1966,6 +1973,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.CsiDrivers.encode(message.csi, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.spaceProblem != null)
                     writer.uint32(322).string(message.spaceProblem);
+                if (message.peerPort != null)
+                    writer.uint32(360).uint32(message.peerPort);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2130,6 +2139,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.spaceProblem = reader.stringVerify();
                             message._spaceProblem = "spaceProblem";
+                            continue;
+                        }
+                    case 45: {
+                            if (wireType !== 0)
+                                break;
+                            message.peerPort = reader.uint32();
+                            message._peerPort = "peerPort";
                             continue;
                         }
                     }

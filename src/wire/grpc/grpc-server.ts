@@ -39,6 +39,8 @@ export interface GrpcServerOptions {
   isRevoked: (nodeId: string) => boolean
   /** Takes over the connection of a node that opens a tunnel. */
   onTunnel?: (nodeId: string, socket: TLSSocket) => void
+  /** Takes over the connection of a node that opens a stream between nodes. */
+  onPeer?: (nodeId: string, socket: TLSSocket) => void
   clock: Clock
   log: Logger
 }

@@ -267,6 +267,7 @@ export const anyNode = record<Node>(
         hostNetworks: record<NonNullable<NonNullable<Node['description']>['hostNetworks']>>({ subnets: list(text) }),
         encryptionProblem: text,
         spaceProblem: text,
+        peerPort: small,
         encryption: record<NonNullable<NonNullable<Node['description']>['encryption']>>({
           keys: list(record<EncryptionKey>({ publicKey: text, port: small })),
         }),
@@ -285,6 +286,7 @@ export const anyNode = record<Node>(
       'hostNetworks',
       'encryptionProblem',
       'spaceProblem',
+      'peerPort',
       'encryption',
     ),
     status: record<Node['status']>({ state: oneOf(NodeState), message: text, address: text }),

@@ -1,0 +1,31 @@
+import { defaults } from '#model/defaults.js'
+import { nodeName, NodeState, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import { peerQuestion, type Member } from '#wire/peer/peer-protocol.js'
+import type { PeerManager } from '#wire/peer/peer-relay.js'
+import type { Manager } from '#manager/manager.js'
+
+/** A manager's services for the streams between nodes. */
+export function createPeerManager({ store, control }: Manager): PeerManager {
+  return {
+    findMember(nodeId) {
+      const node = store.view().get('node', nodeId)
+      return node && toMember(node)
+    },
+    askToCallBack: (nodeId, request, signal) =>
+      control.askNode(nodeId, peerQuestion, Buffer.from(JSON.stringify(request)), signal),
+  }
+}
+
+function toMember(node: Node): Member {
+  const { description, status } = node
+  return {
+    nodeId: node.id,
+    name: nodeName(node),
+    host: status.address,
+    // A leader of release 0.1.0 does not store the port.
+    port: description?.peerPort ?? defaults.remoteApiPort,
+    isDown: status.state === NodeState.down,
+    ...(description && !runsAtLeast(node, '0.2.0') && { oldRelease: description.engineVersion }),
+  }
+}
