@@ -53,6 +53,8 @@ need iproute2 ip
 need nftables nft
 need libnftables1 '/usr/lib/*/libnftables.so.1' '/usr/lib64/libnftables.so.1' '/usr/lib/libnftables.so.1'
 need procps ps
+# For moving volumes between nodes.
+need rsync rsync
 # For encrypted overlay networks on kernels without WireGuard. Other kernels do not need it.
 if command -v apt-get >/dev/null 2>&1; then need wireguard-go wireguard-go; fi
 if [ $with_demo = 1 ]; then
@@ -83,6 +85,8 @@ if [ $with_test = 1 ]; then
   need e2fsprogs mkfs.ext4
   need xfsprogs mkfs.xfs
   need btrfs-progs mkfs.btrfs
+  need attr getfattr
+  need acl setfacl
 fi
 if [ $with_bench = 1 ]; then
   need iperf3 iperf3
@@ -110,10 +114,10 @@ if [ ${#missing[@]} -gt 0 ]; then
   else
     fail "missing: ${missing[*]} (Debian's names). Install them and run this again.
 What skepd needs, with busybox and util-linux for the demo:
-  Fedora, RHEL:  dnf install crun conmon iproute nftables nftables-libs procps-ng busybox util-linux
-  openSUSE:      zypper install crun conmon iproute2 nftables libnftables1 procps busybox util-linux
-  Arch:          pacman -S crun conmon iproute2 nftables procps-ng busybox util-linux
-  Alpine:        apk add crun conmon iproute2 nftables procps busybox util-linux bash coreutils gcompat
+  Fedora, RHEL:  dnf install crun conmon iproute nftables nftables-libs procps-ng rsync busybox util-linux
+  openSUSE:      zypper install crun conmon iproute2 nftables libnftables1 procps rsync busybox util-linux
+  Arch:          pacman -S crun conmon iproute2 nftables procps-ng rsync busybox util-linux
+  Alpine:        apk add crun conmon iproute2 nftables procps rsync busybox util-linux bash coreutils findutils gcompat
 What the tests need too: curl, git, the OpenSSH client, openssl, nginx, PostgreSQL's and redis' servers, the registry of
 the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
 ethtool, runc, catatonit, pasta (passt), fuse-overlayfs, and mkfs for ext4, xfs and btrfs.

@@ -74,6 +74,12 @@ export const daemonFlags = {
   ip6tables: flag.bool('Enable addition of firewall rules for IPv6', { default: true }),
   iptables: flag.bool('Enable addition of firewall rules for IPv4', { default: true }),
   ipv6: flag.bool('Enable IPv6 networking for the default bridge network'),
+  'keep-moved-volumes': flag.duration(
+    'How long the old copy of a moved volume is kept; 0 keeps it until it is removed',
+    {
+      default: 7 * 24 * 3600e9,
+    },
+  ),
   label: flag.list('Set key=value labels to the daemon'),
   'live-restore': flag.bool('Keep containers alive while the daemon is down: always so, accepted for compatibility', {
     default: true,

@@ -178,6 +178,7 @@ export async function openHostParts(
     new VolumePlugins(plugins, clock),
     files,
   )
+  await volumes.recover()
   volumes.onEvent(({ action, name, attributes }) => events.publish('volume', action, name, attributes))
   const host = readHostFacts()
   // Before the engine: containers that it starts again may need their drivers.

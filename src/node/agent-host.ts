@@ -39,5 +39,7 @@ export interface AgentSettings {
   'exec-root': string
   'wireguard-path': string | undefined
   'node-generic-resource': readonly string[]
+  /** In nanoseconds. */
+  'keep-moved-volumes': number
   label: readonly string[]
 }

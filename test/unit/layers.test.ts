@@ -96,6 +96,7 @@ const layers: Record<string, readonly string[]> = {
   'agent/identity': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base'],
   'agent/csi': ['src/wire', ...foundations, 'agent/engine/plugin-protocol', 'agent/engine/kernel'],
   'agent/logs': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/executor'],
+  'agent/moves': ['src/wire', ...foundations, 'agent/engine/volume'],
   'agent/executor': [
     'src/wire',
     ...foundations,

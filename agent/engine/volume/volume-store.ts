@@ -1,10 +1,14 @@
-import { join } from 'node:path'
+import { existsSync } from 'node:fs'
+import { rename } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
 import { rfc3339, type Clock } from '#base/clock.js'
-import { conflict, internal, invalid, kindOf, messageOf, notFound, StatusError } from '#base/errors.js'
+import { conflict, internal, invalid, kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
+import { keptAsideLabel, keptUntilLabel } from '#model/kept-volume.js'
+import { syncFolder } from '#sys/atomic-file.js'
 import { isMounted, MountFlag } from '../kernel/mount.js'
 import { parseMountOptions } from './mount-options.js'
 import { lookupHost, mountVolume } from './mount-volume.js'
@@ -27,6 +31,22 @@ interface VolumeRecord {
   options: Record<string, string>
   labels: Record<string, string>
   createdMs: number
+  /** Of a volume that was set aside: its former name, and when it is removed. */
+  keptAside?: { name: string; untilMs?: number }
+}
+
+/** A directory that is becoming a volume. It is stored first, so that the next daemon can finish the change. */
+interface Rename {
+  /** Relative to the root. For a volume, this is its name. */
+  from: string
+  record: VolumeRecord
+}
+
+/** Keeps a name from being mounted, created or removed. */
+interface VolumeLock {
+  owner: string
+  /** Completes "volume NAME ...", with the remedy. */
+  reason: string
 }
 
 /** The engine's operations that the store needs. */
@@ -61,12 +81,15 @@ export class VolumeStore {
   /** Containers with a mounted volume. */
   private readonly holders = new Map<string, Set<string>>()
   private readonly mounts: Bucket<MountHolders>
+  private readonly locks: Bucket<VolumeLock>
+  /** By the new name. */
+  private readonly renames: Bucket<Rename>
   /** Serializes the changes of each volume. */
   private readonly changes = new KeyedSequencer()
   private listener: (event: VolumeEvent) => void = () => undefined
 
   constructor(
-    private readonly root: string,
+    readonly root: string,
     store: KeyValueStore,
     private readonly ids: IdSource,
     private readonly clock: Clock,
@@ -79,6 +102,13 @@ export class VolumeStore {
     this.mounts = store.bucket('volume-mounts')
     // Containers continue while the daemon is down.
     for (const { key, value } of this.mounts.list()) this.holders.set(key, new Set(value.holders))
+    this.locks = store.bucket('volume-locks')
+    this.renames = store.bucket('volume-renames')
+  }
+
+  /** Finishes the renames that a crash interrupted. Call it before anything uses a volume. */
+  async recover(): Promise<void> {
+    for (const { key, value } of this.renames.list()) await this.finishRename(key, value)
   }
 
   /** The listener for all changes. */
@@ -121,6 +151,7 @@ export class VolumeStore {
         if (!same) throw conflict(`create ${name}: conflict: volume name must be unique`)
         return { name, driver: known.driver, mountpoint: known.driver === localDriver ? this.folder(name) : '' }
       }
+      this.checkUnlocked(name)
       const plugin = driver === localDriver ? undefined : await this.pluginOf(driver, `create ${name}`, true)
       if (plugin) await this.createByPlugin(plugin, name, options)
       else await this.files.makeFolder(this.folder(name))
@@ -186,6 +217,7 @@ export class VolumeStore {
     if (!found) return
     await this.changes.run(name, async () => {
       this.record(name)
+      this.checkUnlocked(name)
       const users = this.usersOf(name)
       if (users.length > 0) throw conflict(`remove ${name}: volume is in use - [${users.join(', ')}]`)
       await this.drop(name, force)
@@ -200,7 +232,7 @@ export class VolumeStore {
     const record = this.records.get(name)
     if (!record || !(anonymousLabel in record.labels)) return
     await this.changes.run(name, async () => {
-      if (this.usersOf(name).some((user) => user !== containerId)) return
+      if (this.locks.get(name) || this.usersOf(name).some((user) => user !== containerId)) return
       this.holders.delete(name)
       await this.drop(name)
     })
@@ -313,13 +345,112 @@ export class VolumeStore {
     })
   }
 
+  /**
+   * Until `unlock`, also after a restart, the volume cannot be mounted, created or removed. Containers that have it
+   * mounted keep it. Throws `unavailable` if another owner has locked it.
+   */
+  lock(name: string, lock: VolumeLock): Promise<void> {
+    return this.changes.run(name, async () => {
+      const present = this.locks.get(name)
+      if (!present) await this.locks.put(name, lock)
+      else if (present.owner !== lock.owner) throw unavailable(`volume ${name} ${present.reason}`)
+    })
+  }
+
+  /** Does nothing unless this owner has locked it. */
+  unlock(name: string, owner: string): Promise<void> {
+    return this.changes.run(name, async () => {
+      if (this.lockOf(name)?.owner === owner) await this.locks.delete(name)
+    })
+  }
+
+  lockOf(name: string): VolumeLock | undefined {
+    return this.locks.get(name)
+  }
+
+  /** Containers that have acquired the volume since the daemon started, and not released it. */
+  holdersOf(name: string): string[] {
+    return [...(this.holders.get(name) ?? [])]
+  }
+
+  /** What a copy of the volume inherits. Throws `notFound`. */
+  labelsOf(name: string): Record<string, string> {
+    return this.record(name).labels
+  }
+
+  /**
+   * Turns a directory with a `_data` in it into a volume. `from` is relative to the root. May be repeated. Throws
+   * `conflict` if the name is taken.
+   */
+  adopt(name: string, from: string, labels: Record<string, string>): Promise<void> {
+    const record = { driver: localDriver, options: {}, labels, createdMs: this.clock.nowMs() }
+    return this.changes.run(name, () => this.rename(name, { from, record }))
+  }
+
+  /**
+   * Gives a plain volume that no container has mounted another name. It loses its labels, so that nothing takes it for
+   * a part of a stack. `removeExpired` removes it after `untilMs`. May be repeated.
+   */
+  setAside(name: string, newName: string, untilMs?: number): Promise<void> {
+    const keptAside = { name, ...(untilMs !== undefined && { untilMs }) }
+    const record = { driver: localDriver, options: {}, labels: {}, createdMs: this.clock.nowMs(), keptAside }
+    return this.changes.run(name, () => this.changes.run(newName, () => this.rename(newName, { from: name, record })))
+  }
+
+  /** Removes the volumes that were set aside and whose time is over, unless a container names them. */
+  async removeExpired(): Promise<void> {
+    const isExpired = (name: string): boolean =>
+      (this.records.get(name)?.keptAside?.untilMs ?? Infinity) <= this.clock.nowMs()
+    for (const name of [...this.records.keys()].filter(isExpired))
+      await this.changes.run(name, async () => {
+        if (isExpired(name) && !this.locks.get(name) && this.usersOf(name).length === 0) await this.drop(name)
+      })
+  }
+
+  private async rename(name: string, change: Rename): Promise<void> {
+    const begun = this.renames.get(name)
+    if (begun) return this.finishRename(name, begun)
+    if (!existsSync(join(this.root, change.from)) && this.records.has(name)) return
+    checkVolumeName(name)
+    if (this.records.has(name) || existsSync(join(this.root, name)))
+      throw conflict(`cannot create volume ${name}: ${join(this.root, name)} exists; remove the volume or directory`)
+    await this.renames.put(name, change)
+    await this.finishRename(name, change)
+  }
+
+  private async finishRename(name: string, { from, record }: Rename): Promise<void> {
+    const [oldPath, newPath] = [join(this.root, from), join(this.root, name)]
+    if (!existsSync(newPath) && existsSync(oldPath)) await rename(oldPath, newPath)
+    for (const parent of new Set([dirname(oldPath), this.root])) if (existsSync(parent)) await syncFolder(parent)
+    await this.bucket.put(name, record)
+    this.records.set(name, record)
+    if (this.records.has(from)) {
+      await this.bucket.delete(from)
+      this.records.delete(from)
+      this.listener({ action: 'destroy', name: from, attributes: { driver: localDriver } })
+    }
+    await this.renames.delete(name)
+    this.listener({ action: 'create', name, attributes: { driver: localDriver } })
+  }
+
+  private checkUnlocked(name: string): void {
+    const lock = this.locks.get(name)
+    if (lock) throw conflict(`volume ${name} ${lock.reason}`)
+  }
+
   private async hold(
     name: string,
     containerId: string,
   ): Promise<{ folder: VolumeFolder; isNew: boolean; driver: string }> {
     await this.lookUp(name)
     return this.changes.run(name, async () => {
+      this.checkUnlocked(name)
       const record = this.record(name)
+      // Somebody has taken the old copy into use, so it may get data that no other copy has.
+      if (record.keptAside?.untilMs !== undefined) {
+        await this.bucket.put(name, { ...record, keptAside: { name: record.keptAside.name } })
+        delete record.keptAside.untilMs
+      }
       const holders = this.holders.get(name) ?? new Set<string>()
       const isNew = !holders.has(containerId)
       this.holders.set(name, holders.add(containerId))
@@ -381,7 +512,8 @@ export class VolumeStore {
     this.listener({ action: 'destroy', name, attributes: { driver: record.driver } })
   }
 
-  private folder(name: string): string {
+  /** The directory with the content of a local volume. */
+  folder(name: string): string {
     return join(this.root, name, '_data')
   }
 
@@ -397,7 +529,7 @@ export class VolumeStore {
       Driver: record.driver,
       Mountpoint: record.driver === localDriver ? this.folder(name) : '',
       CreatedAt: rfc3339(record.createdMs),
-      Labels: record.labels,
+      Labels: { ...record.labels, ...keptAsideLabels(record) },
       Scope: 'local',
       Options: record.options,
     }
@@ -554,6 +686,13 @@ export class VolumeStore {
   }
 }
 
+function keptAsideLabels({ keptAside }: VolumeRecord): Record<string, string> {
+  return {
+    ...(keptAside && { [keptAsideLabel]: keptAside.name }),
+    ...(keptAside?.untilMs !== undefined && { [keptUntilLabel]: new Date(keptAside.untilMs).toISOString() }),
+  }
+}
+
 const noVolume = (name: string): StatusError => notFound(`get ${name}: no such volume`)
 
 /** Ignores the error of a missing or disabled driver if `force` allows it, else throws it again. */
@@ -572,7 +711,7 @@ const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/
 const nameLengthMax = 255
 
 /** Throws `invalid` with Docker's text for a malformed name. */
-function checkVolumeName(name: string): void {
+export function checkVolumeName(name: string): void {
   if (name.length === 1) throw invalid('volume name is too short, names should be at least two alphanumeric characters')
   if (!namePattern.test(name)) {
     throw invalid(

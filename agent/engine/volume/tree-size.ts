@@ -1,0 +1,49 @@
+import { statfs } from 'node:fs/promises'
+import { humanSize } from '#base/byte-size.js'
+import { internal, StatusError } from '#base/errors.js'
+import { exec } from '#sys/exec.js'
+import { programEnvironment } from './rsync.js'
+
+/** What a directory with its content takes on its disk. */
+export interface TreeSize {
+  bytes: number
+  inodes: number
+}
+
+/** Counts neither holes nor further hard links. Files may come and go meanwhile. */
+export async function measureTree(
+  folder: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<TreeSize> {
+  const sum = async (unit: string): Promise<number> => {
+    // du fails if a file vanishes, and still prints the sum.
+    const { stdout, stderr } = await exec('du', ['-s', unit, folder], { env: programEnvironment(environment), signal })
+    const total = Number.parseInt(stdout, 10)
+    if (Number.isNaN(total)) throw internal(`cannot measure ${folder}: ${stderr.trim()}`)
+    return total
+  }
+  const [bytes, inodes] = await Promise.all([sum('--block-size=1'), sum('--inodes')])
+  return { bytes, inodes }
+}
+
+/** The share of the free space and inodes that a copy leaves to containers and the daemon's own state. */
+const reservedShare = 0.1
+const reservedBytesMax = 5 * 1024 ** 3
+
+export const roomRemedy = 'free space with "skep system prune", or enlarge the disk'
+
+/** Throws `exhausted` unless a tree of this size fits on the file system of `folder`. */
+export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Promise<void> {
+  const { bavail, bsize, files, ffree } = await statfs(folder)
+  const freeBytes = bavail * bsize
+  const reservedBytes = Math.min(reservedBytesMax, freeBytes * reservedShare)
+  const refuse = (cause: string): Error => new StatusError('exhausted', `no room for the copy: ${cause}: ${roomRemedy}`)
+  if (bytes > freeBytes - reservedBytes)
+    throw refuse(
+      `it needs ${humanSize(bytes)}, and the disk has ${humanSize(freeBytes)} free, of which ${humanSize(reservedBytes)} are kept for containers`,
+    )
+  // File systems that make inodes on demand report none.
+  if (files > 0 && inodes > ffree * (1 - reservedShare))
+    throw refuse(`it needs ${inodes} inodes, and the disk has ${ffree} free, of which a tenth are kept for containers`)
+}

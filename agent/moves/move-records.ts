@@ -1,0 +1,73 @@
+import type { Clock } from '#base/clock.js'
+import { conflict } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import type { TreeSize } from '#engine/volume/tree-size.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { Peers } from '#wire/peer/peers.js'
+
+/**
+ * A move's state on one node. A source goes from `held` to `setAside` or `released`. A target goes from `prepared`
+ * through `copied` (the first pass), `complete` (the last pass) and `adopting` to `adopted`, or to `discarded`.
+ */
+export type MoveState =
+  'held' | 'setAside' | 'released' | 'prepared' | 'copied' | 'complete' | 'adopting' | 'adopted' | 'discarded'
+
+/** What the source tells the target about a volume. */
+export interface VolumeDetails extends TreeSize {
+  name: string
+  labels: Record<string, string>
+}
+
+/** What a node stores about a move, by its id. It outlives the move, so that a former leader's step is refused. */
+export interface MoveRecord {
+  state: MoveState
+  volumes: string[]
+  /** Only on the target. */
+  details?: VolumeDetails[]
+  changedMs: number
+}
+
+export function isOver(record: MoveRecord | undefined): boolean {
+  return record !== undefined && ['setAside', 'released', 'adopted', 'discarded'].includes(record.state)
+}
+
+export function outOfOrder(moveId: string, step: string, record: MoveRecord | undefined): Error {
+  const state = record ? `it is in the state "${record.state}"` : 'it is unknown'
+  return conflict(`the step "${step}" does not fit move ${moveId}: ${state} on this node; move the volume again`)
+}
+
+/** The name of a volume that a move has set aside. */
+export function asideName(name: string, moveId: string): string {
+  return `${name.slice(0, 230)}.old-${moveId.slice(0, 12)}`
+}
+
+/** A container that runs, or is about to, with a volume. */
+export interface VolumeUser {
+  name: string
+  isTask: boolean
+}
+
+/** The service of `Peers` that sends a volume. Its request is a `CopyRequest`. */
+export const copyService = 'volume-copy'
+
+export interface CopyRequest {
+  moveId: string
+  volume: string
+  isLast: boolean
+}
+
+export interface MoveDeps {
+  volumes: VolumeStore
+  records: Bucket<MoveRecord>
+  peers: Peers
+  runningUsers(volume: string): VolumeUser[]
+  /** How long an old copy is kept. 0 keeps it until it is removed by hand. */
+  keepMs: number
+  environment: NodeJS.ProcessEnv
+  clock: Clock
+}
+
+/** When a copy that is set aside now is removed. */
+export function keptUntilMs({ keepMs, clock }: MoveDeps): number | undefined {
+  return keepMs > 0 ? clock.nowMs() + keepMs : undefined
+}

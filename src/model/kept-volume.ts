@@ -1,0 +1,5 @@
+/** On a volume that was set aside: the name that it had. `volume prune` leaves such a volume alone. */
+export const keptAsideLabel = 'skep.kept-aside'
+
+/** On a volume that was set aside: when its node removes it, in RFC 3339. Without the label, it stays. */
+export const keptUntilLabel = 'skep.kept-until'
