@@ -9,6 +9,7 @@ import { controlClient } from '#wire/services/control-client.js'
 import { controlHandlers, controlService } from '#wire/services/control-service.js'
 import { dispatcherService } from '#wire/services/dispatcher-service.js'
 import { healthService } from '#wire/services/health-service.js'
+import { imagesService } from '#wire/services/images-service.js'
 import { LeaderRouter } from '#wire/forwarding/leader-proxy.js'
 import { logBrokerService, logsService } from '#wire/services/logbroker-service.js'
 import { raftService } from '#wire/services/raft-service.js'
@@ -118,6 +119,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
         ...leader.serveOrForward(controlService, controlCalls),
         ...leader.serveOrForward(caService, caCalls),
         ...leader.serveOrForward(dispatcherService, dispatcher.handlers),
+        ...leader.serveOrForward(imagesService, dispatcher.images.handlers),
         ...leader.serveOrForward(logBrokerService, logBroker.agentHandlers),
         ...leader.serveOrForward(logsService, logBroker.logsHandlers),
       ]),

@@ -35,6 +35,7 @@ import { heartbeatPeriodMsOf, heartbeatSpacingMsOf, managersOf, reportDelayMsOf,
 import { CopyCheck } from './copies.js'
 import { DataPaths } from './data-paths.js'
 import { Heartbeats } from './heartbeats.js'
+import { ImageTracker } from './image-tracker.js'
 import { NetworkDispatch } from './network-dispatch.js'
 import { peerOf } from './network-tables.js'
 import { NodeQuestions } from './node-questions.js'
@@ -86,6 +87,8 @@ interface AssignmentStream {
  * Everything in it can be rebuilt from the store; to a new leader every node is unknown.
  */
 export class Dispatcher {
+  /** Which nodes have which images. */
+  readonly images: ImageTracker
   private running: { stop: AbortController; events: Subscription<StoreEvent>; ended: Promise<void> } | undefined
   private readonly sessions: Sessions
   private readonly copies: CopyCheck
@@ -138,6 +141,11 @@ export class Dispatcher {
     this.networkTables = new NetworkDispatch({ store, clock, sessions: this.sessions })
     this.attachments = new Attachments({ store, clock, ids })
     this.dataPaths = new DataPaths()
+    this.images = new ImageTracker({
+      ...deps,
+      nodeOf: (call) => this.nodeOf(call),
+      hasSession: (id) => this.sessions.has(id),
+    })
     this.questions = new NodeQuestions(clock, ids)
     this.completeSets = new TurnBudget(clock, completeSetsBudgetMs)
   }
@@ -180,6 +188,7 @@ export class Dispatcher {
     const stop = new AbortController()
     this.running = { stop, events, ended: this.pump(events, stop.signal) }
     this.awaitNodes(tx)
+    this.images.start(tx)
     this.heartbeats.start()
     this.armOrphans()
   }
@@ -207,6 +216,7 @@ export class Dispatcher {
     this.assignmentStreams.clear()
     this.networkTables.close()
     this.dataPaths.clear()
+    this.images.stop()
     this.questions.clear()
     await running.ended
   }
@@ -500,6 +510,7 @@ export class Dispatcher {
   /** Forgets what a node that is gone reported about others, and fails the questions to it. */
   private forgetReports(nodeId: string): void {
     const concerned = this.dataPaths.forget(nodeId)
+    this.images.forget(nodeId)
     this.questions.forget(nodeId)
     if (this.running) this.ignoreLoss(this.showDataPaths(concerned))
   }

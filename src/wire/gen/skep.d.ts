@@ -15843,6 +15843,782 @@ export namespace skep {
         }
 
         /**
+         * Properties of a HeldImage.
+         * @deprecated Use skep.v1.HeldImage.$Properties instead.
+         */
+        interface IHeldImage extends skep.v1.HeldImage.$Properties {
+        }
+
+        /** Represents a HeldImage. */
+        class HeldImage {
+
+            /**
+             * Constructs a new HeldImage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HeldImage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HeldImage id. */
+            id: string;
+
+            /** HeldImage manifest. */
+            manifest: string;
+
+            /**
+             * Creates a new HeldImage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HeldImage instance
+             */
+            static create(properties: skep.v1.HeldImage.$Shape): skep.v1.HeldImage & skep.v1.HeldImage.$Shape;
+            static create(properties?: skep.v1.HeldImage.$Properties): skep.v1.HeldImage;
+
+            /**
+             * Encodes the specified HeldImage message. Does not implicitly {@link skep.v1.HeldImage.verify|verify} messages.
+             * @param message HeldImage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HeldImage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HeldImage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HeldImage & skep.v1.HeldImage.$Shape} HeldImage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HeldImage & skep.v1.HeldImage.$Shape;
+        }
+
+        namespace HeldImage {
+
+            /** Properties of a HeldImage. */
+            interface $Properties {
+
+                /** HeldImage id */
+                id?: (string|null);
+
+                /** HeldImage manifest */
+                manifest?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HeldImage. */
+            type $Shape = skep.v1.HeldImage.$Properties;
+        }
+
+        /**
+         * Properties of a ReportImagesRequest.
+         * @deprecated Use skep.v1.ReportImagesRequest.$Properties instead.
+         */
+        interface IReportImagesRequest extends skep.v1.ReportImagesRequest.$Properties {
+        }
+
+        /** Represents a ReportImagesRequest. */
+        class ReportImagesRequest {
+
+            /**
+             * Constructs a new ReportImagesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ReportImagesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReportImagesRequest images. */
+            images: skep.v1.HeldImage.$Properties[];
+
+            /** ReportImagesRequest documents. */
+            documents: string[];
+
+            /**
+             * Creates a new ReportImagesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReportImagesRequest instance
+             */
+            static create(properties: skep.v1.ReportImagesRequest.$Shape): skep.v1.ReportImagesRequest & skep.v1.ReportImagesRequest.$Shape;
+            static create(properties?: skep.v1.ReportImagesRequest.$Properties): skep.v1.ReportImagesRequest;
+
+            /**
+             * Encodes the specified ReportImagesRequest message. Does not implicitly {@link skep.v1.ReportImagesRequest.verify|verify} messages.
+             * @param message ReportImagesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ReportImagesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReportImagesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ReportImagesRequest & skep.v1.ReportImagesRequest.$Shape} ReportImagesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ReportImagesRequest & skep.v1.ReportImagesRequest.$Shape;
+        }
+
+        namespace ReportImagesRequest {
+
+            /** Properties of a ReportImagesRequest. */
+            interface $Properties {
+
+                /** ReportImagesRequest images */
+                images?: (skep.v1.HeldImage.$Properties[]|null);
+
+                /** ReportImagesRequest documents */
+                documents?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReportImagesRequest. */
+            type $Shape = skep.v1.ReportImagesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a FindManifestsRequest.
+         * @deprecated Use skep.v1.FindManifestsRequest.$Properties instead.
+         */
+        interface IFindManifestsRequest extends skep.v1.FindManifestsRequest.$Properties {
+        }
+
+        /** Represents a FindManifestsRequest. */
+        class FindManifestsRequest {
+
+            /**
+             * Constructs a new FindManifestsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FindManifestsRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FindManifestsRequest image. */
+            image: string;
+
+            /**
+             * Creates a new FindManifestsRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FindManifestsRequest instance
+             */
+            static create(properties: skep.v1.FindManifestsRequest.$Shape): skep.v1.FindManifestsRequest & skep.v1.FindManifestsRequest.$Shape;
+            static create(properties?: skep.v1.FindManifestsRequest.$Properties): skep.v1.FindManifestsRequest;
+
+            /**
+             * Encodes the specified FindManifestsRequest message. Does not implicitly {@link skep.v1.FindManifestsRequest.verify|verify} messages.
+             * @param message FindManifestsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FindManifestsRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FindManifestsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FindManifestsRequest & skep.v1.FindManifestsRequest.$Shape} FindManifestsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FindManifestsRequest & skep.v1.FindManifestsRequest.$Shape;
+        }
+
+        namespace FindManifestsRequest {
+
+            /** Properties of a FindManifestsRequest. */
+            interface $Properties {
+
+                /** FindManifestsRequest image */
+                image?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FindManifestsRequest. */
+            type $Shape = skep.v1.FindManifestsRequest.$Properties;
+        }
+
+        /**
+         * Properties of a HeldManifest.
+         * @deprecated Use skep.v1.HeldManifest.$Properties instead.
+         */
+        interface IHeldManifest extends skep.v1.HeldManifest.$Properties {
+        }
+
+        /** Represents a HeldManifest. */
+        class HeldManifest {
+
+            /**
+             * Constructs a new HeldManifest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.HeldManifest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HeldManifest digest. */
+            digest: string;
+
+            /** HeldManifest nodeName. */
+            nodeName: string;
+
+            /**
+             * Creates a new HeldManifest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HeldManifest instance
+             */
+            static create(properties: skep.v1.HeldManifest.$Shape): skep.v1.HeldManifest & skep.v1.HeldManifest.$Shape;
+            static create(properties?: skep.v1.HeldManifest.$Properties): skep.v1.HeldManifest;
+
+            /**
+             * Encodes the specified HeldManifest message. Does not implicitly {@link skep.v1.HeldManifest.verify|verify} messages.
+             * @param message HeldManifest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.HeldManifest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HeldManifest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.HeldManifest & skep.v1.HeldManifest.$Shape} HeldManifest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.HeldManifest & skep.v1.HeldManifest.$Shape;
+        }
+
+        namespace HeldManifest {
+
+            /** Properties of a HeldManifest. */
+            interface $Properties {
+
+                /** HeldManifest digest */
+                digest?: (string|null);
+
+                /** HeldManifest nodeName */
+                nodeName?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HeldManifest. */
+            type $Shape = skep.v1.HeldManifest.$Properties;
+        }
+
+        /**
+         * Properties of a FindManifestsResponse.
+         * @deprecated Use skep.v1.FindManifestsResponse.$Properties instead.
+         */
+        interface IFindManifestsResponse extends skep.v1.FindManifestsResponse.$Properties {
+        }
+
+        /** Represents a FindManifestsResponse. */
+        class FindManifestsResponse {
+
+            /**
+             * Constructs a new FindManifestsResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FindManifestsResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FindManifestsResponse manifests. */
+            manifests: skep.v1.HeldManifest.$Properties[];
+
+            /** FindManifestsResponse isComplete. */
+            isComplete: boolean;
+
+            /** FindManifestsResponse oldNodes. */
+            oldNodes: string[];
+
+            /**
+             * Creates a new FindManifestsResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FindManifestsResponse instance
+             */
+            static create(properties: skep.v1.FindManifestsResponse.$Shape): skep.v1.FindManifestsResponse & skep.v1.FindManifestsResponse.$Shape;
+            static create(properties?: skep.v1.FindManifestsResponse.$Properties): skep.v1.FindManifestsResponse;
+
+            /**
+             * Encodes the specified FindManifestsResponse message. Does not implicitly {@link skep.v1.FindManifestsResponse.verify|verify} messages.
+             * @param message FindManifestsResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FindManifestsResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FindManifestsResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FindManifestsResponse & skep.v1.FindManifestsResponse.$Shape} FindManifestsResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FindManifestsResponse & skep.v1.FindManifestsResponse.$Shape;
+        }
+
+        namespace FindManifestsResponse {
+
+            /** Properties of a FindManifestsResponse. */
+            interface $Properties {
+
+                /** FindManifestsResponse manifests */
+                manifests?: (skep.v1.HeldManifest.$Properties[]|null);
+
+                /** FindManifestsResponse isComplete */
+                isComplete?: (boolean|null);
+
+                /** FindManifestsResponse oldNodes */
+                oldNodes?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FindManifestsResponse. */
+            type $Shape = skep.v1.FindManifestsResponse.$Properties;
+        }
+
+        /**
+         * Properties of a FindSourceRequest.
+         * @deprecated Use skep.v1.FindSourceRequest.$Properties instead.
+         */
+        interface IFindSourceRequest extends skep.v1.FindSourceRequest.$Properties {
+        }
+
+        /** Represents a FindSourceRequest. */
+        class FindSourceRequest {
+
+            /**
+             * Constructs a new FindSourceRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.FindSourceRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FindSourceRequest image. */
+            image: string;
+
+            /** FindSourceRequest digest. */
+            digest: string;
+
+            /** FindSourceRequest manifest. */
+            manifest: string;
+
+            /** FindSourceRequest avoid. */
+            avoid: string[];
+
+            /** FindSourceRequest useRegistry. */
+            useRegistry: boolean;
+
+            /** FindSourceRequest useSuspects. */
+            useSuspects: boolean;
+
+            /**
+             * Creates a new FindSourceRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FindSourceRequest instance
+             */
+            static create(properties: skep.v1.FindSourceRequest.$Shape): skep.v1.FindSourceRequest & skep.v1.FindSourceRequest.$Shape;
+            static create(properties?: skep.v1.FindSourceRequest.$Properties): skep.v1.FindSourceRequest;
+
+            /**
+             * Encodes the specified FindSourceRequest message. Does not implicitly {@link skep.v1.FindSourceRequest.verify|verify} messages.
+             * @param message FindSourceRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.FindSourceRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FindSourceRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.FindSourceRequest & skep.v1.FindSourceRequest.$Shape} FindSourceRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FindSourceRequest & skep.v1.FindSourceRequest.$Shape;
+        }
+
+        namespace FindSourceRequest {
+
+            /** Properties of a FindSourceRequest. */
+            interface $Properties {
+
+                /** FindSourceRequest image */
+                image?: (string|null);
+
+                /** FindSourceRequest digest */
+                digest?: (string|null);
+
+                /** FindSourceRequest manifest */
+                manifest?: (string|null);
+
+                /** FindSourceRequest avoid */
+                avoid?: (string[]|null);
+
+                /** FindSourceRequest useRegistry */
+                useRegistry?: (boolean|null);
+
+                /** FindSourceRequest useSuspects */
+                useSuspects?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FindSourceRequest. */
+            type $Shape = skep.v1.FindSourceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a BlobSource.
+         * @deprecated Use skep.v1.BlobSource.$Properties instead.
+         */
+        interface IBlobSource extends skep.v1.BlobSource.$Properties {
+        }
+
+        /** Represents a BlobSource. */
+        class BlobSource {
+
+            /**
+             * Constructs a new BlobSource.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BlobSource.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BlobSource kind. */
+            kind: string;
+
+            /** BlobSource nodeId. */
+            nodeId: string;
+
+            /** BlobSource nodeName. */
+            nodeName: string;
+
+            /** BlobSource isComplete. */
+            isComplete: boolean;
+
+            /** BlobSource hasAlternative. */
+            hasAlternative: boolean;
+
+            /**
+             * Creates a new BlobSource instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BlobSource instance
+             */
+            static create(properties: skep.v1.BlobSource.$Shape): skep.v1.BlobSource & skep.v1.BlobSource.$Shape;
+            static create(properties?: skep.v1.BlobSource.$Properties): skep.v1.BlobSource;
+
+            /**
+             * Encodes the specified BlobSource message. Does not implicitly {@link skep.v1.BlobSource.verify|verify} messages.
+             * @param message BlobSource message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BlobSource.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BlobSource message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BlobSource & skep.v1.BlobSource.$Shape} BlobSource
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BlobSource & skep.v1.BlobSource.$Shape;
+        }
+
+        namespace BlobSource {
+
+            /** Properties of a BlobSource. */
+            interface $Properties {
+
+                /** BlobSource kind */
+                kind?: (string|null);
+
+                /** BlobSource nodeId */
+                nodeId?: (string|null);
+
+                /** BlobSource nodeName */
+                nodeName?: (string|null);
+
+                /** BlobSource isComplete */
+                isComplete?: (boolean|null);
+
+                /** BlobSource hasAlternative */
+                hasAlternative?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BlobSource. */
+            type $Shape = skep.v1.BlobSource.$Properties;
+        }
+
+        /**
+         * Properties of a TransferReport.
+         * @deprecated Use skep.v1.TransferReport.$Properties instead.
+         */
+        interface ITransferReport extends skep.v1.TransferReport.$Properties {
+        }
+
+        /** Represents a TransferReport. */
+        class TransferReport {
+
+            /**
+             * Constructs a new TransferReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TransferReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransferReport image. */
+            image: string;
+
+            /** TransferReport digest. */
+            digest: string;
+
+            /** TransferReport manifest. */
+            manifest: string;
+
+            /** TransferReport source. */
+            source: string;
+
+            /** TransferReport state. */
+            state: string;
+
+            /** TransferReport receivedBytes. */
+            receivedBytes: number;
+
+            /** TransferReport sizeBytes. */
+            sizeBytes: number;
+
+            /**
+             * Creates a new TransferReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TransferReport instance
+             */
+            static create(properties: skep.v1.TransferReport.$Shape): skep.v1.TransferReport & skep.v1.TransferReport.$Shape;
+            static create(properties?: skep.v1.TransferReport.$Properties): skep.v1.TransferReport;
+
+            /**
+             * Encodes the specified TransferReport message. Does not implicitly {@link skep.v1.TransferReport.verify|verify} messages.
+             * @param message TransferReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TransferReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransferReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TransferReport & skep.v1.TransferReport.$Shape} TransferReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TransferReport & skep.v1.TransferReport.$Shape;
+        }
+
+        namespace TransferReport {
+
+            /** Properties of a TransferReport. */
+            interface $Properties {
+
+                /** TransferReport image */
+                image?: (string|null);
+
+                /** TransferReport digest */
+                digest?: (string|null);
+
+                /** TransferReport manifest */
+                manifest?: (string|null);
+
+                /** TransferReport source */
+                source?: (string|null);
+
+                /** TransferReport state */
+                state?: (string|null);
+
+                /** TransferReport receivedBytes */
+                receivedBytes?: (number|null);
+
+                /** TransferReport sizeBytes */
+                sizeBytes?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransferReport. */
+            type $Shape = skep.v1.TransferReport.$Properties;
+        }
+
+        /**
+         * Properties of a TransferOrder.
+         * @deprecated Use skep.v1.TransferOrder.$Properties instead.
+         */
+        interface ITransferOrder extends skep.v1.TransferOrder.$Properties {
+        }
+
+        /** Represents a TransferOrder. */
+        class TransferOrder {
+
+            /**
+             * Constructs a new TransferOrder.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TransferOrder.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TransferOrder stop. */
+            stop: boolean;
+
+            /**
+             * Creates a new TransferOrder instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TransferOrder instance
+             */
+            static create(properties: skep.v1.TransferOrder.$Shape): skep.v1.TransferOrder & skep.v1.TransferOrder.$Shape;
+            static create(properties?: skep.v1.TransferOrder.$Properties): skep.v1.TransferOrder;
+
+            /**
+             * Encodes the specified TransferOrder message. Does not implicitly {@link skep.v1.TransferOrder.verify|verify} messages.
+             * @param message TransferOrder message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TransferOrder.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TransferOrder message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TransferOrder & skep.v1.TransferOrder.$Shape} TransferOrder
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TransferOrder & skep.v1.TransferOrder.$Shape;
+        }
+
+        namespace TransferOrder {
+
+            /** Properties of a TransferOrder. */
+            interface $Properties {
+
+                /** TransferOrder stop */
+                stop?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TransferOrder. */
+            type $Shape = skep.v1.TransferOrder.$Properties;
+        }
+
+        /**
+         * Properties of a CheckAccessRequest.
+         * @deprecated Use skep.v1.CheckAccessRequest.$Properties instead.
+         */
+        interface ICheckAccessRequest extends skep.v1.CheckAccessRequest.$Properties {
+        }
+
+        /** Represents a CheckAccessRequest. */
+        class CheckAccessRequest {
+
+            /**
+             * Constructs a new CheckAccessRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CheckAccessRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CheckAccessRequest nodeId. */
+            nodeId: string;
+
+            /** CheckAccessRequest image. */
+            image: string;
+
+            /**
+             * Creates a new CheckAccessRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CheckAccessRequest instance
+             */
+            static create(properties: skep.v1.CheckAccessRequest.$Shape): skep.v1.CheckAccessRequest & skep.v1.CheckAccessRequest.$Shape;
+            static create(properties?: skep.v1.CheckAccessRequest.$Properties): skep.v1.CheckAccessRequest;
+
+            /**
+             * Encodes the specified CheckAccessRequest message. Does not implicitly {@link skep.v1.CheckAccessRequest.verify|verify} messages.
+             * @param message CheckAccessRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CheckAccessRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CheckAccessRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CheckAccessRequest & skep.v1.CheckAccessRequest.$Shape} CheckAccessRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CheckAccessRequest & skep.v1.CheckAccessRequest.$Shape;
+        }
+
+        namespace CheckAccessRequest {
+
+            /** Properties of a CheckAccessRequest. */
+            interface $Properties {
+
+                /** CheckAccessRequest nodeId */
+                nodeId?: (string|null);
+
+                /** CheckAccessRequest image */
+                image?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CheckAccessRequest. */
+            type $Shape = skep.v1.CheckAccessRequest.$Properties;
+        }
+
+        /**
          * Properties of a LogSelector.
          * @deprecated Use skep.v1.LogSelector.$Properties instead.
          */
