@@ -17,20 +17,36 @@ export interface ArrivalDeps {
   arriving: Map<Digest, Promise<void>>
 }
 
+export type BlobProgress = Pick<LayerProgress, 'at' | 'reportStatus'>
+
+/** For blobs that users do not see. */
+export const noProgress: BlobProgress = { at: () => undefined, reportStatus: () => undefined }
+
 /**
  * Downloads the archive of one layer and checks its digest. Throws like `RegistryClient.ask`, and
  * `ContentMismatchError`.
  */
-export async function downloadLayer(
+export function downloadLayer(
   deps: ArrivalDeps,
   client: RegistryClient,
   repository: string,
   layer: Descriptor,
-  line: LayerProgress,
+  line: BlobProgress,
+  signal: AbortSignal,
+): Promise<void> {
+  const ingest = () => ingestFromRegistry(deps, client, repository, layer, line, signal)
+  return ensureBlob(deps, layer.digest, ingest, line, signal)
+}
+
+/** Stores the blob that `ingest` receives and checks, unless it is here or another pull brings it. */
+export async function ensureBlob(
+  deps: ArrivalDeps,
+  digest: Digest,
+  ingest: () => Promise<Ingested>,
+  line: BlobProgress,
   signal: AbortSignal,
 ): Promise<void> {
   const { store, arriving } = deps
-  const { digest } = layer
   // Another pull already downloads it: wait, and download it here only if that fails.
   for (let other = arriving.get(digest); other; other = arriving.get(digest)) {
     line.reportStatus('Waiting')
@@ -38,7 +54,7 @@ export async function downloadLayer(
   }
   if (store.content.has(digest)) return line.reportStatus('Download complete')
   if (deps.downloads.full) line.reportStatus('Waiting')
-  const arrival = receive(deps, client, repository, layer, line, signal)
+  const arrival = receive(deps, ingest, line, signal)
   arriving.set(digest, arrival)
   try {
     await arrival
@@ -49,13 +65,11 @@ export async function downloadLayer(
 
 async function receive(
   deps: ArrivalDeps,
-  client: RegistryClient,
-  repository: string,
-  layer: Descriptor,
-  line: LayerProgress,
+  ingest: () => Promise<Ingested>,
+  line: BlobProgress,
   signal: AbortSignal,
 ): Promise<void> {
-  const ingested = await deps.downloads.run(() => download(deps, client, repository, layer, line, signal), signal)
+  const ingested = await deps.downloads.run(ingest, signal)
   // The next download may start while this one is being made durable.
   line.reportStatus('Verifying Checksum')
   try {
@@ -67,12 +81,13 @@ async function receive(
   line.reportStatus('Download complete')
 }
 
-async function download(
+/** Receives a blob and checks its digest. Throws like `downloadLayer`. */
+export async function ingestFromRegistry(
   deps: ArrivalDeps,
   client: RegistryClient,
   repository: string,
   { digest, size }: Descriptor,
-  line: LayerProgress,
+  line: BlobProgress,
   signal: AbortSignal,
 ): Promise<Ingested> {
   const reportRetry = (delayMs: number): void =>
@@ -98,7 +113,7 @@ async function waitUntilSettled(work: Promise<unknown>, signal: AbortSignal): Pr
   await unlessAborted(Promise.allSettled([work]), signal)
 }
 
-async function* countBytes(
+export async function* countBytes(
   source: AsyncIterable<Uint8Array>,
   onProgress: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array, void, undefined> {

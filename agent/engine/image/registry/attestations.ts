@@ -1,9 +1,7 @@
 import type { Descriptor, Digest } from '../descriptor.js'
 import { isObject, parseManifest } from '../manifest.js'
-import type { RegistryClient } from '#registry/client.js'
-import { fetchManifest } from './manifests.js'
-import { downloadLayer, type ArrivalDeps } from './arrival.js'
-import { LayerProgress } from './progress-text.js'
+import { ensureBlob, noProgress, type ArrivalDeps } from './arrival.js'
+import type { PullSource } from './pull-source.js'
 
 /** BuildKit writes one manifest for each image, with a statement for each kind. */
 const attestationsMax = 4
@@ -22,8 +20,7 @@ export interface Attestation {
  */
 export async function pullAttestations(
   deps: ArrivalDeps,
-  client: RegistryClient,
-  repository: string,
+  source: PullSource,
   manifests: readonly Descriptor[],
   hold: (digests: readonly Digest[]) => void,
   signal: AbortSignal,
@@ -31,7 +28,7 @@ export async function pullAttestations(
   const found = await Promise.all(
     manifests.slice(0, attestationsMax).map(async (descriptor) => {
       try {
-        return await pullAttestation(deps, client, repository, descriptor, hold, signal)
+        return await pullAttestation(deps, source, descriptor, hold, signal)
       } catch {
         signal.throwIfAborted()
         return undefined
@@ -43,21 +40,22 @@ export async function pullAttestations(
 
 async function pullAttestation(
   deps: ArrivalDeps,
-  client: RegistryClient,
-  repository: string,
+  source: PullSource,
   descriptor: Descriptor,
   hold: (digests: readonly Digest[]) => void,
   signal: AbortSignal,
 ): Promise<Attestation | undefined> {
-  const { document, data } = await fetchManifest(client, repository, descriptor.digest, signal)
+  const { document, data } = await source.fetchManifest(descriptor.digest, signal)
   if (!isObject(document['config'])) return undefined
   const { config, layers } = parseManifest(document, `the attestation ${descriptor.digest}`)
   const blobs = [config, ...layers]
   if (blobs.length > statementsMax || blobs.some(({ size }) => size > statementBytesMax)) return undefined
   hold([descriptor.digest, ...blobs.map(({ digest }) => digest)])
-  const silentProgress = (blob: Descriptor): LayerProgress =>
-    new LayerProgress(() => undefined, deps.store.clock, '', blob.size)
-  await Promise.all(blobs.map((blob) => downloadLayer(deps, client, repository, blob, silentProgress(blob), signal)))
+  await Promise.all(
+    blobs.map((blob) =>
+      ensureBlob(deps, blob.digest, () => source.ingestBlob(blob, noProgress, signal), noProgress, signal),
+    ),
+  )
   await deps.store.content.write(data)
   return { descriptor, blobs }
 }

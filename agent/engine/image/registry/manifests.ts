@@ -98,6 +98,11 @@ export async function fetchManifest(
       `${client.endpoint.origin} has ${repository}:${tagOrDigest} as an image of manifest version 2, schema 1, which is not supported any more: push it again with a current client`,
     )
   }
+  return readDocument(data, digest, type)
+}
+
+/** Parses a verified manifest or index. `type` is the registry's word for documents that do not name their own. */
+export function readDocument(data: Buffer, digest: Digest, type = ''): Fetched {
   const document = parseObject(data, `the manifest ${digest}`)
   const mediaType =
     typeof document['mediaType'] === 'string'
@@ -114,7 +119,7 @@ export async function fetchManifest(
  * Follows indexes to the image that fits the platform best, or to what `read` accepts. Throws `notFound` if none fits,
  * and errors of `read`.
  */
-export async function resolveManifest(
+export function resolveManifest(
   client: RegistryClient,
   repository: string,
   tagOrDigest: string,
@@ -122,7 +127,17 @@ export async function resolveManifest(
   signal: AbortSignal,
   read: (fetched: Fetched) => Manifest = readManifest,
 ): Promise<Resolved> {
-  const first = await fetchManifest(client, repository, tagOrDigest, signal)
+  return followIndexes((one) => fetchManifest(client, repository, one, signal), tagOrDigest, platform, read)
+}
+
+/** Like `resolveManifest`, with documents from anywhere. */
+export async function followIndexes(
+  fetch: (tagOrDigest: string) => Promise<Fetched>,
+  tagOrDigest: string,
+  platform: Platform,
+  read: (fetched: Fetched) => Manifest = readManifest,
+): Promise<Resolved> {
+  const first = await fetch(tagOrDigest)
   let at = first
   let found: FetchedIndex | undefined
   for (let depth = 0; isIndex(at.document); depth++) {
@@ -137,7 +152,7 @@ export async function resolveManifest(
         'notFound',
         `no matching manifest for ${formatPlatform(platform)} in the manifest list entries`,
       )
-    at = await fetchManifest(client, repository, chosen.digest, signal)
+    at = await fetch(chosen.digest)
   }
   const { descriptor, data } = at
   return { top: first.descriptor, ...(found && { index: found }), manifest: read(at), descriptor, data }

@@ -10,18 +10,19 @@ import {
 import { shortId } from '#base/short-id.js'
 import type { ImageLayer, ImageRecord } from '../image-record.js'
 import type { ImageStore } from '../image-store.js'
-import type { ImageConfigFile } from '../manifest.js'
+import { parseImageConfig, type ImageConfigFile } from '../manifest.js'
 import type { Progress } from '../progress.js'
 import { familiarName, familiarRepository, repositoryOf, type Reference } from '#model/image-reference.js'
 import type { ImageTrust } from '../trust/image-trust.js'
 import { unpackLayers, type LayerSource } from '../unpack-layers.js'
 import { attestedDigest, type IndexEntry, type IndexRecord } from '../image-index.js'
 import { pullAttestations, type Attestation } from './attestations.js'
-import { downloadLayer, type ArrivalDeps } from './arrival.js'
-import type { RegistryClient } from '#registry/client.js'
+import { checkArchives } from './archive-check.js'
+import { ensureBlob, type ArrivalDeps } from './arrival.js'
 import type { LayerMemory } from './layer-memory.js'
-import { fetchConfig, resolveManifest, type FetchedIndex, type Resolved } from './manifests.js'
+import { followIndexes, type FetchedIndex, type Resolved } from './manifests.js'
 import { LayerProgress } from './progress-text.js'
+import type { PullSource } from './pull-source.js'
 
 export interface PullDeps extends ArrivalDeps {
   memory: LayerMemory
@@ -34,36 +35,44 @@ export interface PullRequest {
   platform: Platform
   /** Whether the user gave the platform. Otherwise it is this host's. */
   platformAsked: boolean
+  /**
+   * For an image that is known by its id, with a manifest that may be anybody's. The image gets no name: `reference`
+   * only selects the rules for signatures.
+   */
+  byId?: { id: Digest; manifest: Digest }
 }
 
 /**
- * Pulls one image from one registry endpoint: manifest, configuration, missing layers (in parallel, unpacked while
+ * Pulls one image from one source: manifest, configuration, missing layers (in parallel, unpacked while
  * others download), record and names. A failure leaves nothing behind except content of other images. Progress messages
  * are the same as in `docker pull`.
  */
 export async function pullImage(
   deps: PullDeps,
-  client: RegistryClient,
+  source: PullSource,
   request: PullRequest,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<ImageRecord> {
   const { store } = deps
-  const { reference } = request
+  const { reference, byId } = request
   const { path, tag, digest } = reference
-  const resolved = await resolveManifest(client, path, digest ?? tag ?? '', request.platform, signal)
+  const resolved = await followIndexes(
+    (one) => source.fetchManifest(one, signal),
+    byId?.manifest ?? digest ?? tag ?? '',
+    request.platform,
+  )
+  const id = resolved.manifest.config.digest
+  if (byId && (id !== byId.id || resolved.top.digest !== resolved.descriptor.digest))
+    throw invalid(`the manifest ${byId.manifest} belongs to another image than ${byId.id}`)
   progress({ status: `Pulling from ${path}`, id: digest ?? tag ?? '' })
   const digests = [resolved.descriptor.digest, resolved.top.digest]
-  const source = { client, repository: path, attemptsMax: deps.attemptsMax, signal }
-  const proof = await deps.trust?.check(source, reference, digests)
-  const {
-    config,
-    data: configData,
-    digest: id,
-  } = await fetchConfig(client, path, resolved.manifest, deps.attemptsMax, signal)
+  const proof = await deps.trust?.checkWith(() => source.fetchSignatures(digests, signal), reference, digests)
+  const configData = await source.fetchConfig(resolved.manifest, signal)
+  const config = parseImageConfig(configData, `the configuration ${id}`)
   const layers = layersOf(resolved, config)
   checkPlatform(request, config)
-  const names = namesFor(reference, resolved.top.digest)
+  const names = byId ? [] : namesFor(reference, resolved.top.digest)
   const newer = !isKnown(store, familiarName(reference), id)
   const chain = chainIds(config.rootfs.diff_ids)
   const { index } = resolved
@@ -74,8 +83,7 @@ export async function pullImage(
   const failed = new AbortController()
   const attesting = pullAttestations(
     deps,
-    client,
-    path,
+    source,
     index ? missingAttestations(store, index, resolved.descriptor.digest) : [],
     (digests) => pins.push(store.pin(digests)),
     AbortSignal.any([signal, failed.signal]),
@@ -84,7 +92,8 @@ export async function pullImage(
   try {
     // An image that was pulled from another registry before already has its layers, unless their files were lost.
     if (!store.byId(id) || !chain.every((chainId) => store.snapshots.has(chainId))) {
-      await pullLayers(deps, client, path, layers, chain, progress, signal)
+      const notUnpacked = await pullLayers(deps, source, layers, chain, progress, signal)
+      if (byId) await checkArchives(store, notUnpacked, signal)
       await Promise.all([store.content.write(configData), store.content.write(resolved.data)])
     }
     const attestations = await attesting
@@ -105,7 +114,7 @@ export async function pullImage(
   }
   release()
   // Later pushes to this registry need not send these blobs.
-  if (!client.endpoint.mirror)
+  if (source.isOrigin)
     for (const layer of layers) await deps.memory.remember(layer.diffId, layer, repositoryOf(reference))
   progress({ status: `Digest: ${resolved.top.digest}` })
   progress({
@@ -146,16 +155,15 @@ function indexRecord(
   }
 }
 
-/** Downloads and unpacks at the same time. The first failure ends both. */
+/** Downloads and unpacks at the same time. The first failure ends both. Returns the layers whose files were here. */
 async function pullLayers(
   deps: PullDeps,
-  client: RegistryClient,
-  repository: string,
+  source: PullSource,
   layers: readonly ImageLayer[],
   chain: readonly Digest[],
   progress: Progress,
   signal: AbortSignal,
-): Promise<void> {
+): Promise<ImageLayer[]> {
   const { store } = deps
   const failed = new AbortController()
   const either = AbortSignal.any([signal, failed.signal])
@@ -179,7 +187,7 @@ async function pullLayers(
   layers.forEach((layer, i) => {
     if (coming.has(layer.digest) || isPresent(layer, i)) return
     const line = lines.get(layer.digest) as LayerProgress
-    const arrival = downloadLayer(deps, client, repository, layer, line, either)
+    const arrival = ensureBlob(deps, layer.digest, () => source.ingestBlob(layer, line, either), line, either)
     arrival.catch((thrown: unknown) => failed.abort(thrown))
     coming.set(layer.digest, arrival)
   })
@@ -197,8 +205,11 @@ async function pullLayers(
   })
   /** Layers that are downloaded, but whose files were here, or come with another pull. */
   const unfinished = new Set(coming.keys())
-  const unpacking = unpackLayers(store.snapshots, store.layerWork, sources, either, ({ digest }, unpacked) => {
+  const notUnpacked = new Set(sources)
+  const unpacking = unpackLayers(store.snapshots, store.layerWork, sources, either, (layer, unpacked) => {
     if (!unpacked) return
+    const { digest } = layer
+    notUnpacked.delete(layer)
     unfinished.delete(digest)
     lines.get(digest)?.reportStatus('Pull complete')
   })
@@ -208,6 +219,7 @@ async function pullLayers(
   signal.throwIfAborted()
   if (failed.signal.aborted) throw failed.signal.reason
   for (const digest of unfinished) lines.get(digest)?.reportStatus('Pull complete')
+  return layers.filter((_, i) => notUnpacked.has(sources[i] as LayerSource))
 }
 
 /** Throws `internal` if the disk has too little space, before anything is written. */

@@ -18,7 +18,8 @@ import type { LayerMemory } from './layer-memory.js'
 import { Semaphore } from '#base/semaphore.js'
 import { fetchConfig, fetchManifest, platformsOf, readManifest, resolveManifest } from './manifests.js'
 import type { ArrivalDeps } from './arrival.js'
-import { pullImage } from './pull.js'
+import { pullImage, type PullDeps } from './pull.js'
+import { repositorySource } from './pull-source.js'
 import type { ProxySettings } from '#registry/proxies.js'
 import { contentToPush, mountSources, pushImage, type PushDeps, type PushedContent } from './push.js'
 import { hasNoIndex, searchCatalogue, searchIndex } from './search.js'
@@ -99,13 +100,19 @@ export class Registries implements Disposable {
   async pull(reference: Reference, options: PullOptions, progress: Progress, signal: AbortSignal): Promise<void> {
     const platform = platformOf(options.platform)
     const asked = options.platform !== undefined && options.platform !== ''
-    const deps = { ...this.arrivals(), memory: this.deps.memory, trust: this.deps.trust }
+    const deps = this.pullDeps()
     await this.withReadClient(reference, options.credentials, signal, async (client) => {
       const all = reference.tag === undefined && reference.digest === undefined
       const tags = all ? await listTags(client, reference.path, signal) : [reference.tag]
       for (const tag of tags) {
         const one: Reference = all ? { ...reference, tag: tag as string } : reference
-        await pullImage(deps, client, { reference: one, platform, platformAsked: asked }, progress, signal)
+        await pullImage(
+          deps,
+          repositorySource(deps, client, reference.path),
+          { reference: one, platform, platformAsked: asked },
+          progress,
+          signal,
+        )
       }
     })
   }
@@ -313,6 +320,11 @@ export class Registries implements Disposable {
     } catch (thrown) {
       throw explain(thrown)
     }
+  }
+
+  /** What `pullImage` needs, so that a pull from another source shares downloads and limits with those from here. */
+  pullDeps(): PullDeps {
+    return { ...this.arrivals(), memory: this.deps.memory, trust: this.deps.trust }
   }
 
   [Symbol.dispose](): void {

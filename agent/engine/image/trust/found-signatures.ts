@@ -1,7 +1,14 @@
 import type { Digest } from '../descriptor.js'
 import { fetchReferrers } from './referrers.js'
 import type { ImageSignature } from './signature.js'
-import { fetchAttached, fetchBundles, fetchTagged, type SignatureSource } from './signatures.js'
+import {
+  fetchAttached,
+  fetchBundleDocuments,
+  fetchTagged,
+  readSigstore,
+  type SignatureDocument,
+  type SignatureSource,
+} from './signatures.js'
 import type { Envelope } from './notation/envelope.js'
 
 const notationType = 'application/vnd.cncf.notary.signature'
@@ -12,22 +19,34 @@ export interface FoundSignatures {
   notation: Envelope[]
 }
 
-/** The signatures of an image's manifest, and of the index that names it. */
-export async function findSignatures(source: SignatureSource, digests: readonly Digest[]): Promise<FoundSignatures> {
-  // It loads the library for CBOR, which the daemon's start does not need.
-  const { envelopeTypes, readEnvelope } = await import('./notation/envelope.js')
-  const found: FoundSignatures = { sigstore: [], notation: [] }
+/** It loads the library for CBOR, which the daemon's start does not need. */
+const loadEnvelopes = () => import('./notation/envelope.js')
+
+/** Downloads the signatures of an image's manifest, and of the index that names it. */
+export async function fetchSignatures(
+  source: SignatureSource,
+  digests: readonly Digest[],
+): Promise<SignatureDocument[]> {
+  const { envelopeTypes } = await loadEnvelopes()
+  const documents: SignatureDocument[] = []
   for (const digest of new Set(digests)) {
     const referrers = await fetchReferrers(source.client, source.repository, digest, source.signal)
-    found.sigstore.push(...(await fetchTagged(source, digest)), ...(await fetchBundles(source, referrers)))
+    documents.push(...(await fetchTagged(source, digest)), ...(await fetchBundleDocuments(source, referrers)))
     const attached = referrers.filter(({ artifactType }) => artifactType === '' || artifactType === notationType)
-    for (const { mediaType, content } of await fetchAttached(source, attached, 'application/')) {
-      if (!envelopeTypes.some((type) => type === mediaType)) continue
-      try {
-        found.notation.push(readEnvelope(mediaType, content))
-      } catch {
-        // An unreadable signature counts as missing.
-      }
+    for (const document of await fetchAttached(source, attached, 'application/'))
+      if (envelopeTypes.some((type) => type === document.mediaType)) documents.push(document)
+  }
+  return documents
+}
+
+export async function readSignatures(documents: readonly SignatureDocument[]): Promise<FoundSignatures> {
+  const { envelopeTypes, readEnvelope } = await loadEnvelopes()
+  const found: FoundSignatures = { sigstore: documents.flatMap(readSigstore), notation: [] }
+  for (const { mediaType, content } of documents) {
+    try {
+      if (envelopeTypes.some((type) => type === mediaType)) found.notation.push(readEnvelope(mediaType, content))
+    } catch {
+      // An unreadable signature counts as missing.
     }
   }
   return found

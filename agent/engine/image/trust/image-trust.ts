@@ -7,14 +7,14 @@ import type { ImageVerification } from '#model/engine-api/image-signature.js'
 import type { Digest } from '../descriptor.js'
 import { canonicalName, familiarName, repositoryOf, type Reference } from '#model/image-reference.js'
 import { checkedSignatures, type Need } from './checked-signatures.js'
-import { findSignatures, type FoundSignatures } from './found-signatures.js'
+import { fetchSignatures, readSignatures, type FoundSignatures } from './found-signatures.js'
 import type { Envelope } from './notation/envelope.js'
 import { notationRule, type NotationPolicy, type NotationRule } from './notation/trust-policy.js'
 import { requireNotation } from './notation/verify.js'
 import { matchesIdentity, requirementsFor, type ImagePolicy, type SignatureRequirement } from './policy.js'
 import type { ImageSignature } from './signature.js'
 import { marksOf, type SignerRule } from './signer.js'
-import { signedImage, type SignatureSource } from './signatures.js'
+import { signedImage, type SignatureDocument, type SignatureSource } from './signatures.js'
 import type { TrustedKey } from './trusted-key.js'
 import { firstAccepted, requireAccepted, type AskedImage } from './verdict.js'
 
@@ -82,10 +82,19 @@ export class ImageTrust {
    * Verifies an image before its content is downloaded. `digests` are the digests of its manifest and of the index that
    * names it. Throws `forbidden` if a policy refuses it, and errors of the registry.
    */
-  async check(source: SignatureSource, reference: Reference, digests: readonly Digest[]): Promise<Proof | undefined> {
+  check(source: SignatureSource, reference: Reference, digests: readonly Digest[]): Promise<Proof | undefined> {
+    return this.checkWith(() => fetchSignatures(source, digests), reference, digests)
+  }
+
+  /** Like `check`, with signatures from anywhere. `fetch` is called only if a policy asks for them. */
+  async checkWith(
+    fetch: () => Promise<SignatureDocument[]>,
+    reference: Reference,
+    digests: readonly Digest[],
+  ): Promise<Proof | undefined> {
     const needs = this.needsOf(reference)
     if (needs.length === 0) return undefined
-    const found = await findSignatures(source, digests)
+    const found = await readSignatures(await fetch())
     return this.prove(needs, found, { reference, digests, nowMs: this.deps.clock.nowMs() })
   }
 
@@ -114,7 +123,7 @@ export class ImageTrust {
       throw invalid(
         `no policy of this host asks for signatures of ${familiarName(reference)}: name a key that has to have signed it`,
       )
-    const found = await findSignatures(source, digests)
+    const found = await readSignatures(await fetchSignatures(source, digests))
     const Signatures = checkedSignatures(needs, found, asked)
     try {
       this.prove(needs, found, asked)

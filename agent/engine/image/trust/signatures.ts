@@ -33,33 +33,52 @@ export interface SignatureSource {
   signal: AbortSignal
 }
 
+/** A signature as a registry stores it. It proves itself, so it may come from anywhere. */
+export interface SignatureDocument {
+  mediaType: string
+  content: Buffer
+  /** Only for cosign before version 3, where they have the signature itself. */
+  annotations?: Record<string, unknown>
+}
+
 /** The tag of cosign's signatures of a manifest. */
 export const signatureTag = (digest: Digest): string => `${digest.replace(':', '-')}.sig`
 
 /** The signatures of a manifest that cosign before version 3 stores under a tag. */
-export async function fetchTagged(source: SignatureSource, digest: Digest): Promise<ImageSignature[]> {
+export async function fetchTagged(source: SignatureSource, digest: Digest): Promise<SignatureDocument[]> {
   const { client, repository, signal } = source
-  const found: ImageSignature[] = []
+  const found: SignatureDocument[] = []
   const tagged = await fetchIfPresent(client, repository, signatureTag(digest), signal)
   const layers = tagged?.document['layers']
   for (const layer of Array.isArray(layers) ? layers.slice(0, signaturesMax) : []) {
     const { mediaType, digest: blob, size, annotations } = (layer ?? {}) as Record<string, unknown>
     if (mediaType !== payloadType || !isDigest(blob) || typeof size !== 'number' || !isObject(annotations)) continue
-    const payload = await fetchSmall(source, { mediaType, digest: blob, size })
-    const signature = payload && tryToRead(() => taggedSignature(payload, annotations))
-    if (signature) found.push(signature)
+    const content = await fetchSmall(source, { mediaType, digest: blob, size })
+    if (content) found.push({ mediaType, content, annotations })
   }
   return found
 }
 
 /** The signatures among the bundles that are attached to a manifest, as by cosign 3. */
 export async function fetchBundles(source: SignatureSource, referrers: readonly Referrer[]): Promise<ImageSignature[]> {
+  return (await fetchBundleDocuments(source, referrers)).flatMap(readSigstore)
+}
+
+export function fetchBundleDocuments(
+  source: SignatureSource,
+  referrers: readonly Referrer[],
+): Promise<SignatureDocument[]> {
   const bundles = referrers.filter(({ artifactType }) => artifactType === '' || artifactType.startsWith(bundleType))
-  return (await fetchAttached(source, bundles, bundleType)).flatMap(({ content }) => {
-    const signature = tryToRead(() => readBundle(content))
-    // Bundles may also contain other statements about an image, such as its provenance.
-    return signature && signedImage(signature) ? [signature] : []
-  })
+  return fetchAttached(source, bundles, bundleType)
+}
+
+/** The signature in a document, if it is readable and in a format of cosign. */
+export function readSigstore({ mediaType, content, annotations }: SignatureDocument): ImageSignature[] {
+  const tagged = annotations && tryToRead(() => taggedSignature(content, annotations))
+  if (tagged) return [tagged]
+  const bundle = mediaType.startsWith(bundleType) ? tryToRead(() => readBundle(content)) : undefined
+  // Bundles may also contain other statements about an image, such as its provenance.
+  return bundle && signedImage(bundle) ? [bundle] : []
 }
 
 /** Downloads the first layer of each of these manifests, if its media type starts with `type`. */
@@ -67,9 +86,9 @@ export async function fetchAttached(
   source: SignatureSource,
   referrers: readonly Referrer[],
   type: string,
-): Promise<{ mediaType: string; content: Buffer }[]> {
+): Promise<SignatureDocument[]> {
   const { client, repository, signal } = source
-  const found: { mediaType: string; content: Buffer }[] = []
+  const found: SignatureDocument[] = []
   for (const { descriptor } of referrers.slice(0, signaturesMax)) {
     const manifest = await fetchIfPresent(client, repository, descriptor.digest, signal)
     const [layer] = Array.isArray(manifest?.document['layers']) ? (manifest.document['layers'] as unknown[]) : []
