@@ -17,7 +17,7 @@ import {
   type WeightedPeer,
 } from '#wire/services/dispatcher-service.js'
 import type { ConnectionPool } from '#wire/grpc/grpc-client.js'
-import type { Client } from '#wire/service-table.js'
+import type { Client, ServiceTable } from '#wire/service-table.js'
 import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
 import type { ManagerContact } from './manager-contact.js'
@@ -118,8 +118,13 @@ export class Session {
 
   /** The manager of this session, for calls of this node. Throws `unavailable` without one. */
   dispatcher(): Client<DispatcherMethods> {
+    return this.client(dispatcherService)
+  }
+
+  /** Like `dispatcher`, for any service of the managers. */
+  client<M>(table: ServiceTable<M>): Client<M> {
     if (!this.current.connected) throw new StatusError('unavailable', this.current.error)
-    return clientOf(dispatcherService, this.deps.connections.to(this.current.manager))
+    return clientOf(table, this.deps.connections.to(this.current.manager))
   }
 
   /** Resolves once there is a session. Rejects with the signal's reason, or if there will be none. */

@@ -21,6 +21,7 @@ import type { ContainerSpec } from '#model/container-spec.js'
 import {
   hasRun,
   type ImagePuller,
+  type PullListener,
   type TaskEngine,
   type TaskEvents,
   type TaskGate,
@@ -70,6 +71,8 @@ export class ContainerController implements Controller {
   private hasFiles = false
   /** This run of the daemon has seen the container run, so the host has not restarted since. */
   private wasUp = false
+  /** How far the pull of the image is, while it runs. */
+  private pullProgress: string | undefined
 
   constructor(
     private task: Task,
@@ -90,7 +93,7 @@ export class ContainerController implements Controller {
     )
   }
 
-  async prepare(signal: AbortSignal): Promise<void> {
+  async prepare(signal: AbortSignal, changed?: () => void): Promise<void> {
     const { engine } = this.deps
     const spec = containerSpec(this.task)
     const files = await this.writeFiles()
@@ -101,7 +104,10 @@ export class ContainerController implements Controller {
     const shortage = await this.deps.spaceProblem?.()
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
     const network = await attach(this.task, this.deps.networks)
-    await this.ensureImage(spec, signal)
+    await this.ensureImage(spec, signal, (text) => {
+      this.pullProgress = text
+      changed?.()
+    }).finally(() => (this.pullProgress = undefined))
     await this.ensureProofs(signal)
     signal.throwIfAborted()
     const request = containerRequest(this.task, this.deps.node(), network, files, volumes)
@@ -210,6 +216,7 @@ export class ContainerController implements Controller {
 
   async observe(): Promise<Partial<Observed>> {
     const container = await this.find()
+    if (this.pullProgress !== undefined) return { message: this.pullProgress }
     const { Pid = 0, ExitCode = 0 } = container?.State ?? {}
     // After a failed start, there is only an exit code.
     if (!container || (!hasRun(container) && ExitCode === 0)) return {}
@@ -297,18 +304,18 @@ export class ContainerController implements Controller {
     return buildFor(this.task.spec.container?.fixedImage, this.deps.node().platform)?.id
   }
 
-  private async ensureImage(spec: ContainerSpec, signal: AbortSignal): Promise<void> {
+  private async ensureImage(spec: ContainerSpec, signal: AbortSignal, onProgress: PullListener): Promise<void> {
     const { image, registryAuth, pullPolicy } = spec
     const id = this.fixedImageId
     if (id !== undefined) {
-      if (!this.deps.images.has(id)) await this.deps.puller?.fetch?.(id, image, signal)
+      if (!this.deps.images.has(id)) await this.deps.puller?.fetch?.(id, image, signal, onProgress)
       return
     }
     // A digest always means the same image.
     const isCurrent = pullPolicy !== 'always' || image.includes('@')
     if ((this.deps.images.has(image) && isCurrent) || !this.deps.puller) return
     if (pullPolicy === 'never') throw new TaskError(`No such image: ${image}: the service's pull policy is "never"`)
-    await this.deps.puller.pull(image, registryAuth, signal)
+    await this.deps.puller.pull(image, registryAuth, signal, onProgress)
   }
 
   /**

@@ -35,8 +35,8 @@ export interface Controller {
   readonly containerId?: string | undefined
   /** The manager changed the task (its desired state, its networks). */
   update(task: Task): void
-  /** Finds or pulls the image, and creates the container. */
-  prepare(signal: AbortSignal): Promise<void>
+  /** Finds or pulls the image, and creates the container. `changed` is called when `observe` has something new. */
+  prepare(signal: AbortSignal, changed?: () => void): Promise<void>
   /**
    * Starts it. Resolves when it runs and, with a health check, is healthy. `changed` is called when `observe` has
    * something new before that.

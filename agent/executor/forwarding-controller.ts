@@ -13,8 +13,8 @@ export class ForwardingController implements Controller {
     this.inner.update(task)
   }
 
-  prepare(signal: AbortSignal): Promise<void> {
-    return this.inner.prepare(signal)
+  prepare(signal: AbortSignal, changed?: () => void): Promise<void> {
+    return this.inner.prepare(signal, changed)
   }
 
   start(signal: AbortSignal, changed: () => void): Promise<void> {

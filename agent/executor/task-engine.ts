@@ -64,15 +64,18 @@ export interface TaskGate {
   lacksProof(ref: string, id?: string): boolean
 }
 
+/** Called now and then during a long pull, with a sentence for the task's status. */
+export type PullListener = (text: string) => void
+
 /** Gets images from elsewhere. */
 export interface ImagePuller {
   /**
    * Resolves when the image is on this node. `registryAuth` is a service's `X-Registry-Auth`. Rejects with
    * `TemporaryError` for temporary failures.
    */
-  pull(ref: string, registryAuth: string | undefined, signal: AbortSignal): Promise<void>
+  pull(ref: string, registryAuth: string | undefined, signal: AbortSignal, onProgress?: PullListener): Promise<void>
   /** Resolves when the image with this id, which no registry has, is on this node. `name` is for messages. */
-  fetch?(id: string, name: string, signal: AbortSignal): Promise<void>
+  fetch?(id: string, name: string, signal: AbortSignal, onProgress?: PullListener): Promise<void>
 }
 
 /** Whether the container was ever started. */
