@@ -210,7 +210,7 @@ describe('a copy of a tree by rsync', () => {
     shell(source, 'truncate -s 8T huge')
     const script = `import { startRsync } from '#engine/volume/rsync.js'
       const { SOURCE, COPY } = process.env
-      startRsync(['-r', '--checksum', SOURCE + '/', COPY], { stdio: 'pipe', env: process.env })`
+      startRsync(['-r', '--checksum', SOURCE + '/', COPY], { descriptors: ['input', 'output', 'output'], env: process.env })`
     const daemon = spawn(process.execPath, ['--import=tsx', '--input-type=module', '-e', script], {
       env: { ...process.env, SOURCE: source, COPY: copy },
       stdio: 'inherit',

@@ -1,22 +1,24 @@
-import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process'
-import type { Readable } from 'node:stream'
 import { onAbort } from '#base/abort.js'
-import { messageOf, StatusError } from '#base/errors.js'
+import { StatusError } from '#base/errors.js'
 import { exec } from '#sys/exec.js'
+import { spawnWithFds, type DescriptorUse, type SpawnedProcess } from '../kernel/spawn.js'
 
-/** The first version with `--atimes`, xxHash, and `--sparse` together with `--inplace` that all distributions have. */
+/** 3.2 brought `--atimes` and xxHash, and distributions began with 3.2.3. */
 const oldestVersion = '3.2.3'
 
 /**
  * What runs before rsync. rsync forks, and notices the end of its peer only at its next message. As the first process
  * of a PID namespace it takes its children with it, and the kernel kills it when the daemon dies.
  */
-const launcher = ['--pdeathsig', 'KILL', 'unshare', '--pid', '--fork', '--kill-child', 'rsync']
+const launcher = ['setpriv', '--pdeathsig', 'KILL', 'unshare', '--pid', '--fork', '--kill-child', 'rsync']
+
+/** Finds the launcher on the `PATH`. */
+const envProgram = '/usr/bin/env'
 
 const messageCharactersMax = 2000
 
 /** Only `PATH` is passed on, because variables such as `RSYNC_OLD_ARGS` change what rsync does. */
-export function programEnvironment(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+export function programEnvironment(environment: NodeJS.ProcessEnv): Record<string, string> {
   return { PATH: environment['PATH'] ?? '/usr/local/bin:/usr/bin:/bin', LC_ALL: 'C' }
 }
 
@@ -27,12 +29,11 @@ export async function checkRsync(environment: NodeJS.ProcessEnv): Promise<void> 
       'unsupported',
       `${problem}: install rsync ${oldestVersion} or later and util-linux, for example with "apt install rsync"`,
     )
-  const { code, stdout, stderr } = await exec('setpriv', [...launcher, '--version'], {
+  const { code, stdout, stderr } = await exec(envProgram, [...launcher, '--version'], {
     env: programEnvironment(environment),
-  }).catch((thrown: unknown) => {
-    throw refuse(messageOf(thrown))
   })
-  if (code !== 0) throw refuse(code === 127 ? 'rsync is not installed' : `cannot run rsync (${stderr.trim()})`)
+  if (code !== 0)
+    throw refuse(/rsync: No such file/.test(stderr) ? 'rsync is not installed' : `cannot run rsync (${stderr.trim()})`)
   const version = /^rsync\s+version v?(\d+\.\d+\.\d+)/.exec(stdout)?.[1]
   if (version === undefined) throw refuse('the program rsync does not name its version')
   if (version.localeCompare(oldestVersion, 'en', { numeric: true }) < 0) throw refuse(`rsync ${version} is too old`)
@@ -49,32 +50,28 @@ export interface RsyncEnd {
 }
 
 interface RsyncOptions {
-  /** Standard error has to be a pipe. */
-  stdio: StdioOptions
-  env: NodeJS.ProcessEnv
+  /** Standard error has to be an `output`. */
+  descriptors: readonly DescriptorUse[]
+  env: Record<string, string>
   /** Aborting it kills rsync. */
   signal: AbortSignal
 }
 
-/** Starts rsync. `ended` resolves once all its processes are gone and their output was read, and never rejects. */
+/** Starts rsync. `ended` resolves once all its processes are gone, and never rejects. */
 export function startRsync(
   args: readonly string[],
-  { stdio, env, signal }: RsyncOptions,
-): { child: ChildProcess; ended: Promise<RsyncEnd> } {
-  const child = spawn('setpriv', [...launcher, ...args], { stdio, env, cwd: '/' })
-  // rsync may exit without reading all of its input. Its exit code matters then, not EPIPE.
-  for (const pipe of child.stdio) pipe?.on('error', () => undefined)
+  { descriptors, env, signal }: RsyncOptions,
+): { child: SpawnedProcess; ended: Promise<RsyncEnd> } {
+  const child = spawnWithFds(envProgram, [...launcher, ...args], { descriptors, env, cwd: '/' })
   let messages = ''
-  ;(child.stderr as Readable).setEncoding('utf8').on('data', (text: string) => {
+  const stderr = child.reader(2).setEncoding('utf8')
+  stderr.on('data', (text: string) => {
     messages = `${messages}${text}`.replace(/^file has vanished: .*\n/gm, '').slice(0, messageCharactersMax)
   })
-  child.on('error', (cause) => (messages = `cannot run rsync: ${cause.message}`))
   const killer = onAbort(signal, () => child.kill('SIGKILL'))
-  const ended = new Promise<RsyncEnd>((resolve) =>
-    child.once('close', (code) => {
-      killer[Symbol.dispose]()
-      resolve({ code, messages: messages.trim() })
-    }),
-  )
+  const ended = child.ended.then(({ code }) => {
+    killer[Symbol.dispose]()
+    return { code, messages: messages.trim() }
+  })
   return { child, ended }
 }

@@ -1,5 +1,5 @@
 import { rm, writeFile } from 'node:fs/promises'
-import type { Duplex, Readable, Writable } from 'node:stream'
+import type { Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { onAbort } from '#base/abort.js'
 import { internal, StatusError, unavailable } from '#base/errors.js'
@@ -46,9 +46,9 @@ const copyArguments = [
   '--inplace',
   // Compares nanoseconds.
   '--modify-window=-1',
-  // The "remote shell" connects rsync to descriptor 3.
+  // The "remote shell" connects rsync to the descriptors 3 and 4.
   '--blocking-io',
-  `--rsh=sh -c 'exec 4<&0; cat <&4 >&3 & exec cat <&3' sh`,
+  `--rsh=sh -c 'exec 5<&0; cat <&5 >&3 & exec cat <&4' sh`,
 ]
 
 /** See rsyncd.conf(5). */
@@ -71,28 +71,25 @@ export async function sendTree(stream: Duplex, { folder, isExact, environment, s
   // A write through mmap may change neither the size nor any time of a file.
   const args = [...copyArguments, ...(isExact ? ['--checksum'] : []), `${folder}/`, 'peer::copy/']
   const { child, ended } = startRsync(args, {
-    stdio: ['ignore', 'ignore', 'pipe', 'pipe'],
+    descriptors: ['ignore', 'ignore', 'output', 'output', 'input'],
     env: programEnvironment(environment),
     signal: AbortSignal.any([signal, failed.signal]),
   })
-  const link = child.stdio[3] as Duplex
+  const [output, input] = [child.reader(3), child.writer(4)]
   async function* frames(): AsyncGenerator<Buffer> {
-    try {
-      for await (const chunk of link as AsyncIterable<Buffer>) yield frame(chunk)
-    } catch {
-      // rsync has ended with unread input. Its exit code says why.
-    }
+    for await (const chunk of output as AsyncIterable<Buffer>) yield frame(chunk)
     const end = await ended
     yield Buffer.concat([frame(Buffer.alloc(0)), Buffer.from(findFailure(end, isExact) ?? success)])
   }
   stream.once('error', () => failed.abort())
-  stream.pipe(link)
-  link.once('close', () => stream.unpipe(link).resume())
+  stream.pipe(input)
+  input.once('close', () => stream.unpipe(input).resume())
   try {
     await pipeline(frames, stream, { signal })
   } finally {
     failed.abort()
-    link.destroy()
+    output.destroy()
+    input.destroy()
     await ended
   }
 }
@@ -130,14 +127,13 @@ async function runReceiver(
 ): Promise<void> {
   const failed = new AbortController()
   const { child, ended } = startRsync(['--server', '--daemon', `--config=${config}`, '.'], {
-    stdio: 'pipe',
+    descriptors: ['input', 'output', 'output'],
     env: { ...programEnvironment(environment), SKEP_COPY: folder },
     signal: AbortSignal.any([signal, failed.signal]),
   })
-  const input = child.stdin as Writable
-  const output = child.stdout as Readable
+  const [input, output] = [child.writer(0), child.reader(1)]
   output.pipe(stream)
-  stream.once('close', () => output.unpipe(stream).resume())
+  stream.once('close', () => output.destroy())
   try {
     const verdict = await readFrames(stream, (chunk) => {
       onBytes(chunk.length)
@@ -149,6 +145,7 @@ async function runReceiver(
     if (failures.length > 0) throw internal(failures.join('; '))
   } finally {
     failed.abort()
+    output.destroy()
     await ended
   }
 }
