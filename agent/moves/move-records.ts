@@ -36,11 +36,6 @@ export function outOfOrder(moveId: string, step: string, record: MoveRecord | un
   return conflict(`the step "${step}" does not fit move ${moveId}: ${state} on this node; move the volume again`)
 }
 
-/** The name of a volume that a move has set aside. */
-export function asideName(name: string, moveId: string): string {
-  return `${name.slice(0, 230)}.old-${moveId.slice(0, 12)}`
-}
-
 /** A container that runs, or is about to, with a volume. */
 export interface VolumeUser {
   name: string

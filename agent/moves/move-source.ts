@@ -4,9 +4,9 @@ import { checkRsync } from '#engine/volume/rsync.js'
 import { sendTree } from '#engine/volume/tree-copy.js'
 import { measureTree } from '#engine/volume/tree-size.js'
 import { flag, shape, text } from '#model/json-check.js'
+import { asideName } from '#model/kept-volume.js'
 import type { PeerCall } from '#wire/peer/peers.js'
 import {
-  asideName,
   isOver,
   keptUntilMs,
   outOfOrder,
@@ -17,7 +17,7 @@ import {
 } from './move-records.js'
 
 /** The leader has seen the tasks stop before it asks for the hold, so only their clean-up is left to wait for. */
-const stopTimeoutMs = 60_000
+const stopTimeoutMs = 20_000
 const stopPollMs = 20
 
 const copyRequest = shape<Partial<CopyRequest>>({ moveId: text, volume: text, isLast: flag })

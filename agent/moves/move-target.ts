@@ -5,9 +5,9 @@ import { conflict, internal, kindOf } from '#base/errors.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { receiveTree } from '#engine/volume/tree-copy.js'
 import { checkRoom } from '#engine/volume/tree-size.js'
+import { asideName } from '#model/kept-volume.js'
 import { removeTree } from '#sys/remove-tree.js'
 import {
-  asideName,
   copyService,
   keptUntilMs,
   outOfOrder,
