@@ -1,5 +1,6 @@
 import { request as httpRequest, type ClientRequest, type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { onAbort } from '#base/abort.js'
 import { invalid, StatusError } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
@@ -86,7 +87,11 @@ async function sendAnswer(exchange: Exchange, response: IncomingMessage, { amend
   if (status === 200 && exchange.method !== 'HEAD' && response.headers['content-length'] === undefined) {
     const { 'Content-Type': type = 'application/octet-stream', ...others } = headers
     exchange.startStream(type, others)
-    for await (const chunk of chunks) await exchange.write(chunk)
+    for await (const chunk of chunks) {
+      await exchange.write(chunk)
+      // TLS delivers 16 KB at a time. All that arrives in one turn of the event loop goes into the next write.
+      await nextTurn()
+    }
     return exchange.end()
   }
   const tooLarge = (): Error => new StatusError('exhausted', `the answer of the node is over ${answerBytesMax} bytes`)

@@ -2,6 +2,9 @@ import type { Http2Stream } from 'node:http2'
 import { Duplex } from 'node:stream'
 import { unavailable } from '#base/errors.js'
 
+/** With the default of 16 KB, the stream would pause and resume for each TLS record. */
+const readAheadBytes = 256 * 1024
+
 /**
  * A stream of a tunnel that behaves like a socket: each direction ends on its own, and a slow reader slows the writer
  * down. Unlike a stream of HTTP/2, it fails with `unavailable` when it is cut, so that no part passes for the whole.
@@ -12,7 +15,7 @@ export class TunnelStream extends Duplex {
     private readonly inner: Http2Stream,
     peer: string,
   ) {
-    super({ allowHalfOpen: true })
+    super({ allowHalfOpen: true, readableHighWaterMark: readAheadBytes })
     let isComplete = false
     const fail = (cause?: Error): void => void this.destroy(unavailable(`the connection to ${peer} was lost`, cause))
     // Readers and writers see the failure. Nobody may be listening between two of them.
