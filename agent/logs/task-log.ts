@@ -68,13 +68,18 @@ export async function* logMessages(
 function cutTimestamp(data: Uint8Array): { timestamp: string; line: Uint8Array } {
   const blank = data.indexOf(0x20)
   if (blank < 0) return { timestamp: '', line: data }
-  return { timestamp: Buffer.from(data.subarray(0, blank)).toString('latin1'), line: data.subarray(blank + 1) }
+  return {
+    timestamp: Buffer.from(data.buffer, data.byteOffset, blank).toString('latin1'),
+    line: data.subarray(blank + 1),
+  }
 }
 
-/** Milliseconds with a fraction. */
+/** The second that was parsed last. Lines come in order, so a busy log has many in the same second. */
+let lastSecond = { text: '', ms: Number.NaN }
+
+/** Milliseconds with a fraction, of a time in UTC such as `2026-11-21T22:27:18.094168192Z`. 0 for any other text. */
 function timestampMs(timestamp: string): number {
-  const ms = Date.parse(timestamp)
-  if (!Number.isFinite(ms)) return 0
-  const digits = /\.\d{3}(\d{1,6})/.exec(timestamp)?.[1] ?? ''
-  return ms + Number(`0.${digits === '' ? '0' : digits}`)
+  const text = timestamp.slice(0, 19)
+  if (text !== lastSecond.text) lastSecond = { text, ms: Date.parse(`${text}Z`) }
+  return lastSecond.ms + Number(`0${timestamp.slice(19, -1)}`) * 1000 || 0
 }

@@ -136,12 +136,21 @@ export class LogDecoder {
   }
 }
 
+/** The second that was parsed last. Lines come in order, so a busy log has many in the same second. */
+let lastSecond = { text: '', zone: '', ms: Number.NaN, utc: '' }
+
+function parseTime(time: string): { second: typeof lastSecond; fraction: string } {
+  const match = /^([^.]*)\.(\d{1,9})(.*)$/.exec(time)
+  const [text, zone] = [match?.[1] ?? time, match?.[3] ?? '']
+  if (text !== lastSecond.text || zone !== lastSecond.zone)
+    lastSecond = { text, zone, ms: Date.parse(`${text}${zone}`), utc: '' }
+  return { second: lastSecond, fraction: (match?.[2] ?? '').padEnd(9, '0') }
+}
+
 /** Milliseconds since the epoch with a fraction, of a time as conmon writes it. */
 export function logTimeMs(time: string): number {
-  const match = /^(.*)\.(\d{1,9})(.*)$/.exec(time)
-  if (!match) return Date.parse(time)
-  const [, seconds = '', digits = '', zone = ''] = match
-  return Date.parse(`${seconds}${zone}`) + Number(digits.padEnd(9, '0')) / 1e6
+  const { second, fraction } = parseTime(time)
+  return second.ms + Number(fraction) / 1e6
 }
 
 /** The fraction of the second, as nine digits. */
@@ -149,5 +158,7 @@ export const logFraction = (time: string): string => (/\.(\d{1,9})/.exec(time)?.
 
 /** As the API prints it: in UTC, with nine digits. */
 export function logTimeUtc(time: string): string {
-  return `${new Date(Math.floor(logTimeMs(time))).toISOString().slice(0, 19)}.${logFraction(time)}Z`
+  const { second, fraction } = parseTime(time)
+  second.utc ||= new Date(second.ms).toISOString().slice(0, 19)
+  return `${second.utc}.${fraction}Z`
 }

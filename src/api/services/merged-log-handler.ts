@@ -1,5 +1,5 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
-import type { LogMessage, LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
+import type { LogOptions, LogSelector, MergedLogBatch } from '#model/control.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
 import { readLogsOptions } from '../containers/stream-handlers.js'
 import type { Handler } from '../route.js'
@@ -48,20 +48,22 @@ function explainOldLeader(thrown: unknown): unknown {
   )
 }
 
+/** Lines of `MergedLogJson`. The ids of a task are encoded once, because a whole object for each line is slow. */
 function encodeBatch({ messages, warnings }: MergedLogBatch): string {
-  return [...warnings.map((Warning) => ({ Warning })), ...messages.map(toJson)].map(encodeLine).join('')
-}
-
-function toJson({ timestamp, serviceId, taskId, nodeId, stream, data, details }: LogMessage): MergedLogJson {
-  return {
-    Time: timestamp,
-    ServiceID: serviceId,
-    TaskID: taskId,
-    NodeID: nodeId,
-    Stream: stream,
-    Data: Buffer.from(data.buffer, data.byteOffset, data.length).toString('base64'),
-    ...(details && { Details: details }),
+  const idsByTask = new Map<string, string>()
+  let text = warnings.map((Warning) => encodeLine({ Warning })).join('')
+  for (const { timestamp, serviceId, taskId, nodeId, stream, data, details } of messages) {
+    let ids = idsByTask.get(taskId)
+    if (ids === undefined) {
+      ids = JSON.stringify({ ServiceID: serviceId, TaskID: taskId, NodeID: nodeId }).slice(1, -1)
+      idsByTask.set(taskId, ids)
+    }
+    const base64 = Buffer.from(data).toString('base64')
+    const more = details ? `,"Details":${JSON.stringify(details)}` : ''
+    const streamName = stream === 'stderr' ? 'stderr' : 'stdout'
+    text += `{"Time":${JSON.stringify(timestamp)},${ids},"Stream":"${streamName}","Data":"${base64}"${more}}\n`
   }
+  return text
 }
 
 function encodeLine(line: MergedLogJson): string {

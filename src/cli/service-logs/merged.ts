@@ -29,14 +29,18 @@ async function* formatLines(
   prefixes: Prefixes,
   { timestamps, raw }: LogFlags,
 ): AsyncGenerator<Output> {
+  const prefixByTask = new Map<string, string>()
   for await (const line of lines) {
     if ('Error' in line) throw new ExitError(1, escapeInLines(line.Error))
     if ('Warning' in line) {
       yield { stream: 'stderr', data: Buffer.from(`WARNING: ${escapeInLines(line.Warning)}\n`) }
       continue
     }
-    const origin = { taskId: line.TaskID, serviceId: line.ServiceID, nodeId: line.NodeID }
-    const prefix = raw ? '' : `${await prefixes.of(origin)}    | `
+    let prefix = raw ? '' : prefixByTask.get(line.TaskID)
+    if (prefix === undefined) {
+      prefix = `${await prefixes.of({ taskId: line.TaskID, serviceId: line.ServiceID, nodeId: line.NodeID })}    | `
+      prefixByTask.set(line.TaskID, prefix)
+    }
     const details = line.Details === undefined ? '' : formatDetails(attributesOf(line.Details))
     const text = Buffer.from(line.Data, 'base64')
     const parts = [Buffer.from(`${timestamps ? `${line.Time} ` : ''}${prefix}${details}`), text]
