@@ -172,6 +172,7 @@ const endToEndBesideOthers = [
       'local-volumes',
     ],
     'transports',
+    'peers',
   ],
 ].map((names) => names.map((name) => `${name}.test.ts`))
 const endToEndAlone = (file) => file.endsWith('.test.ts') && !endToEndBesideOthers.flat().includes(file)

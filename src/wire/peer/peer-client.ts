@@ -118,6 +118,9 @@ export class PeerClient {
     const { nodeId, connections, relay } = this.deps
     return this.askManagers(async (manager) => {
       if (manager.nodeId === nodeId) return relay.open(nodeId, request, signal)
+      // An old manager would only close the connection, which looks like a failure of the node.
+      if (manager.nodeId !== this.preferredManagerId && (await this.findMember(manager.nodeId))?.oldRelease)
+        throw new NotAppliedError(`no manager with skep 0.2.0 or later relays to node ${member.name}`)
       const stream = await connections.connect(manager, managerTimeoutMs, signal).catch((thrown: unknown) => {
         if (signal.aborted) throw thrown
         throw new NotAppliedError(`no manager relays to node ${member.name}: ${messageOf(thrown)}`, { cause: thrown })

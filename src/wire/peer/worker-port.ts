@@ -42,6 +42,8 @@ export class WorkerPort implements Disposable {
     )
     server.on('tlsClientError', (_error, socket) => socket.destroy())
     server.on('secureConnection', (socket) => this.accept(socket))
+    // Listening starts a moment later, when the port may already be wanted for a manager.
+    server.on('listening', () => this.server === server || server.close())
     let hasWarned = false
     server.on('error', (err) => {
       if (this.server !== server || server.listening) return

@@ -268,6 +268,15 @@ describe('a stream between nodes', () => {
     await echo()
   })
 
+  it('reports why a node does not connect to the manager, and asks no old manager', async () => {
+    Object.assign((await addNode('m2')).member, { oldRelease: '0.1.0' })
+    managerIds = ['m1', 'm2']
+    w2.peers.workerPort.close()
+    w2.peers.server.callBack = () => Promise.reject(new Error('no route'))
+    await assert.rejects(open(), { message: 'node w2 does not connect to the manager: no route' })
+    assert.equal(callbacks, 1)
+  })
+
   it('is refused while no manager can say who is a member', async () => {
     m1.member.port = await freePort()
     await assert.rejects(open(m1), { kind: 'unavailable', message: /^no manager with skep 0.2.0 or later answers/ })
