@@ -28,6 +28,7 @@ import { MemoryStore } from './store/memory-store.js'
 import type { Store } from './store/store.js'
 import { wireChangeCodec } from './store/wire-codec.js'
 import { followTerms } from './terms.js'
+import type { ClusterUsage } from './usage/cluster-usage.js'
 
 export interface ManagerOptions extends Omit<OpenRaftOptions, 'store' | 'released' | 'connections'> {
   /** `0.0.0.0:2377` */
@@ -54,12 +55,14 @@ export class Manager implements AsyncDisposable {
   readonly control: Control
   /** The certificate authority, served by the leader. A leader needs no valid certificate to ask itself. */
   readonly ca: Client<CaMethods>
+  /** What tasks use, as this manager knows it. */
+  readonly usage: ClusterUsage
 
   private constructor(
     private readonly scope: Scope,
     readonly store: Store,
     readonly raft: RaftNode,
-    services: Pick<Manager, 'control' | 'ca'>,
+    services: Pick<Manager, 'control' | 'ca' | 'usage'>,
     /** Opens streams to nodes. */
     readonly tunnels: TunnelClient,
     /** The port of the services. */
@@ -69,6 +72,7 @@ export class Manager implements AsyncDisposable {
   ) {
     this.control = services.control
     this.ca = services.ca
+    this.usage = services.usage
   }
 
   /**
@@ -103,6 +107,7 @@ export class Manager implements AsyncDisposable {
 
     // The other members send messages as soon as this manager joins their group, so the services come first.
     const services = createServices({ ...deps, connections: forwarding, probeNode: options.probeNode })
+    scope.use(services.usage)
     const isRevoked = (nodeId: string): boolean => isBlacklisted(store.view().list('cluster')[0], nodeId)
     const askToDial = (nodeId: string, signal: AbortSignal): Promise<unknown> =>
       services.control.askNode(nodeId, tunnelQuestion, Buffer.from(identity.current().nodeId), signal)

@@ -13,6 +13,7 @@ import { imagesService } from '#wire/services/images-service.js'
 import { LeaderRouter } from '#wire/forwarding/leader-proxy.js'
 import { logBrokerService, logsService } from '#wire/services/logbroker-service.js'
 import { raftService } from '#wire/services/raft-service.js'
+import { usageService } from '#wire/services/usage-service.js'
 import type { Caller, Client } from '#wire/service-table.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { servedMethods, type ServedMethod, type Transport } from '#wire/transport.js'
@@ -34,6 +35,7 @@ import { raftHandlers } from './raft/transport/service.js'
 import { checkNodeMayManage } from './store/releases.js'
 import { assertManager } from './role-manager.js'
 import type { Store } from './store/store.js'
+import { ClusterUsage } from './usage/cluster-usage.js'
 
 export interface ServiceDeps {
   identity: IdentitySource
@@ -61,6 +63,8 @@ export interface ManagerServices {
   /** Runs while this manager leads. */
   logBroker: LogBroker
   health: Health
+  /** The caller disposes of it. */
+  usage: ClusterUsage
 }
 
 /** Creates the services of a manager. Calls that only the leader can answer are forwarded to it. */
@@ -100,6 +104,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     () => raft.joinedSoon(),
     (nodeId) => refuseWorkerInRaft(nodeId, { store, leaderId: raft.node?.leader()?.nodeId }),
   )
+  const usage = new ClusterUsage({ ...deps, log: log.child({ part: 'usage' }), nodeId: identity.current().nodeId })
   const health = new Health()
   health.set('raft', 'notServing')
 
@@ -122,6 +127,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
         ...leader.serveOrForward(imagesService, dispatcher.images.handlers),
         ...leader.serveOrForward(logBrokerService, logBroker.agentHandlers),
         ...leader.serveOrForward(logsService, logBroker.logsHandlers),
+        ...servedMethods(usageService, usage.handlers),
       ]),
       ...servedMethods(healthService, health.handlers),
     ],
@@ -130,6 +136,7 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     dispatcher,
     logBroker,
     health,
+    usage,
   }
 }
 

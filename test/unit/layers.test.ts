@@ -89,12 +89,14 @@ const layers: Record<string, readonly string[]> = {
   'manager/dispatcher': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
   'manager/ca': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
   'manager/keys': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
+  'manager/usage': ['src/wire', 'src/sys', 'src/model', 'src/base', 'manager/store'],
   'manager/logbroker': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
 
   // The agent makes a host a member of a swarm: task manager > executor > engine.
   agent: ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/*'],
   'agent/identity': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base'],
   'agent/csi': ['src/wire', ...foundations, 'agent/engine/plugin-protocol', 'agent/engine/kernel'],
+  'agent/usage': ['src/wire', ...foundations, 'agent/engine/containers'],
   'agent/logs': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/executor'],
   'agent/moves': ['src/wire', ...foundations, 'agent/engine/volume'],
   'agent/executor': [

@@ -5,6 +5,7 @@ import { taskStateName, type TaskState } from '#model/task-state.js'
 import { Role } from '#manager/raft/core/ready.js'
 import { containerMetrics } from './container-metrics.js'
 import { LayerSizes } from './layer-sizes.js'
+import { usageMetrics } from './usage-metrics.js'
 import type { HostParts } from '../host-parts.js'
 import type { MetricsText } from './server.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -50,7 +51,9 @@ export class DaemonMetrics {
       await this.registry.metrics(),
       await containerMetrics(parts.engine, dataRoot, this.layers),
     ]
-    return { contentType: this.registry.contentType, text: own + containers }
+    const manager = this.deps.swarm.membership?.manager
+    const usage = manager ? await usageMetrics(manager.usage) : ''
+    return { contentType: this.registry.contentType, text: own + containers + usage }
   }
 
   private engine(): void {

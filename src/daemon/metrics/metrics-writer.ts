@@ -53,6 +53,8 @@ export class MetricsWriter {
   /** The text of the labels of the last samples, which are often the same. */
   private readonly texts = new WeakMap<Labels, string>()
 
+  constructor(private readonly helpTexts: Readonly<Record<string, string>> = help) {}
+
   add(name: string, labels: Labels, value: number): void {
     const samples = this.families.get(name) ?? []
     this.families.set(name, samples)
@@ -64,7 +66,7 @@ export class MetricsWriter {
     return [...this.families]
       .map(([name, samples]) => {
         const type = /_(total|failcnt)$/.test(name) ? 'counter' : 'gauge'
-        return `# HELP ${name} ${help[name] ?? name}\n# TYPE ${name} ${type}\n${samples.join('')}`
+        return `# HELP ${name} ${this.helpTexts[name] ?? name}\n# TYPE ${name} ${type}\n${samples.join('')}`
       })
       .join('')
   }

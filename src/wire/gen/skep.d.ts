@@ -18628,6 +18628,521 @@ export namespace skep {
         }
 
         /**
+         * Properties of a TaskUsage.
+         * @deprecated Use skep.v1.TaskUsage.$Properties instead.
+         */
+        interface ITaskUsage extends skep.v1.TaskUsage.$Properties {
+        }
+
+        /** Represents a TaskUsage. */
+        class TaskUsage {
+
+            /**
+             * Constructs a new TaskUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.TaskUsage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** TaskUsage taskId. */
+            taskId: string;
+
+            /** TaskUsage cpus. */
+            cpus?: (number|null);
+
+            /** TaskUsage memoryBytes. */
+            memoryBytes?: (number|null);
+
+            /** TaskUsage receivedBytesPerSecond. */
+            receivedBytesPerSecond?: (number|null);
+
+            /** TaskUsage sentBytesPerSecond. */
+            sentBytesPerSecond?: (number|null);
+
+            /**
+             * Creates a new TaskUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns TaskUsage instance
+             */
+            static create(properties: skep.v1.TaskUsage.$Shape): skep.v1.TaskUsage & skep.v1.TaskUsage.$Shape;
+            static create(properties?: skep.v1.TaskUsage.$Properties): skep.v1.TaskUsage;
+
+            /**
+             * Encodes the specified TaskUsage message. Does not implicitly {@link skep.v1.TaskUsage.verify|verify} messages.
+             * @param message TaskUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.TaskUsage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a TaskUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.TaskUsage & skep.v1.TaskUsage.$Shape} TaskUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskUsage & skep.v1.TaskUsage.$Shape;
+        }
+
+        namespace TaskUsage {
+
+            /** Properties of a TaskUsage. */
+            interface $Properties {
+
+                /** TaskUsage taskId */
+                taskId?: (string|null);
+
+                /** TaskUsage cpus */
+                cpus?: (number|null);
+
+                /** TaskUsage memoryBytes */
+                memoryBytes?: (number|null);
+
+                /** TaskUsage receivedBytesPerSecond */
+                receivedBytesPerSecond?: (number|null);
+
+                /** TaskUsage sentBytesPerSecond */
+                sentBytesPerSecond?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a TaskUsage. */
+            type $Shape = skep.v1.TaskUsage.$Properties;
+        }
+
+        /**
+         * Properties of a UsageReport.
+         * @deprecated Use skep.v1.UsageReport.$Properties instead.
+         */
+        interface IUsageReport extends skep.v1.UsageReport.$Properties {
+        }
+
+        /** Represents a UsageReport. */
+        class UsageReport {
+
+            /**
+             * Constructs a new UsageReport.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsageReport.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageReport tasks. */
+            tasks: skep.v1.TaskUsage.$Properties[];
+
+            /**
+             * Creates a new UsageReport instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageReport instance
+             */
+            static create(properties: skep.v1.UsageReport.$Shape): skep.v1.UsageReport & skep.v1.UsageReport.$Shape;
+            static create(properties?: skep.v1.UsageReport.$Properties): skep.v1.UsageReport;
+
+            /**
+             * Encodes the specified UsageReport message. Does not implicitly {@link skep.v1.UsageReport.verify|verify} messages.
+             * @param message UsageReport message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsageReport.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageReport message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsageReport & skep.v1.UsageReport.$Shape} UsageReport
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageReport & skep.v1.UsageReport.$Shape;
+        }
+
+        namespace UsageReport {
+
+            /** Properties of a UsageReport. */
+            interface $Properties {
+
+                /** UsageReport tasks */
+                tasks?: (skep.v1.TaskUsage.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageReport. */
+            type $Shape = skep.v1.UsageReport.$Properties;
+        }
+
+        /**
+         * Properties of a UsageReportResponse.
+         * @deprecated Use skep.v1.UsageReportResponse.$Properties instead.
+         */
+        interface IUsageReportResponse extends skep.v1.UsageReportResponse.$Properties {
+        }
+
+        /** Represents a UsageReportResponse. */
+        class UsageReportResponse {
+
+            /**
+             * Constructs a new UsageReportResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsageReportResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageReportResponse periodMs. */
+            periodMs: number;
+
+            /**
+             * Creates a new UsageReportResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageReportResponse instance
+             */
+            static create(properties: skep.v1.UsageReportResponse.$Shape): skep.v1.UsageReportResponse & skep.v1.UsageReportResponse.$Shape;
+            static create(properties?: skep.v1.UsageReportResponse.$Properties): skep.v1.UsageReportResponse;
+
+            /**
+             * Encodes the specified UsageReportResponse message. Does not implicitly {@link skep.v1.UsageReportResponse.verify|verify} messages.
+             * @param message UsageReportResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsageReportResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageReportResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsageReportResponse & skep.v1.UsageReportResponse.$Shape} UsageReportResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageReportResponse & skep.v1.UsageReportResponse.$Shape;
+        }
+
+        namespace UsageReportResponse {
+
+            /** Properties of a UsageReportResponse. */
+            interface $Properties {
+
+                /** UsageReportResponse periodMs */
+                periodMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageReportResponse. */
+            type $Shape = skep.v1.UsageReportResponse.$Properties;
+        }
+
+        /**
+         * Properties of a NodeUsage.
+         * @deprecated Use skep.v1.NodeUsage.$Properties instead.
+         */
+        interface INodeUsage extends skep.v1.NodeUsage.$Properties {
+        }
+
+        /** Represents a NodeUsage. */
+        class NodeUsage {
+
+            /**
+             * Constructs a new NodeUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.NodeUsage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** NodeUsage nodeId. */
+            nodeId: string;
+
+            /** NodeUsage tasks. */
+            tasks: skep.v1.TaskUsage.$Properties[];
+
+            /**
+             * Creates a new NodeUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns NodeUsage instance
+             */
+            static create(properties: skep.v1.NodeUsage.$Shape): skep.v1.NodeUsage & skep.v1.NodeUsage.$Shape;
+            static create(properties?: skep.v1.NodeUsage.$Properties): skep.v1.NodeUsage;
+
+            /**
+             * Encodes the specified NodeUsage message. Does not implicitly {@link skep.v1.NodeUsage.verify|verify} messages.
+             * @param message NodeUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.NodeUsage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NodeUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.NodeUsage & skep.v1.NodeUsage.$Shape} NodeUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeUsage & skep.v1.NodeUsage.$Shape;
+        }
+
+        namespace NodeUsage {
+
+            /** Properties of a NodeUsage. */
+            interface $Properties {
+
+                /** NodeUsage nodeId */
+                nodeId?: (string|null);
+
+                /** NodeUsage tasks */
+                tasks?: (skep.v1.TaskUsage.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a NodeUsage. */
+            type $Shape = skep.v1.NodeUsage.$Properties;
+        }
+
+        /**
+         * Properties of a SharedUsage.
+         * @deprecated Use skep.v1.SharedUsage.$Properties instead.
+         */
+        interface ISharedUsage extends skep.v1.SharedUsage.$Properties {
+        }
+
+        /** Represents a SharedUsage. */
+        class SharedUsage {
+
+            /**
+             * Constructs a new SharedUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.SharedUsage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** SharedUsage nodes. */
+            nodes: skep.v1.NodeUsage.$Properties[];
+
+            /**
+             * Creates a new SharedUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns SharedUsage instance
+             */
+            static create(properties: skep.v1.SharedUsage.$Shape): skep.v1.SharedUsage & skep.v1.SharedUsage.$Shape;
+            static create(properties?: skep.v1.SharedUsage.$Properties): skep.v1.SharedUsage;
+
+            /**
+             * Encodes the specified SharedUsage message. Does not implicitly {@link skep.v1.SharedUsage.verify|verify} messages.
+             * @param message SharedUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.SharedUsage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a SharedUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.SharedUsage & skep.v1.SharedUsage.$Shape} SharedUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SharedUsage & skep.v1.SharedUsage.$Shape;
+        }
+
+        namespace SharedUsage {
+
+            /** Properties of a SharedUsage. */
+            interface $Properties {
+
+                /** SharedUsage nodes */
+                nodes?: (skep.v1.NodeUsage.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a SharedUsage. */
+            type $Shape = skep.v1.SharedUsage.$Properties;
+        }
+
+        /**
+         * Properties of a UsageSeries.
+         * @deprecated Use skep.v1.UsageSeries.$Properties instead.
+         */
+        interface IUsageSeries extends skep.v1.UsageSeries.$Properties {
+        }
+
+        /** Represents a UsageSeries. */
+        class UsageSeries {
+
+            /**
+             * Constructs a new UsageSeries.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsageSeries.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageSeries key. */
+            key: string;
+
+            /** UsageSeries stepMs. */
+            stepMs: number;
+
+            /** UsageSeries ageMs. */
+            ageMs: number;
+
+            /** UsageSeries width. */
+            width: number;
+
+            /** UsageSeries values. */
+            values: number[];
+
+            /**
+             * Creates a new UsageSeries instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageSeries instance
+             */
+            static create(properties: skep.v1.UsageSeries.$Shape): skep.v1.UsageSeries & skep.v1.UsageSeries.$Shape;
+            static create(properties?: skep.v1.UsageSeries.$Properties): skep.v1.UsageSeries;
+
+            /**
+             * Encodes the specified UsageSeries message. Does not implicitly {@link skep.v1.UsageSeries.verify|verify} messages.
+             * @param message UsageSeries message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsageSeries.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageSeries message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsageSeries & skep.v1.UsageSeries.$Shape} UsageSeries
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageSeries & skep.v1.UsageSeries.$Shape;
+        }
+
+        namespace UsageSeries {
+
+            /** Properties of a UsageSeries. */
+            interface $Properties {
+
+                /** UsageSeries key */
+                key?: (string|null);
+
+                /** UsageSeries stepMs */
+                stepMs?: (number|null);
+
+                /** UsageSeries ageMs */
+                ageMs?: (number|null);
+
+                /** UsageSeries width */
+                width?: (number|null);
+
+                /** UsageSeries values */
+                values?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageSeries. */
+            type $Shape = skep.v1.UsageSeries.$Properties;
+        }
+
+        /**
+         * Properties of a UsageHistoryChunk.
+         * @deprecated Use skep.v1.UsageHistoryChunk.$Properties instead.
+         */
+        interface IUsageHistoryChunk extends skep.v1.UsageHistoryChunk.$Properties {
+        }
+
+        /** Represents a UsageHistoryChunk. */
+        class UsageHistoryChunk {
+
+            /**
+             * Constructs a new UsageHistoryChunk.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.UsageHistoryChunk.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageHistoryChunk scope. */
+            scope: string;
+
+            /** UsageHistoryChunk series. */
+            series: skep.v1.UsageSeries.$Properties[];
+
+            /**
+             * Creates a new UsageHistoryChunk instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageHistoryChunk instance
+             */
+            static create(properties: skep.v1.UsageHistoryChunk.$Shape): skep.v1.UsageHistoryChunk & skep.v1.UsageHistoryChunk.$Shape;
+            static create(properties?: skep.v1.UsageHistoryChunk.$Properties): skep.v1.UsageHistoryChunk;
+
+            /**
+             * Encodes the specified UsageHistoryChunk message. Does not implicitly {@link skep.v1.UsageHistoryChunk.verify|verify} messages.
+             * @param message UsageHistoryChunk message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.UsageHistoryChunk.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageHistoryChunk message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.UsageHistoryChunk & skep.v1.UsageHistoryChunk.$Shape} UsageHistoryChunk
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UsageHistoryChunk & skep.v1.UsageHistoryChunk.$Shape;
+        }
+
+        namespace UsageHistoryChunk {
+
+            /** Properties of a UsageHistoryChunk. */
+            interface $Properties {
+
+                /** UsageHistoryChunk scope */
+                scope?: (string|null);
+
+                /** UsageHistoryChunk series */
+                series?: (skep.v1.UsageSeries.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageHistoryChunk. */
+            type $Shape = skep.v1.UsageHistoryChunk.$Properties;
+        }
+
+        /**
          * Properties of a ClusterEvent.
          * @deprecated Use skep.v1.ClusterEvent.$Properties instead.
          */

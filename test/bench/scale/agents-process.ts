@@ -2,11 +2,14 @@ import { keepPublishing, type LogPublisher } from '#agent/logs/log-publisher.js'
 import { ManagerList } from '#agent/managers.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session, type AssignmentConsumer, type Assignments } from '#agent/session.js'
+import { UsageReporter, type MeasurableTask } from '#agent/usage/usage-reporter.js'
 import { nullLogger } from '#base/log.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { NodeDescription } from '#model/node.js'
+import { currentRelease } from '#model/release.js'
 import { TaskState } from '#model/task-state.js'
 import type { TaskStatus } from '#model/task.js'
+import { sendUsage } from '#node/send-usage.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
@@ -16,6 +19,8 @@ import { identitiesOf, type NodeInSwarm, type SwarmCa } from './identities.js'
 
 /** Handshakes at once in each process, so that a manager answers each of them in time. */
 const connectingMax = 20
+
+const usageReporters: UsageReporter[] = []
 
 /**
  * The agents of many nodes. Sessions, heartbeats and reports are those of skepd, each node with a connection and a
@@ -28,6 +33,23 @@ const calls = {
       const { signal } = new AbortController()
       const identity = identities[node.role](node.id)
       const reporter = new Reporter()
+      const tasks = new SimulatedTasks(reporter, startMs, () => usage.wake())
+      const connections = new ConnectionPool(fixedIdentity(identity), systemClock, agentLimits)
+      const managerList = new ManagerList(
+        systemRng,
+        managers.map((address) => ({ nodeId: '', address, weight: 1 })),
+      )
+      const usage: UsageReporter = new UsageReporter({
+        tasks: () => tasks.listRunning(),
+        readCounters: () => {
+          const ms = systemClock.monotonicMs()
+          return { startedMs: 0, cpuSeconds: ms / 1e4, memoryBytes: 1e8 + ms, receivedBytes: ms, sentBytes: ms }
+        },
+        send: (report, wanted) => sendUsage({ session, managers: managerList, connections }, report, wanted),
+        clock: systemClock,
+        log: nullLogger,
+      })
+      usageReporters.push(usage)
       const session = new Session({
         identity: {
           role: node.role,
@@ -36,12 +58,9 @@ const calls = {
           renewSoon: () => undefined,
           trustRoots: () => Promise.resolve(),
         },
-        managers: new ManagerList(
-          systemRng,
-          managers.map((address) => ({ nodeId: '', address, weight: 1 })),
-        ),
-        connections: new ConnectionPool(fixedIdentity(identity), systemClock, agentLimits),
-        consumer: new SimulatedTasks(reporter, startMs),
+        managers: managerList,
+        connections,
+        consumer: tasks,
         networks: { onNetworks: () => undefined },
         reporter,
         clock: systemClock,
@@ -57,6 +76,10 @@ const calls = {
     }
     const handshakes = new Semaphore(connectingMax)
     await Promise.all(nodes.map((node) => handshakes.run(() => connect(node), new AbortController().signal)))
+  },
+
+  stopUsageReports(): void {
+    for (const reporter of usageReporters) reporter[Symbol.dispose]()
   },
 
   cpuMs,
@@ -85,7 +108,15 @@ class SimulatedTasks implements AssignmentConsumer {
   constructor(
     private readonly reporter: Reporter,
     private readonly startMs: number,
+    private readonly onStarted: () => void,
   ) {}
+
+  listRunning(): MeasurableTask[] {
+    const status = statusOf('', TaskState.running)
+    return [...this.tasks]
+      .filter(([, desired]) => desired === TaskState.running)
+      .map(([id]) => ({ id, serviceId: 'any', nodeId: 'this', status }) as MeasurableTask)
+  }
 
   onAssignments({ kind, tasks, removedTasks }: Assignments): Promise<void> {
     const named = new Set(tasks.map(({ id }) => id as string))
@@ -112,19 +143,23 @@ class SimulatedTasks implements AssignmentConsumer {
       if (desired === undefined || desired >= TaskState.shutdown) continue
       this.report(id, desired < TaskState.running ? TaskState.ready : TaskState.running)
     }
+    this.onStarted()
   }
 
   private report(id: string, state: TaskState): void {
-    const status: TaskStatus = {
-      state,
-      timestampMs: systemClock.nowMs(),
-      message: state === TaskState.running ? 'started' : '',
-      err: '',
-      ports: [],
-      appliedBy: '',
-      ...(state >= TaskState.running && { container: { containerId: id.padEnd(64, '0'), pid: 1, exitCode: 0 } }),
-    }
-    this.reporter.report(id, status)
+    this.reporter.report(id, statusOf(id, state))
+  }
+}
+
+function statusOf(id: string, state: TaskState): TaskStatus {
+  return {
+    state,
+    timestampMs: systemClock.nowMs(),
+    message: state === TaskState.running ? 'started' : '',
+    err: '',
+    ports: [],
+    appliedBy: '',
+    ...(state >= TaskState.running && { container: { containerId: id.padEnd(64, '0'), pid: 1, exitCode: 0 } }),
   }
 }
 
@@ -133,7 +168,7 @@ function describe({ id }: NodeInSwarm): NodeDescription {
     hostname: `host-${id}`,
     platform: { architecture: 'x86_64', os: 'linux' },
     resources: { nanoCpus: 64e9, memoryBytes: 256e9, generic: [] },
-    engineVersion: '0.1.0',
+    engineVersion: currentRelease,
     engineLabels: {},
     plugins: ['bridge', 'host', 'macvlan', 'null', 'overlay']
       .map((name) => ({ type: 'Network', name }))

@@ -79,6 +79,10 @@ const calls = {
 
   isLeader: (): boolean => manager().isLeader,
 
+  logIndex: (): number => manager().raft.status().lastIndex,
+
+  measuredTasks: (): number => manager().usage.current.sum(manager().store.view().list('task')).measured,
+
   /** Resolves after the changes that are under way. */
   nodesNotReady: (): Promise<number> =>
     manager().store.update((tx) => tx.list('node').filter(({ status }) => status.state !== NodeState.ready).length),

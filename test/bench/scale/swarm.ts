@@ -107,6 +107,10 @@ export class ScaleSwarm implements AsyncDisposable {
     await Promise.all(begun)
   }
 
+  async stopUsageReports(): Promise<void> {
+    await Promise.all(this.agents.map((child) => child.call('stopUsageReports')))
+  }
+
   /** The processor time that the parts of the swarm have used. */
   async cpuMs(): Promise<CpuTimes> {
     const sum = async (children: { call(name: 'cpuMs'): Promise<number> }[]): Promise<number> =>

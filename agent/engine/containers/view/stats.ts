@@ -84,7 +84,7 @@ function sampleOf(
     cpu_stats: stats ? cpu(stats, context.host.cpus, moment.hostCpuNs) : emptyCpu,
     memory_stats: stats ? memory(stats, context.host.memoryBytes) : {},
   }
-  const found = stats && networks(context, container)
+  const found = stats && readNetworks(context, container)
   if (found) made.networks = found
   return made
 }
@@ -145,7 +145,10 @@ function blkio({ io }: CgroupStats): ContainerStatsResponse['blkio_stats'] {
 }
 
 /** Counters of the container's interfaces. Undefined without its own network. */
-function networks(context: EngineContext, container: Container): Record<string, ContainerNetworkStats> | undefined {
+export function readNetworks(
+  context: EngineContext,
+  container: Container,
+): Record<string, ContainerNetworkStats> | undefined {
   const { process } = container.record.state
   if (!process || context.network.sandbox(container.id)?.mode.kind !== 'own') return undefined
   try {

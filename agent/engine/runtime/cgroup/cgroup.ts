@@ -11,6 +11,7 @@ import { readCgroupSupport, type CgroupSupport } from './support.js'
 import { readStatsV1 } from './v1.js'
 import { readStatsV2 } from './v2.js'
 import type { CgroupStats } from './stats.js'
+import { readUsage, type CgroupUsage } from './usage.js'
 
 const sigkill = 9
 /** A group is busy until its last process has ended. */
@@ -88,6 +89,18 @@ export class Cgroups {
   stats(path: string): CgroupStats | undefined {
     using reader = this.statsReader(path)
     return reader.read()
+  }
+
+  /** The CPU time and memory of `stats`, at a fraction of its cost. */
+  usage(path: string): CgroupUsage | undefined {
+    const { mode } = this
+    if (mode.isForbidden) return undefined
+    using files = new GroupFiles()
+    const folderOf = (controller: string): string | undefined => {
+      const root = mode.version === 2 ? this.root : mode.hierarchies.get(controller)
+      return root && join(root, path)
+    }
+    return readUsage(mode.version, folderOf, files.read)
   }
 
   /** Like `stats`, for repeated reads, with the group's files kept open. The caller disposes it. */

@@ -1,0 +1,103 @@
+import { delay, type Clock } from '#base/clock.js'
+import type { Logger } from '#base/log.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { reportedTasksMax, usagePeriodMsMin, type TaskUsage } from '#model/usage.js'
+import { TimeSlice } from '#sys/time-slice.js'
+import type { UsageReport, UsageReportResponse } from '#wire/services/usage-service.js'
+import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
+
+export type MeasurableTask = Pick<Task, 'id' | 'serviceId' | 'nodeId' | 'status'>
+
+export interface UsageReporterDeps {
+  /** The tasks of this node, with their status. */
+  tasks: () => MeasurableTask[]
+  /** Undefined if the container does not run or has no cgroup. */
+  readCounters: (containerId: string) => UsageCounters | undefined
+  send: (report: UsageReport, signal: AbortSignal) => Promise<UsageReportResponse>
+  clock: Clock
+  log: Logger
+}
+
+interface Sample extends UsageCounters {
+  atMs: number
+}
+
+/** The longest time for which sampling keeps the event loop. */
+const sliceMs = 2
+
+/**
+ * Measures this node's tasks and reports their usage. It sends rates, not counters, so the managers need neither this
+ * node's clock nor an earlier report. Without tasks it has no timer.
+ */
+export class UsageReporter implements Disposable {
+  private readonly stop = new AbortController()
+  private samples = new Map<string, Sample>()
+  private periodMs = usagePeriodMsMin
+  private isRunning = false
+
+  constructor(private readonly deps: UsageReporterDeps) {}
+
+  /** Call it whenever the node may have got a task. */
+  wake(): void {
+    if (!this.isRunning) void this.run()
+  }
+
+  [Symbol.dispose](): void {
+    this.stop.abort()
+  }
+
+  private async run(): Promise<void> {
+    const { clock, log, send } = this.deps
+    const { signal } = this.stop
+    this.isRunning = true
+    while (!signal.aborted && this.activeTasks().length > 0) {
+      try {
+        await delay(clock, this.periodMs, signal)
+        const { periodMs } = await send({ tasks: await this.measure() }, signal)
+        this.periodMs = Math.max(usagePeriodMsMin, periodMs)
+      } catch (thrown) {
+        if (!signal.aborted) log.debug('cannot report the usage of tasks', { err: thrown })
+      }
+    }
+    this.samples.clear()
+    this.isRunning = false
+  }
+
+  private activeTasks(): MeasurableTask[] {
+    return this.deps.tasks().filter((task) => task.serviceId !== '' && isPlaced(task))
+  }
+
+  /** A task has figures from the second sample of its container's run. */
+  private async measure(): Promise<TaskUsage[]> {
+    const slice = new TimeSlice(sliceMs)
+    const samples = new Map<string, Sample>()
+    const measured: TaskUsage[] = []
+    for (const { id, status } of this.activeTasks().slice(0, reportedTasksMax)) {
+      await slice.pause()
+      const counters = status.container && this.deps.readCounters(status.container.containerId)
+      if (!counters) continue
+      const sample: Sample = { ...counters, atMs: this.deps.clock.monotonicMs() }
+      const previous = this.samples.get(id)
+      samples.set(id, sample)
+      if (previous?.startedMs === sample.startedMs) measured.push(usageBetween(id, previous, sample))
+    }
+    this.samples = samples
+    return measured
+  }
+}
+
+function usageBetween(taskId: string, previous: Sample, sample: Sample): TaskUsage {
+  const seconds = (sample.atMs - previous.atMs) / 1_000
+  // The sum over a container's interfaces falls when it loses one.
+  const rateOf = (counter: 'cpuSeconds' | 'receivedBytes' | 'sentBytes'): number | undefined => {
+    const growth = (sample[counter] ?? Number.NaN) - (previous[counter] ?? Number.NaN)
+    return growth >= 0 ? growth / seconds : undefined
+  }
+  return {
+    taskId,
+    cpus: rateOf('cpuSeconds'),
+    memoryBytes: sample.memoryBytes,
+    receivedBytesPerSecond: rateOf('receivedBytes'),
+    sentBytesPerSecond: rateOf('sentBytes'),
+  }
+}

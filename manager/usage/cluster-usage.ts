@@ -1,0 +1,148 @@
+import { delay, type Clock, type Timer } from '#base/clock.js'
+import { notFound } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import { runsAtLeast } from '#model/release.js'
+import { reportedTasksMax, type UsageJson, type UsageQuery } from '#model/usage.js'
+import type { Client, Handlers } from '#wire/service-table.js'
+import { usageService, type NodeUsage, type UsageMethods } from '#wire/services/usage-service.js'
+import { clientOf, type Transport } from '#wire/transport.js'
+import type { Store } from '../store/store.js'
+import { CurrentUsage } from './current-usage.js'
+import { describeUsage } from './describe-usage.js'
+import { historyMs } from './history.js'
+import { UsageHistory } from './usage-history.js'
+
+export interface ClusterUsageDeps {
+  store: Store
+  clock: Clock
+  log: Logger
+  /** The id of this manager's node. */
+  nodeId: string
+  connections: { to(address: string): Transport }
+}
+
+/** How long a report waits, so that later ones can share its message to the other managers. */
+const shareDelayMs = 1_000
+const shareTimeoutMs = 2_000
+const copyTimeoutMs = 60_000
+/** The limits of the time between two readings for the history. Its finest step must get at least one. */
+const recordPeriodMsMin = 5_000
+const recordPeriodMsMax = 10_000
+
+/**
+ * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
+ * and keeps its own history, so a change of the leader loses nothing. While no node reports, nothing runs.
+ */
+export class ClusterUsage implements Disposable {
+  /** The fresh figures, also for the leader's loops. */
+  readonly current: CurrentUsage
+  private readonly history: UsageHistory
+  private readonly stop = new AbortController()
+  private readonly unshared = new Map<string, NodeUsage>()
+  private unsharedTasks = 0
+  private shareTimer: Timer | undefined
+  private expiryTimer: Timer | undefined
+  private isRecording = false
+  private copy: Promise<void> | undefined
+
+  constructor(private readonly deps: ClusterUsageDeps) {
+    this.current = new CurrentUsage(deps)
+    this.history = new UsageHistory({ ...deps, current: this.current })
+  }
+
+  readonly handlers: Handlers<UsageMethods> = {
+    report: async ({ tasks }, { caller }) => {
+      const nodeId = caller?.nodeId ?? ''
+      const accepted = this.current.accept({ nodeId, tasks })
+      if (!accepted) throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
+      this.queueShare(accepted)
+      void this.recordWhileReported()
+      return { periodMs: this.current.periodMs }
+    },
+    share: async ({ nodes }) => {
+      for (const report of nodes) this.current.accept(report)
+      void this.recordWhileReported()
+      return {}
+    },
+    readHistory: () => this.history.exportChunks(),
+  }
+
+  /** See `describeUsage`. */
+  describe(query: UsageQuery): Promise<UsageJson> {
+    return describeUsage({ ...this.deps, current: this.current, history: this.history }, query)
+  }
+
+  [Symbol.dispose](): void {
+    this.stop.abort()
+    this.shareTimer?.cancel()
+    this.expiryTimer?.cancel()
+  }
+
+  private async recordWhileReported(): Promise<void> {
+    if (this.isRecording) return
+    const { clock, log } = this.deps
+    const { signal } = this.stop
+    this.isRecording = true
+    this.expiryTimer?.cancel()
+    // This manager is new, has restarted or was cut off, unless no task ran.
+    this.copy ??= this.copyHistory().finally(() => (this.copy = undefined))
+    try {
+      do {
+        await delay(clock, Math.min(recordPeriodMsMax, Math.max(recordPeriodMsMin, this.current.periodMs)), signal)
+        await this.history.record()
+        await this.history.expire()
+      } while (this.current.expire())
+      signal.throwIfAborted()
+      this.expiryTimer = clock.setTimer(historyMs, () => void this.history.expire())
+    } catch (thrown) {
+      if (!signal.aborted) log.error('cannot record the usage of tasks', { err: thrown })
+    } finally {
+      this.isRecording = false
+    }
+  }
+
+  /** Asks all other managers, because each may have gaps of its own. */
+  private async copyHistory(): Promise<void> {
+    const options = { signal: this.stop.signal, timeoutMs: copyTimeoutMs }
+    const copies = this.otherManagers().map(async (manager) => {
+      for await (const chunk of manager.readHistory({}, options)) this.history.fillGaps(chunk)
+    })
+    for (const result of await Promise.allSettled(copies)) {
+      if (result.status === 'rejected')
+        this.deps.log.debug('cannot copy the usage history of another manager', { err: result.reason })
+    }
+  }
+
+  private queueShare(report: NodeUsage): void {
+    if (this.stop.signal.aborted) return
+    this.unsharedTasks += report.tasks.length - (this.unshared.get(report.nodeId)?.tasks.length ?? 0)
+    this.unshared.set(report.nodeId, report)
+    if (this.unsharedTasks >= reportedTasksMax) this.share()
+    else this.shareTimer ??= this.deps.clock.setTimer(shareDelayMs, () => this.share())
+  }
+
+  /** A message that is lost is not repeated, because newer reports follow. */
+  private share(): void {
+    const nodes = [...this.unshared.values()]
+    this.unshared.clear()
+    this.unsharedTasks = 0
+    this.shareTimer?.cancel()
+    this.shareTimer = undefined
+    for (const manager of this.otherManagers()) {
+      manager
+        .share({ nodes }, { timeoutMs: shareTimeoutMs })
+        .catch((err: unknown) => this.deps.log.debug('cannot pass usage reports on to another manager', { err }))
+    }
+  }
+
+  private otherManagers(): Client<UsageMethods>[] {
+    const { store, nodeId, connections } = this.deps
+    return store
+      .view()
+      .managers()
+      .filter((node) => node.id !== nodeId && runsAtLeast(node, '0.2.0'))
+      .flatMap(({ managerStatus }) =>
+        managerStatus?.address ? clientOf(usageService, connections.to(managerStatus.address)) : [],
+      )
+  }
+}

@@ -1,0 +1,116 @@
+import type { Clock } from '#base/clock.js'
+import { NodeState, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import { TaskState } from '#model/task-state.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { usageFigureNames, usagePeriodMsMin, type TaskUsage, type Usage } from '#model/usage.js'
+import type { NodeUsage } from '#wire/services/usage-service.js'
+import type { Store } from '../store/store.js'
+
+/** The usage of some tasks together. */
+export interface UsageSum {
+  /** The tasks that hold resources on a node. */
+  placed: Task[]
+  /** How many of them have started, and how many of those have fresh figures. */
+  started: number
+  measured: number
+  /** The sums over the measured tasks. All are 0 if no task has started. */
+  usage: Usage
+}
+
+interface Report {
+  receivedMs: number
+  tasks: Map<string, TaskUsage>
+}
+
+/** The newest report of each node. A report counts only while it is fresh. */
+export class CurrentUsage {
+  private readonly reports = new Map<string, Report>()
+
+  constructor(private readonly deps: { store: Store; clock: Clock }) {}
+
+  /**
+   * The time between two reports of a node: 2 s up to 50 nodes, 5 s from 125 to 750 nodes, and then long enough that the
+   * managers get at most 150 reports a second.
+   */
+  get periodMs(): number {
+    const nodes = this.deps.store.view().count('node')
+    return Math.ceil(Math.max(usagePeriodMsMin, Math.min(5_000, nodes * 40), (nodes * 1_000) / 150))
+  }
+
+  /** Stores a report without the tasks of other nodes and impossible numbers. Returns what it has stored. */
+  accept({ nodeId, tasks }: NodeUsage): NodeUsage | undefined {
+    const view = this.deps.store.view()
+    if (!view.get('node', nodeId)) return undefined
+    const valid = tasks.filter((usage) => view.get('task', usage.taskId)?.nodeId === nodeId && isPossible(usage))
+    this.reports.set(nodeId, {
+      receivedMs: this.deps.clock.monotonicMs(),
+      tasks: new Map(valid.map((usage) => [usage.taskId, usage])),
+    })
+    return { nodeId, tasks: valid }
+  }
+
+  /** Removes the reports that are no longer fresh. Returns whether any are left. */
+  expire(): boolean {
+    const oldestMs = this.oldestFreshMs()
+    for (const [nodeId, { receivedMs }] of this.reports) if (receivedMs < oldestMs) this.reports.delete(nodeId)
+    return this.reports.size > 0
+  }
+
+  /** Adds up the fresh figures of tasks, such as those of a service. Tasks that have ended are left out. */
+  sum(tasks: readonly Task[]): UsageSum {
+    const view = this.deps.store.view()
+    const oldestMs = this.oldestFreshMs()
+    const sum: UsageSum = { placed: [], started: 0, measured: 0, usage: {} }
+    for (const task of tasks) {
+      if (!isPlaced(task) || task.serviceId === '') continue
+      const report = this.reports.get(task.nodeId)
+      const isFresh =
+        report && report.receivedMs >= oldestMs && view.get('node', task.nodeId)?.status.state !== NodeState.down
+      const usage = isFresh ? report.tasks.get(task.id) : undefined
+      // A task that was replaced on a lost node stays `running` for a day.
+      if (!usage && task.desiredState >= TaskState.shutdown) continue
+      sum.placed.push(task)
+      if (usage || task.status.state >= TaskState.starting) sum.started++
+      if (!usage) continue
+      sum.measured++
+      for (const name of usageFigureNames) {
+        const value = usage[name]
+        if (value !== undefined) sum.usage[name] = (sum.usage[name] ?? 0) + value
+      }
+    }
+    if (sum.started === 0) for (const name of usageFigureNames) sum.usage[name] = 0
+    return sum
+  }
+
+  /** As `sum`, for the tasks of a node. A node without tasks does not report, so it uses 0 as long as it is ready. */
+  sumOfNode(node: Node): UsageSum {
+    const sum = this.sum(this.deps.store.view().tasksByNode(node.id))
+    return sum.started === 0 && absenceOf(node) !== undefined ? { ...sum, usage: {} } : sum
+  }
+
+  /** Why a node has no figures, as the rest of a sentence that begins with its name. */
+  explainMissing(node: Node): string {
+    const hasReported = (this.reports.get(node.id)?.receivedMs ?? -Infinity) >= this.oldestFreshMs()
+    return absenceOf(node) ?? (hasReported ? 'has not measured all its tasks yet' : 'has sent no recent figures')
+  }
+
+  /** One report may be lost, and the next may take 3 s through another manager. */
+  private oldestFreshMs(): number {
+    return this.deps.clock.monotonicMs() - 2 * this.periodMs - 3_000
+  }
+}
+
+function absenceOf(node: Node): string | undefined {
+  const { state } = node.status
+  if (state !== NodeState.ready) return state === NodeState.unknown ? 'is not connected' : `is ${state}`
+  if (runsAtLeast(node, '0.2.0')) return undefined
+  return `runs skep ${node.description?.engineVersion ?? '0.1.0'}, and nodes send figures since 0.2.0`
+}
+
+function isPossible(usage: Usage): boolean {
+  return usageFigureNames.every((name) => {
+    const value = usage[name] ?? 0
+    return value >= 0 && value <= Number.MAX_SAFE_INTEGER
+  })
+}

@@ -1,0 +1,51 @@
+import { reportedTasksMax, type TaskUsage } from '#model/usage.js'
+import { skep } from '#wire/gen/skep.js'
+import { codec } from '../encoding/codec.js'
+import { emptyCodec, serverStream, service, unary } from '../service-table.js'
+
+/** See proto/usage.proto for the fields. */
+export interface UsageReport {
+  tasks: TaskUsage[]
+}
+
+export interface UsageReportResponse {
+  periodMs: number
+}
+
+export interface NodeUsage extends UsageReport {
+  nodeId: string
+}
+
+export interface SharedUsage {
+  nodes: NodeUsage[]
+}
+
+export interface UsageSeries {
+  key: string
+  stepMs: number
+  ageMs: number
+  width: number
+  values: number[]
+}
+
+export interface UsageHistoryChunk {
+  scope: string
+  series: UsageSeries[]
+}
+
+/** A task takes 53 bytes. The rest is room for the figures of later releases. */
+const reportBytesMax = reportedTasksMax * 100
+
+/** Served by every manager itself. */
+export const usageService = service('Usage', {
+  report: unary(
+    codec<UsageReport>(skep.v1.UsageReport, reportBytesMax),
+    codec<UsageReportResponse>(skep.v1.UsageReportResponse),
+    ['worker', 'manager'],
+    { frequent: true },
+  ),
+  share: unary(codec<SharedUsage>(skep.v1.SharedUsage), emptyCodec, ['manager']),
+  readHistory: serverStream(emptyCodec, codec<UsageHistoryChunk>(skep.v1.UsageHistoryChunk), ['manager']),
+})
+
+export type UsageMethods = typeof usageService.methods

@@ -1,0 +1,145 @@
+import { strict as assert } from 'node:assert'
+import { StatusError, unavailable } from '#base/errors.js'
+import { nullLogger } from '#base/log.js'
+import { TaskState } from '#model/task-state.js'
+import type { TaskUsage } from '#model/usage.js'
+import { UsageReporter, type MeasurableTask } from '#agent/usage/usage-reporter.js'
+import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
+import { readUsage } from '#engine/runtime/cgroup/usage.js'
+import { sendUsage } from '#node/send-usage.js'
+import { usageService } from '#wire/services/usage-service.js'
+import type { Transport } from '#wire/transport.js'
+import { ManualClock } from '../../../support/manual-clock.js'
+import { task } from '../../../support/objects.js'
+
+describe('the usage reports of a node', () => {
+  function start() {
+    const clock = new ManualClock()
+    const container = { containerId: 'c', pid: 1, exitCode: 0 }
+    const status = { ...task('t').status, state: TaskState.running, container }
+    const state = {
+      tasks: [task('t', { serviceId: 's' as never, nodeId: 'n' as never, status })] as MeasurableTask[],
+      counters: undefined as UsageCounters | undefined,
+      periodMs: 2_000,
+      isConnected: true,
+    }
+    const reports: TaskUsage[][] = []
+    const reporter = new UsageReporter({
+      tasks: () => state.tasks,
+      readCounters: () => state.counters,
+      send: async ({ tasks }) => {
+        if (!state.isConnected) throw unavailable('no session')
+        reports.push(tasks)
+        return { periodMs: state.periodMs }
+      },
+      clock,
+      log: nullLogger,
+    })
+    reporter.wake()
+    /** Lets one period pass, and returns the figures of the task. */
+    const sample = async (counters: Partial<UsageCounters>, afterMs = 2_000): Promise<TaskUsage | undefined> => {
+      state.counters = { startedMs: 1, cpuSeconds: 0, memoryBytes: 7, ...counters }
+      await clock.advance(afterMs)
+      return reports.at(-1)?.[0]
+    }
+    return { clock, state, reports, reporter, sample }
+  }
+
+  it('have rates from the second sample on, also if the time of day is set', async () => {
+    const { clock, sample } = start()
+    assert.equal(await sample({ cpuSeconds: 10, receivedBytes: 100, sentBytes: 0 }), undefined)
+    clock.setWall(-3_600_000)
+    assert.deepEqual(await sample({ cpuSeconds: 13, receivedBytes: 300, sentBytes: 0 }), {
+      taskId: 't',
+      cpus: 1.5,
+      memoryBytes: 7,
+      receivedBytesPerSecond: 100,
+      sentBytesPerSecond: 0,
+    })
+  })
+
+  it('compare no counters of two runs of a container', async () => {
+    const { sample } = start()
+    await sample({ cpuSeconds: 1 })
+    assert.equal(await sample({ cpuSeconds: 2, startedMs: 2 }), undefined)
+    assert.equal((await sample({ cpuSeconds: 3, startedMs: 2 }))?.cpus, 0.5)
+  })
+
+  it('leave out a counter that fell or does not exist', async () => {
+    const { sample } = start()
+    await sample({ receivedBytes: 500 })
+    const usage = await sample({ receivedBytes: 100 })
+    assert.deepEqual([usage?.cpus, usage?.receivedBytesPerSecond, usage?.sentBytesPerSecond], [0, undefined, undefined])
+  })
+
+  it('go on after a failure, with the period that the manager asks for', async () => {
+    const { state, reports, sample } = start()
+    state.isConnected = false
+    await sample({})
+    Object.assign(state, { isConnected: true, periodMs: 5_000 })
+    await sample({})
+    await sample({}, 4_999)
+    assert.equal(reports.length, 1)
+    assert.equal((await sample({ cpuSeconds: 5 }, 1))?.cpus, 1)
+  })
+
+  it('need no timer without tasks, and start again with the next task', async () => {
+    const { clock, state, reporter, sample } = start()
+    const { tasks } = state
+    state.tasks = []
+    await sample({})
+    reporter.wake()
+    assert.equal(clock.pendingTimers, 0)
+    state.tasks = tasks
+    reporter.wake()
+    reporter.wake()
+    assert.equal(clock.pendingTimers, 1)
+    reporter[Symbol.dispose]()
+    assert.equal(clock.pendingTimers, 0)
+  })
+
+  it('go to another manager only if the manager of the session is too old', async () => {
+    const send = (failure: StatusError) => {
+      const to = (address: string): Transport => ({
+        async *call() {
+          if (address === 'own') throw failure
+          yield usageService.methods.report.response.encode({ periodMs: 9 })
+        },
+      })
+      const session = { state: { connected: true, manager: 'own' } } as const
+      const deps = { session, managers: { bestFirst: ['other', 'own'] }, connections: { to } }
+      return sendUsage(deps, { tasks: [] }, new AbortController().signal)
+    }
+    assert.deepEqual(await send(new StatusError('unsupported', 'unknown method')), { periodMs: 9 })
+    await assert.rejects(send(unavailable('it is busy')), /it is busy/)
+  })
+})
+
+describe('the usage of a cgroup', () => {
+  const read = (version: 1 | 2, files: Record<string, string>) =>
+    readUsage(
+      version,
+      (controller) => controller,
+      (folder, file) => files[`${folder}/${file}`] ?? '',
+    )
+
+  it('leaves out the inactive file cache with both versions', () => {
+    const first = {
+      'cpuacct/cpuacct.usage': '2500000000\n',
+      'memory/memory.usage_in_bytes': '1000\n',
+      'memory/memory.stat': 'inactive_file 1\ntotal_inactive_file 300\n',
+    }
+    const second = {
+      'cpu/cpu.stat': 'usage_usec 2500000\nuser_usec 1\n',
+      'memory/memory.current': '1000\n',
+      'memory/memory.stat': 'active_file 1\ninactive_file 300\n',
+    }
+    for (const usage of [read(1, first), read(2, second)])
+      assert.deepEqual(usage, { cpuSeconds: 2.5, memoryBytes: 700 })
+  })
+
+  it('is missing, not 0, without the group or its memory controller', () => {
+    assert.equal(read(2, {}), undefined)
+    assert.deepEqual(read(2, { 'cpu/cpu.stat': 'usage_usec 0\n' }), { cpuSeconds: 0, memoryBytes: undefined })
+  })
+})
