@@ -43,6 +43,8 @@ export interface SessionDeps {
   describe: () => Promise<NodeDescription> | NodeDescription
   /** `--advertise-addr`. If empty, the manager uses the address that it sees. */
   advertiseAddress: string
+  /** Called at the start of each session. */
+  onBegun?: () => void
   /** The node object changed. */
   onNode?: (node: Node) => void
   /** A manager asks this node a question for a user. Rejects with the reason if there is no answer. */
@@ -244,6 +246,7 @@ export class Session {
       }
       for (const wake of [...this.waiting]) wake()
       this.deps.log.info(`session with manager ${address} begun`, { session: this.sessionId })
+      this.deps.onBegun?.()
       await all(ended, [
         this.follow(stream),
         this.heartbeat(dispatcher, signal),

@@ -92,7 +92,7 @@ export class BlobTransfers {
       known.remainingMs = ((sizeBytes - receivedBytes) * (nowMs - startMs)) / Math.max(1, receivedBytes - startBytes)
       known.window = { startMs: nowMs, startBytes: receivedBytes }
     }
-    return source !== registrySource || !this.isOvertaken(receiver, known)
+    return source !== registrySource || !this.isOvertaken(known)
   }
 
   finish(receiver: string, { source, state }: TransferReport): void {
@@ -126,12 +126,15 @@ export class BlobTransfers {
     if (this.transfers.size === 0) this.registryFailures = this.trials = 0
   }
 
-  private isOvertaken(receiver: string, own: Transfer): boolean {
+  private isOvertaken(own: Transfer): boolean {
     const { remainingMs = 0 } = own
     if (remainingMs <= speedWindowMs) return false
     if (this.beaten.has(own)) return true
-    for (const [other, transfer] of this.bySource.get(registrySource) ?? [])
-      if (other !== receiver && (transfer.remainingMs ?? Infinity) < remainingMs) return true
+    for (const other of this.bySource.get(registrySource)?.values() ?? []) {
+      // Speeds vary, so the one that is ahead gives way only to one that needs half the time.
+      const limitMs = own.receivedBytes >= other.receivedBytes ? remainingMs / 2 : remainingMs * 2
+      if (other !== own && (other.remainingMs ?? Infinity) < limitMs) return true
+    }
     return false
   }
 }

@@ -1,6 +1,8 @@
 import type { Node, NodeDescription } from '#model/node.js'
 import type { ReportDataPathRequest } from '#wire/services/dispatcher-service.js'
 import type { HostPeers } from '#wire/peer/peers.js'
+import type { Client } from '#wire/service-table.js'
+import type { ImagesMethods } from '#wire/services/images-service.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import type { AssignmentConsumer } from '#agent/assignments.js'
 import type { NetworkConsumer } from '#agent/network-stream.js'
@@ -25,6 +27,8 @@ export interface SwarmAccess {
   awaitDrain(taskId: string, timeoutMs: number, signal: AbortSignal): Promise<void>
   /** The managers' services for containers that users start here. */
   readonly attachments: AttachmentManagers
+  /** The leader's knowledge of which nodes have which images. Throws `unavailable` without a session. */
+  imageTracker(): Client<ImagesMethods>
   /** Reports the data path's faults to the managers. Rejects with `unavailable` without a session. */
   reportDataPath(report: DataPathReport, signal: AbortSignal): Promise<void>
 }
@@ -47,6 +51,8 @@ export interface AgentSide {
   /** The description of this host, with its certificate (followed by intermediates) and the roots, all PEM. */
   describe(certPem: string, trustRootPem: string): Promise<NodeDescription>
   onNode(node: Node): void
+  /** A session has begun, perhaps with a new leader. */
+  onSession?(): void
   /** Answers a question of a user on another node. */
   answer(kind: string, body: Uint8Array): Promise<Uint8Array>
   /** Answers requests for logs until the signal is aborted. */

@@ -39,6 +39,7 @@ import type { AgentSide, SwarmAccess } from './agent-side.js'
 import { DataPathWatch } from './data-path-watch.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
+import { SwarmImages } from './images/swarm-images.js'
 import { SpaceWatch } from './space-watch.js'
 import { TaskPuller } from './task-puller.js'
 
@@ -65,6 +66,8 @@ export class LocalAgent implements AgentSide {
   readonly networks: AgentSide['networks']
   /** Handlers for questions of users on other nodes, by kind. */
   readonly questions = new Map<string, (body: Uint8Array) => Promise<Uint8Array>>()
+  private readonly images: SwarmImages
+  private readonly puller: TaskPuller
   private readonly cluster: ClusterNetworking
   private readonly dataPath: DataPathWatch
   private readonly host: HostWatch
@@ -80,6 +83,18 @@ export class LocalAgent implements AgentSide {
   constructor(private readonly deps: LocalAgentDeps) {
     this.contact = new ManagerContact({ ...deps, records: deps.parts.db.bucket('manager-contact') })
     this.files = new TmpfsFileKeeper(join(deps.config['exec-root'], 'tasks'))
+    const { images, registries, events, db } = deps.parts
+    const imageDeps = { clock: deps.clock, log: deps.log.child({ part: 'images' }) }
+    const signatures = db.bucket<string>('image-signatures')
+    this.images = new SwarmImages({
+      store: images.store,
+      registries,
+      events,
+      signatures,
+      peers: this.peers,
+      ...imageDeps,
+    })
+    this.puller = new TaskPuller({ images: this.images, ...imageDeps })
     this.cluster = new ClusterNetworking({
       controller: deps.parts.networks,
       tables: deps.parts.networkTables,
@@ -135,6 +150,7 @@ export class LocalAgent implements AgentSide {
     this.host.begin(swarm, this.deps.parts.events)
     this.space.begin(() => swarm.describeAgain())
     this.storage.begin(() => swarm.describeAgain())
+    this.images.begin(() => swarm.imageTracker())
     this.worker = this.createWorker()
     this.worker.start()
     this.deps.parts.attached.follow(swarm.attachments)
@@ -155,6 +171,7 @@ export class LocalAgent implements AgentSide {
     this.host.end()
     this.space.end()
     this.storage.end()
+    this.images.end()
     await worker?.close()
   }
 
@@ -169,6 +186,7 @@ export class LocalAgent implements AgentSide {
     this.host.end()
     this.space.end()
     this.storage.end()
+    this.images.end()
     await this.cluster.end()
     this.deps.parts.attached.follow('none')
     this.swarm = undefined
@@ -215,6 +233,10 @@ export class LocalAgent implements AgentSide {
 
   onNode(_node: Node): void {
     // Availability and labels concern the managers, who decide what runs here.
+  }
+
+  onSession(): void {
+    this.images.onSession()
   }
 
   async answer(kind: string, body: Uint8Array): Promise<Uint8Array> {
@@ -295,7 +317,7 @@ export class LocalAgent implements AgentSide {
         events: parts.events,
         images: parts.images,
         gate: parts.gate,
-        puller: new TaskPuller(parts.registries, log.child({ part: 'images' })),
+        puller: this.puller,
         networks: {
           ensure: (network) => this.ensureNetwork(network),
           release: (network) => this.releaseNetwork(network),

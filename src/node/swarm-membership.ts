@@ -7,6 +7,7 @@ import { Scope } from '#base/scope.js'
 import { defaults } from '#model/defaults.js'
 import { NodeRole } from '#model/node.js'
 import { caService } from '#wire/services/ca-service.js'
+import { imagesService } from '#wire/services/images-service.js'
 import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { PeerNode } from '#wire/peer/peer-node.js'
 import { peerQuestion, type CallbackRequest, type PeerAddress } from '#wire/peer/peer-protocol.js'
@@ -120,6 +121,7 @@ export class SwarmMembership {
       }),
       advertiseAddress: advertised.host,
       onNode: (node) => agent.onNode(node),
+      onBegun: () => agent.onSession?.(),
       onQuestion: async (kind, body) => {
         if (kind === tunnelQuestion) await tunnels.dial(Buffer.from(body).toString())
         else if (kind === peerQuestion)
@@ -251,6 +253,7 @@ function createSwarmAccess(session: Session, managers: ManagerList, state: Swarm
       },
       find: async (network, signal) => session.dispatcher().findNetwork({ network }, { signal }),
     },
+    imageTracker: () => session.client(imagesService),
     reportDataPath: (report, signal) => session.reportDataPath(report, signal),
   }
 }

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { TaskPuller } from '#node/task-puller.js'
 import { nullLogger } from '#base/log.js'
+import { ManualClock } from '#test/support/manual-clock.js'
 import { notFound, StatusError } from '#base/errors.js'
 import { explainRead, RegistryError } from '#registry/errors.js'
 import { familiarName, parseReference, type Reference } from '#model/image-reference.js'
@@ -24,7 +25,11 @@ describe('image pulls for tasks', () => {
         signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true })
         pulls.push({ name: familiarName(reference), options, signal, resolve, reject })
       })
-    puller = new TaskPuller({ pull }, nullLogger)
+    puller = new TaskPuller({
+      images: { pull, fetch: () => Promise.resolve() },
+      clock: new ManualClock(),
+      log: nullLogger,
+    })
   })
 
   it('are shared by tasks that need an image at the same time', async () => {

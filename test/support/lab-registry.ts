@@ -1,0 +1,49 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import type { LabHost } from '../lab/lab-host.js'
+import { eventually } from './eventually.js'
+import { registryProgram } from './registry-process.js'
+
+/** A real registry on a host of a lab, with plain HTTP. */
+export interface LabRegistry {
+  /** `10.0.0.1:5000` */
+  address: string
+  /** The bytes of blobs that it has sent, by its own log. */
+  sentBytes(): number
+  stop(): void
+}
+
+/** The data is in the directory `data`. Daemons need `--insecure-registry` for it. */
+export async function startLabRegistry(host: LabHost, data: string): Promise<LabRegistry> {
+  const address = `${host.ipv4}:5000`
+  const [config, log] = [`${data}.yml`, `${data}.log`]
+  // JSON is YAML.
+  writeFileSync(
+    config,
+    JSON.stringify({
+      version: '0.1',
+      log: { level: 'error' },
+      storage: { filesystem: { rootdirectory: data } },
+      http: { addr: address, secret: 'of a test' },
+    }),
+  )
+  const child = host.spawn(
+    'sh',
+    ['-c', 'exec "$0" serve "$1" >"$2"', registryProgram ?? 'docker-registry', config, log],
+    {
+      stdio: 'ignore',
+    },
+  )
+  const stop = (): void => void child.kill('SIGKILL')
+  await eventually('the registry answers', async () => (await host.http(`http://${address}/v2/`)).status === 200).catch(
+    (thrown: unknown) => {
+      stop()
+      throw thrown
+    },
+  )
+  const sentBytes = (): number =>
+    [...readFileSync(log, 'utf8').matchAll(/"GET \S+\/blobs\/\S+ [^"]+" \d+ (\d+)/g)].reduce(
+      (sum, [, bytes]) => sum + Number(bytes),
+      0,
+    )
+  return { address, sentBytes, stop }
+}
