@@ -17,6 +17,8 @@ export interface SwarmMember {
   api: EngineApi
   /** Whether it is the manager that the client is connected to. */
   isOwn: boolean
+  /** False for a node that has just joined, and has not reported its hostname yet. */
+  hasReported: boolean
 }
 
 export interface NodeAnswer<T> {
@@ -35,12 +37,14 @@ export async function listMembers({ api, globals }: Context, ownId?: string): Pr
   const named = nodes.map(({ ID: id = '', Spec, Description }) => ({
     id,
     name: Spec?.Name || Description?.Hostname || id,
+    hasReported: Boolean(Description?.Hostname),
   }))
   const counts = new Map<string, number>()
   for (const { name } of named) counts.set(name, (counts.get(name) ?? 0) + 1)
   return named
-    .map(({ id, name }) => ({
+    .map(({ id, name, hasReported }) => ({
       id,
+      hasReported,
       name: counts.get(name) === 1 ? name : id,
       api: id === own ? api : api.onNode(id),
       isOwn: id === own,

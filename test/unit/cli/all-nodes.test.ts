@@ -91,7 +91,8 @@ describe('--all-nodes', () => {
       const events = history.filter(({ timeNano = 0 }) => timeNano >= Number(since) * 1e9)
       if (++attempts === 1) return breakAfter(events.slice(0, 2))
       if (attempts < 4) throw unavailable('node n1 is down')
-      if (attempts === 4) names.push('n2')
+      // A new node reports its hostname a moment after it has joined.
+      names[2] = attempts === 4 ? '' : 'n2'
       return events
     })
     const lines: string[] = []

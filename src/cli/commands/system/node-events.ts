@@ -98,7 +98,11 @@ class NodeEvents {
       // A swarm without a leader lists no nodes. Open streams continue meanwhile.
       members = await listMembers(this.context, ownId).catch(() => members)
       checkSize(members)
-      void this.followOthers(members, since)
+      // A new node is followed once it has its name. Its earlier events are read then.
+      void this.followOthers(
+        members.filter(({ hasReported }) => hasReported),
+        since,
+      )
     }
   }
 
