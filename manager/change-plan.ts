@@ -3,6 +3,7 @@ import { messageOf } from '#base/errors.js'
 import type { ChangePlan, ChangeRequest, PlannedChange } from '#model/change-plan.js'
 import type { Control } from '#model/control.js'
 import { withoutCredentials } from '#model/equality.js'
+import { withoutTagTime } from '#model/fixed-image.js'
 import type { ConfigSpec, SecretSpec } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
 import { createControl } from './control/control.js'
@@ -65,7 +66,7 @@ export async function planChanges(deps: ControlDeps, request: ChangeRequest): Pr
     kind === 'service' ? before.byName(kind, name)?.specVersion : before.byName(kind, name)?.id,
   )
   // Credentials differ after each login to some registries.
-  const services = request.services.map((spec) => ({ ...spec, task: withoutCredentials(spec.task) }))
+  const services = request.services.map((spec) => ({ ...spec, task: withoutTagTime(withoutCredentials(spec.task)) }))
   // The id covers the content of secrets, and ends up in logs: without the key nobody can test guesses against it.
   const digest = createHmac('sha256', before.list('cluster')[0]?.rootCa.joinTokens.manager ?? '')
   digest.update(JSON.stringify([changes, bases, errors, services]))

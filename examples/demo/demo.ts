@@ -6,10 +6,10 @@ import { Lab } from '#test/lab/lab.js'
 import type { LabHost } from '#test/lab/lab-host.js'
 import { busyboxArchive } from '#test/support/busybox-image.js'
 import { eventually } from '#test/support/eventually.js'
-import { webImage } from '#test/support/web-image.js'
 
 /** Where the name of the running demo is kept. */
 const stateFile = join(dirname(dirname(dirname(fileURLToPath(import.meta.url)))), '.cache/demo.json')
+const webFolder = join(dirname(fileURLToPath(import.meta.url)), 'web')
 const replicas = 6
 
 const bold = (text: string): string => (process.stdout.isTTY ? `\u001b[1m${text}\u001b[0m` : text)
@@ -154,10 +154,11 @@ async function up(): Promise<void> {
     console.log('All three are managers: the swarm goes on when any one of them fails.')
     await run(h1, 'node', 'ls', ...nodeListing)
 
-    step('Two versions of a web server, packed from files at hand, on each host')
-    const archive = join(lab.folder, 'web.tar')
-    writeFileSync(archive, await busyboxArchive([webImage('web:1', '1'), webImage('web:2', '2')]))
-    for (const host of lab.hosts) await run(host, 'load', '-q', '-i', archive)
+    step("A web server, built on one host from this machine's busybox. There is no registry")
+    const archive = join(lab.folder, 'busybox.tar')
+    writeFileSync(archive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
+    await run(h1, 'load', '-q', '-i', archive)
+    await run(h1, 'build', '-q', '-t', 'web:1', '--build-arg', 'VERSION=1', webFolder)
 
     step(`A network over the hosts, a service on it with ${replicas} replicas, and a client`)
     await run(h1, 'network', 'create', '-d', 'overlay', 'front')
@@ -200,6 +201,7 @@ async function up(): Promise<void> {
     for (let i = 0; i < 2; i++) await run(client.host, 'exec', client.id, 'wget', '-q', '-O', '-', 'http://web/')
 
     step('A rolling update to version two while requests flow')
+    await run(h1, 'build', '-q', '-t', 'web:2', '--build-arg', 'VERSION=2', webFolder)
     const [outside, inside] = [askFromOutside(lab), askFromInside(client)]
     await run(h1, 'service', 'update', '-d', '--image', 'web:2', 'web')
     await eventually(

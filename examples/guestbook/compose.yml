@@ -1,14 +1,10 @@
 # The application of docs/tutorial.md: a guestbook that keeps its names in Redis.
 services:
   web:
-    image: busybox:1.36
-    command: httpd -f -p 80 -h /www
-    stop_signal: SIGKILL # as process 1, this httpd ignores SIGTERM
+    build: .
+    image: guestbook:1
     environment:
-      TITLE: Guestbook
       DB_HOST: db
-    configs:
-      - {source: page, target: /www/cgi-bin/index.cgi, mode: 0555}
     secrets: [db_password]
     ports: ["8000:80"]
     depends_on:
@@ -33,8 +29,6 @@ services:
       start_period: 1m
       start_interval: 1s
 
-configs:
-  page: {file: index.cgi}
 secrets:
   db_password: {external: true}
 volumes:

@@ -1,8 +1,10 @@
 services:
   counter:
+    build: counter
     image: counter:1
     networks: [shop]
   front:
+    build: front
     image: front:1
     networks: [shop]
     ports: ["8090:80"]

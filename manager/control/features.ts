@@ -1,4 +1,5 @@
 import type { Control } from '#model/control.js'
+import { fixedIdsOf, fixedImagesSince } from '#model/fixed-image.js'
 import { listsStartingTasks } from '#model/network-table.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
@@ -21,6 +22,11 @@ const serviceFeatures: readonly ServiceFeature[] = [
   { name: '--stop-on-disconnect', since: '0.2.0', isUsedBy: ({ task }) => stopOnDisconnectMs(task) !== undefined },
   { name: '--dns-starting-tasks', since: '0.2.0', isUsedBy: ({ labels }) => listsStartingTasks(labels) },
   { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
+  {
+    name: 'an image that no registry has',
+    since: fixedImagesSince,
+    isUsedBy: ({ task }) => fixedIdsOf(task).length > 0,
+  },
 ]
 
 /** Records the features that the spec uses. Throws `conflict` with the managers to upgrade for one of them. */

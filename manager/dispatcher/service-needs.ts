@@ -1,4 +1,5 @@
 import { compileTemplate } from '#base/template/template.js'
+import { fixedIdsOf } from '#model/fixed-image.js'
 import type { Node } from '#model/node.js'
 import type { ServiceNeeds } from '#model/service-needs.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
@@ -11,7 +12,8 @@ const slotsMax = 1_000
 
 /**
  * The images of all services, and the volumes of a node that a service mounts, whether it has a task there or not:
- * it may be scaled to 0, or wait for the node. A volume is also needed for a rollback.
+ * it may be scaled to 0, or wait for the node. A volume, and an image that no registry has, is also needed for a
+ * rollback.
  */
 export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[]): ServiceNeeds {
   const images = new Set<string>()
@@ -29,6 +31,7 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     for (const one of previousSpec ? [spec, previousSpec] : [spec]) {
       const { image, mounts = [] } = one.task.container ?? {}
       if (image !== undefined && (one === spec || isUpdating(service))) images.add(image)
+      for (const id of fixedIdsOf(one.task)) images.add(id)
       for (const { type, source } of mounts) {
         if (type === 'image') images.add(source)
         if (type !== 'volume') continue
@@ -38,7 +41,8 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
   }
   // After several updates that did not finish, a task may be older than both specs.
   for (const task of tx.tasksByNode(node.id))
-    if (isPlaced(task) && task.spec.container) images.add(task.spec.container.image)
+    if (isPlaced(task) && task.spec.container)
+      for (const image of [task.spec.container.image, ...fixedIdsOf(task.spec)]) images.add(image)
   return { volumes: volumes.filter((name) => mounted.has(name)), images: [...images] }
 }
 

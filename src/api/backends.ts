@@ -7,6 +7,7 @@ import type { ImagesBackend } from './images/backend.js'
 import type { NetworksBackend } from './networks/backend.js'
 import type { PluginsBackend } from './plugins/backend.js'
 import type { RemoteBackend } from './remote/backend.js'
+import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
 import type { SystemBackend } from './system/backend.js'
 import type { VolumesBackend } from './volumes/backend.js'
@@ -21,6 +22,7 @@ export interface Backends {
   volumes: VolumesBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
+  serviceImages: ServiceImagesBackend
   system: SystemBackend
   events: EventsBackend
   remote: RemoteBackend

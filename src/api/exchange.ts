@@ -74,6 +74,11 @@ export class Exchange {
     return userOf(this.request.socket)
   }
 
+  /** The same object for all requests of a connection. */
+  get connection(): Duplex {
+    return this.request.socket
+  }
+
   /** Whether a manager has sent the request to this node. */
   get isFromManager(): boolean {
     return usersOfManagers.has(this.request.socket)

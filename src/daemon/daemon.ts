@@ -30,7 +30,7 @@ import { imagesBackend } from './backends/images.js'
 import { networksBackend } from './backends/networks.js'
 import { pluginsBackend } from './backends/plugins.js'
 import { remoteBackend, tunnelServices } from './backends/remote.js'
-import { askServiceNeeds, isOfLiveTask } from './backends/service-needs.js'
+import { askServiceNeeds, isOfLiveTask, localManager } from './backends/service-needs.js'
 import { swarmBackend } from './backends/swarm.js'
 import { systemBackend } from './backends/system.js'
 import type { DaemonConfig } from './config.js'
@@ -49,6 +49,9 @@ import { volumeDriverQuestion } from '#model/volume-driver.js'
 import { volumeKindsQuestion } from '#model/volume-location.js'
 import { answerVolumeDriver } from '#node/volume-drivers.js'
 import { answerVolumeKinds } from '#node/volume-kinds.js'
+import { ImageFixer } from '#node/image-fixer.js'
+import { KeptImages } from '#node/kept-images.js'
+import { answerNamedImage, findNamedImage, namedImageQuestion } from '#node/named-image.js'
 import { LocalAgent } from '#node/local-agent.js'
 import { SwarmNode } from '#node/swarm-node.js'
 import { version } from '#sys/version.js'
@@ -157,6 +160,11 @@ export async function startDaemon(
     agent.questions.set('trace', (body) => view.answerTrace(body))
     agent.questions.set(volumeDriverQuestion, (body) => answerVolumeDriver(parts.volumes, body))
     agent.questions.set(volumeKindsQuestion, (body) => answerVolumeKinds(parts.volumes, body))
+    agent.questions.set(namedImageQuestion, (body) => answerNamedImage(parts.images.store, body))
+    const keptImages = new KeptImages({
+      db: parts.db,
+      askNeeds: (volumes) => askServiceNeeds({ swarm, db: parts.db, log }, volumes),
+    })
     const doctor = new Doctor({ config, parts, tools, swarm, clock })
     for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
@@ -172,12 +180,17 @@ export async function startDaemon(
     const backends: Backends = {
       containers: parts.engine,
       exec: parts.engine.execs,
-      images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures),
+      images: imagesBackend(parts.images, parts.registries, parts.scans, parts.signatures, keptImages),
       build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids),
       networks: networksBackend(parts.networks, parts.engine, view),
       volumes: parts.volumes,
       plugins: pluginsBackend(parts.managedPlugins),
-      swarm: swarmBackend(swarm, (volumes) => askServiceNeeds({ swarm, db: parts.db, log }, volumes)),
+      swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes)),
+      serviceImages: new ImageFixer({
+        manager: () => localManager(swarm),
+        findHere: (name) => findNamedImage(parts.images.store, name),
+        clock,
+      }),
       system: systemBackend({
         parts,
         tools,

@@ -1,3 +1,4 @@
+import { withoutTagTime } from './fixed-image.js'
 import type { TaskSpec } from './service.js'
 import type { Task, TaskStatus } from './task.js'
 
@@ -35,7 +36,7 @@ function fieldsEqual(a: Record<string, unknown>, b: Record<string, unknown>): bo
  * that still meets it need not be replaced. So are credentials: they are for the next pull.
  */
 export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
-  const toComparable = (spec: TaskSpec) => ({ ...withoutCredentials(spec), placement: undefined })
+  const toComparable = (spec: TaskSpec) => ({ ...withoutTagTime(withoutCredentials(spec)), placement: undefined })
   if (a === b) return true
   if (lastCompared?.a !== a || lastCompared.b !== b)
     lastCompared = { a, b, areEqual: deepEqual(toComparable(a), toComparable(b)) }

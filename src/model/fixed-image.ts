@@ -47,3 +47,27 @@ export function isSameImageName(a: string, b: string): boolean {
     return false
   }
 }
+
+/** The spec with this fixed image, or with none. */
+export function withFixedImage(task: TaskSpec, fixed: FixedImage | undefined): TaskSpec {
+  if (!task.container || task.container.fixedImage === fixed) return task
+  const { fixedImage: _, ...container } = task.container
+  return { ...task, container: { ...container, ...(fixed && { fixedImage: fixed }) } }
+}
+
+/** The spec for comparisons: a build that changes nothing gives the same image a later time. */
+export function withoutTagTime(task: TaskSpec): TaskSpec {
+  const fixed = task.container?.fixedImage
+  return withFixedImage(task, fixed && { ...fixed, taggedAtMs: 0 })
+}
+
+/** The leader asks a node to get an image and to keep it. The body is a `KeepImageRequest` as JSON. */
+export const keepImageQuestion = 'keep-image'
+
+export interface KeepImageRequest {
+  id: string
+  /** The image as the service names it. */
+  name: string
+  /** The name of a service that runs it, or would after a rollback. */
+  service: string
+}

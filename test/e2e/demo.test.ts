@@ -22,6 +22,8 @@ describe('the demo', function () {
     const { code, stdout, stderr } = await demo('up')
     assert.equal(code, 0, `${stdout}\n${stderr}`)
     assert.match(stdout, /h1\s+Ready\s+Active\s+Leader/)
+    assert.doesNotMatch(stdout, /h[23]# skep (load|build)/)
+    assert.match(stdout, /web:2 +h3 /)
     assert.equal(stdout.match(/http:\/\/10\.77\.0\.\d:8080\/ +version 1 on /g)?.length, 3)
     for (const from of [
       'from outside by the published port of every host',

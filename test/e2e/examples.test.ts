@@ -84,7 +84,7 @@ describe('the examples, with skep from its npm package', function () {
   it('run two services as their text says', async () => {
     const [build, create, , change, takeDown, deploy, remove] = blocks
     assert.equal(blocks.length, 7)
-    for (const host of lab.hosts) await run(host, build)
+    await run(first, build)
     await run(first, create)
     await Promise.all([converged(first, 'counter', 1), converged(first, 'front', 2)])
     const visits: number[] = []

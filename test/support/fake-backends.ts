@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { withFixedImage } from '#model/fixed-image.js'
 import type { Duplex, Readable } from 'node:stream'
 import type { ApiDeps } from '#api/backends.js'
 import type { BuildBackend, BuildRequest } from '#api/build/backend.js'
@@ -518,6 +519,10 @@ export function fakeDeps(): FakeDeps {
     volumes: new FakeVolumes(),
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
+    serviceImages: {
+      hasOwn: () => false,
+      fix: async (spec) => ({ spec: { ...spec, task: withFixedImage(spec.task, undefined) }, warnings: [] }),
+    },
     system: new FakeSystem(),
     events: new FakeEvents(),
     remote: {

@@ -84,10 +84,15 @@ export class FakeEngine implements TaskEngine {
       .map((one) => ({ Id: one.id, Names: [`/${one.name}`], Labels: one.body.Labels ?? {} }))
   }
 
-  async create(name: string | undefined, body: CreateRequest) {
+  async create(
+    name: string | undefined,
+    body: CreateRequest,
+    _platform?: string,
+    { imageId }: { imageId?: string } = {},
+  ) {
     await Promise.resolve()
     this.calls.push(`create ${name}`)
-    if (!this.images.has(body.Image ?? '')) throw notFound(`No such image: ${body.Image}`)
+    if (!this.images.has(imageId ?? body.Image ?? '')) throw notFound(`No such image: ${body.Image}`)
     const key = name ?? ''
     if (this.containers.has(key)) throw conflict(`the container name "/${key}" is already in use`)
     const id = String(++this.count).padStart(64, '0')

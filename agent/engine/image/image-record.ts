@@ -42,6 +42,8 @@ export interface ImageUser {
   running: boolean
   /** The image's name, id or prefix of an id, as the user wrote it. */
   image: string
+  /** Set instead of a container: the service of the swarm for which this host keeps the image. */
+  service?: string
 }
 
 /** The engine's methods for the image store. */

@@ -33,6 +33,7 @@ export async function removeImage(
     const name = nameIn(store, id, ref)
     if (!options.force && isSingle(store.namesOf(id))) {
       const user = imageUsers(store, users, record)[0]
+      if (user?.service !== undefined) throw cannotDelete(record, 'cannot be forced', keptFor(user.service))
       if (user) {
         throw conflict(
           `conflict: unable to remove repository reference ${JSON.stringify(ref)} (must force) - container ${shortId(user.containerId)} is using its referenced image ${shortId(id)}`,
@@ -222,7 +223,24 @@ function conflictOf(
 function conflictOfPart(store: ImageStore, using: readonly ImageUser[], record: ImageRecord): string | undefined {
   if (store.childrenOf(record.id).length > 0) return 'image has dependent child images'
   const running = using.find((user) => user.running)
-  return running && `image is being used by running container ${shortId(running.containerId)}`
+  if (running) return `image is being used by running container ${shortId(running.containerId)}`
+  const service = using.find((user) => user.service !== undefined)?.service
+  return service && keptFor(service)
+}
+
+function keptFor(service: string): string {
+  return `no registry has the image, and this node keeps a copy for service ${service} or its rollback: update or remove the service first`
+}
+
+/** The containers of images, and the services in `kept`, which has their names by the ids of their images. */
+export function withKeptImages(containers: ImageUsers, kept: ReadonlyMap<string, string>): ImageUsers {
+  return {
+    usersOf(id) {
+      const service = kept.get(id)
+      const services = service === undefined ? [] : [{ containerId: '', running: false, image: id, service }]
+      return [...containers.usersOf(id), ...services]
+    },
+  }
 }
 
 /** The stored name for `ref`. */

@@ -13,7 +13,7 @@ import { loadImages } from './image-load.js'
 import { makeImage, type ImageToMake } from './image-make.js'
 import type { ImageUsers } from './image-record.js'
 import { pruneImages } from './image-prune.js'
-import { removeImage, removePlatforms } from './image-remove.js'
+import { removeImage, removePlatforms, withKeptImages } from './image-remove.js'
 import { saveImageAs, saveImages } from './image-save.js'
 import type { ImageStore } from './image-store.js'
 import { imageBytes, imageHistory, inspectImage, listImages, manifestsOf, type ImageFilters } from './image-view.js'
@@ -110,13 +110,16 @@ export class Images {
     this.store.emit('tag', this.store.find(target).id, { name: familiarName(name) })
   }
 
+  /** `kept` has the names of services by the ids of the images that have to stay for them. */
   async remove(
     ref: string,
     options: { force: boolean; prune: boolean; platforms?: string[] },
+    kept: ReadonlyMap<string, string> = new Map(),
   ): Promise<ImageDeleteResponseItem[]> {
+    const users = withKeptImages(this.users, kept)
     const { platforms = [] } = options
-    if (platforms.length === 0) return removeImage(this.store, this.users, ref, options)
-    return removePlatforms(this.store, this.users, ref, platforms, options)
+    if (platforms.length === 0) return removeImage(this.store, users, ref, options)
+    return removePlatforms(this.store, users, ref, platforms, options)
   }
 
   prune(

@@ -9,12 +9,13 @@ import type { ApiDeps } from '../backends.js'
 import type { ImagesBackend } from './backend.js'
 import { encodeInspect, encodeSummary } from './encode.js'
 import { withIdentity, withManifestIdentities } from './identity.js'
+import { recordLookUp } from './look-ups.js'
 import { platformParameter, platformParameters } from './platform.js'
 import { signatureRoutes } from './signature-handlers.js'
 import { imageStreamHandlers } from './stream-handlers.js'
 
-export function imageRoutes({ images, swarm }: Pick<ApiDeps, 'images' | 'swarm'>): Route[] {
-  const handlers = imageHandlers(images, swarm)
+export function imageRoutes({ images, swarm, clock }: Pick<ApiDeps, 'images' | 'swarm' | 'clock'>): Route[] {
+  const handlers = imageHandlers(images, swarm, clock)
   const streams = imageStreamHandlers(images)
   return [
     { method: 'GET', path: '/images/json', handle: handlers.list },
@@ -44,7 +45,7 @@ const searchFilters = ['is-automated', 'is-official', 'stars'] as const
 const searchLimitMax = 100
 const searchLimitDefault = 25
 
-function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm']) {
+function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm'], clock: ApiDeps['clock']) {
   const list: Handler = async (exchange) => {
     const { query, version } = exchange
     const manifests = atLeast(version, '1.47') && query.flag('manifests')
@@ -149,10 +150,12 @@ function imageHandlers(images: ImagesBackend, swarm: ApiDeps['swarm']) {
   }
 
   const distribution: Handler = async (exchange) => {
-    exchange.json(
-      200,
-      await images.distribution(exchange.param('name'), registryAccess(exchange.headers), exchange.signal),
-    )
+    const name = exchange.param('name')
+    try {
+      exchange.json(200, await images.distribution(name, registryAccess(exchange.headers), exchange.signal))
+    } finally {
+      recordLookUp(exchange.connection, name, clock.monotonicMs())
+    }
   }
 
   return { list, inspect, attestations, history, packages, tag, remove, prune, search, distribution }

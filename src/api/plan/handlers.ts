@@ -1,5 +1,6 @@
 import { own } from '#base/own.js'
 import { kindOf, StatusError } from '#base/errors.js'
+import { Semaphore } from '#base/semaphore.js'
 import { encodeChangePlan, type ChangeRequest } from '#model/change-plan.js'
 import { fieldReader, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
 import { configSpec, secretSpec } from '#model/secret.js'
@@ -10,6 +11,9 @@ import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
 import { decodeServiceSpec } from '../services/empty-objects.js'
+
+/** Completing a spec may ask other nodes, which take only so many questions at once. */
+const completedAtOnce = 16
 
 const changeRequest: Check<ChangeRequest> = (value, path) => {
   const given = fieldReader([
@@ -44,8 +48,14 @@ export function planRoutes(deps: Pick<ApiDeps, 'swarm'> & CompletionDeps): Route
   const plan: Handler = async (exchange) => {
     const control = deps.swarm.control()
     const changes = await exchange.readJson(changeRequest)
-    const stored = new Map((await control.listServices()).map(({ spec }) => [spec.name, spec]))
-    const completed = await Promise.all(changes.services.map((spec) => completeSpec(deps, spec, stored.get(spec.name))))
+    const stored = new Map((await control.listServices()).map((service) => [service.spec.name, service]))
+    const turns = new Semaphore(completedAtOnce)
+    const completed = await Promise.all(
+      changes.services.map((spec) => {
+        const intent = { wasLookedUp: false, isRollback: changes.rolledBackServices?.includes(spec.name) ?? false }
+        return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), exchange.signal)
+      }),
+    )
     const warningsOf = new Map(completed.map(({ spec, warnings }) => [spec.name, warnings]))
     try {
       const made = await control.plan({ ...changes, services: completed.map(({ spec }) => spec) })

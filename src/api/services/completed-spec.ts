@@ -1,10 +1,11 @@
-import type { ServiceSpec } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
+import type { ImageIntent } from './image-backend.js'
 import { withIsolationOf } from './isolation.js'
 import { withKeptDigest } from './kept-digest.js'
 import { volumeOptionWarnings } from './volume-options.js'
 
-export type CompletionDeps = Pick<ApiDeps, 'images' | 'swarm' | 'clock'>
+export type CompletionDeps = Pick<ApiDeps, 'images' | 'serviceImages' | 'swarm' | 'clock'>
 
 /**
  * The spec that the managers get for the one that a client has sent, with warnings for the client. Plans and changes both
@@ -13,8 +14,17 @@ export type CompletionDeps = Pick<ApiDeps, 'images' | 'swarm' | 'clock'>
 export async function completeSpec(
   deps: CompletionDeps,
   sent: ServiceSpec,
-  stored: ServiceSpec | undefined,
+  stored: Service | undefined,
+  intent: ImageIntent,
 ): Promise<{ spec: ServiceSpec; warnings: string[] }> {
-  const { spec, warnings } = await withKeptDigest(deps, withIsolationOf(stored, sent), stored)
-  return { spec, warnings: [...warnings, ...(await volumeOptionWarnings(deps, spec, stored))] }
+  const given = withIsolationOf(stored?.spec, sent)
+  const { image = '', fixedImage } = given.task.container ?? {}
+  // A client that asks for this host's own image does not want the registry's digest back.
+  const wantsOwn = fixedImage?.builds.length === 0 && deps.serviceImages.hasOwn(image)
+  const kept = wantsOwn ? { spec: given, warnings: [] } : await withKeptDigest(deps, given, stored?.spec)
+  const { spec, warnings } = await deps.serviceImages.fix(kept.spec, stored, intent)
+  return {
+    spec,
+    warnings: [...kept.warnings, ...warnings, ...(await volumeOptionWarnings(deps, kept.spec, stored?.spec))],
+  }
 }

@@ -1,7 +1,9 @@
 import { invalid } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
-import type { Service } from '#model/service.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import type { Exchange } from '../exchange.js'
 import type { Filters } from '../filters.js'
+import { takeLookUp } from '../images/look-ups.js'
 import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
@@ -40,6 +42,9 @@ const modeNames = {
 
 function serviceHandlers(deps: Deps) {
   const { swarm, randomName } = deps
+  const isLookedUp = ({ connection }: Exchange, { task }: ServiceSpec): boolean =>
+    takeLookUp(connection, task.container?.image ?? '', deps.clock.monotonicMs())
+
   const list: Handler = async (exchange) => {
     const filters = exchange.query.filters(listFilters)
     for (const mode of filters.get('mode')) {
@@ -66,8 +71,10 @@ function serviceHandlers(deps: Deps) {
   const create: Handler = async (exchange) => {
     const control = swarm.control()
     const sent = withAuth(await exchange.readJson(decodeServiceSpec), rawAuthHeader(exchange.headers))
-    const { spec, warnings } = await completeSpec(deps, sent, undefined)
-    const created = await control.createService(spec.name === '' ? { ...spec, name: randomName() } : spec)
+    const named = sent.name === '' ? { ...sent, name: randomName() } : sent
+    const intent = { wasLookedUp: isLookedUp(exchange, sent), isRollback: false }
+    const { spec, warnings } = await completeSpec(deps, named, undefined, intent)
+    const created = await control.createService(spec)
     warnings.push(...(await volumeWarningsOf(control, created)))
     exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
   }
@@ -86,13 +93,14 @@ function serviceHandlers(deps: Deps) {
     }
     const control = swarm.control()
     const spec = await exchange.readJson(decodeServiceSpec)
+    const intent = { wasLookedUp: isLookedUp(exchange, spec), isRollback: rollback === 'previous' }
     const service = await control.getService(exchange.param('id'))
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
     // Without new credentials, the service keeps its own.
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? known?.task.container?.registryAuth
-    const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service.spec)
-    const updated = await control.updateService(service.id, version, wanted, rollback === 'previous')
+    const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service, intent)
+    const updated = await control.updateService(service.id, version, wanted, intent.isRollback)
     warnings.push(...(await volumeWarningsOf(control, updated, deepEqual(service.spec, updated.spec))))
     exchange.json(200, { Warnings: warnings })
   }

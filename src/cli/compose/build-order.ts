@@ -1,8 +1,11 @@
 import type { Project } from '#compose/project.js'
 import type { Service } from '#compose/specification.js'
 
+/** The parts of a project or stack that builds read. */
+export type BuildProject = Pick<Project, 'name' | 'separator' | 'services' | 'disabled' | 'environment' | 'secrets'>
+
 /** Images may build on the images of services that are not started. */
-export function allServices({ services, disabled }: Project): Record<string, Service> {
+export function allServices({ services, disabled }: BuildProject): Record<string, Service> {
   return { ...disabled, ...services }
 }
 
@@ -10,7 +13,7 @@ export function allServices({ services, disabled }: Project): Record<string, Ser
  * The services to build for these: they and those whose images they name as contexts (`additional_contexts: {base:
  * "service:base"}`). Each comes after its contexts, and after its `depends_on`, whose image may be in its FROM.
  */
-export function buildOrder(project: Project, names: readonly string[]): string[] {
+export function buildOrder(project: BuildProject, names: readonly string[]): string[] {
   const services = allServices(project)
   const contextsOf = (name: string): string[] =>
     Object.values(services[name]?.build?.additional_contexts ?? {}).flatMap((context) => {

@@ -1,9 +1,8 @@
 import { Readable } from 'node:stream'
-import type { Project } from '#compose/project.js'
 import type { Build } from '#compose/specification.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
-import { allServices } from './build-order.js'
+import { allServices, type BuildProject } from './build-order.js'
 import { ulimitsOf } from './common-fields.js'
 import { imageName } from './names.js'
 import { Report } from './report.js'
@@ -23,7 +22,7 @@ export interface BuildOptions {
 /** Builds the image of a service with `skep build`, which knows all about it. */
 export async function buildService(
   context: Context,
-  project: Project,
+  project: BuildProject,
   name: string,
   options: BuildOptions,
 ): Promise<void> {
@@ -82,7 +81,7 @@ function pairs(values: Readonly<Record<string, string | null>> = {}): string[] {
 type OtherKeys = 'context' | 'dockerfile' | 'dockerfile_inline' | 'privileged' | 'entitlements'
 
 /** The flags of `skep build` for a `build` section. A key that is missing here does not compile. */
-export function buildFlags(project: Project, build: Build): string[] {
+export function buildFlags(project: BuildProject, build: Build): string[] {
   const hosts = Object.entries(build.extra_hosts ?? {}).flatMap(([host, all]) => all.map((one) => `${host}:${one}`))
   const ulimits = ulimitsOf({ ulimits: build.ulimits ?? {} })?.map(({ Name, Soft, Hard }) => `${Name}=${Soft}:${Hard}`)
   const flags: Record<Exclude<keyof Build, OtherKeys>, string[]> = {
@@ -128,7 +127,7 @@ function dockerfilePath(folder: string, file: string): string {
   return file.startsWith('/') || /^[a-z]+:\/\/|^git@/.test(folder) ? file : `${folder}/${file}`
 }
 
-function secretsOf(project: Project, references: readonly { source?: string; target?: string }[] = []): string[] {
+function secretsOf(project: BuildProject, references: readonly { source?: string; target?: string }[] = []): string[] {
   return references.map(({ source = '', target = source }) => {
     const { file, environment } = project.secrets[source] ?? {}
     return `id=${target},${file === undefined ? `env=${environment ?? ''}` : `src=${file}`}`
@@ -136,7 +135,7 @@ function secretsOf(project: Project, references: readonly { source?: string; tar
 }
 
 /** Contexts in which another service stands for its image. */
-function withImages(project: Project, contexts: Readonly<Record<string, string>> = {}): Record<string, string> {
+function withImages(project: BuildProject, contexts: Readonly<Record<string, string>> = {}): Record<string, string> {
   return Object.fromEntries(
     Object.entries(contexts).map(([name, context]) => {
       const other = context.startsWith('service:') ? context.slice('service:'.length) : undefined

@@ -23,6 +23,7 @@ export async function configText(file: StackFile, interpolated: boolean): Promis
     environment: _,
     folder: __,
     inactive: ___,
+    disabled: _disabled,
     locations: ____,
     ...rest
   } = file

@@ -1,4 +1,5 @@
 import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { Service } from '#compose/specification.js'
 import type { FileObjectsClient } from '#client/file-objects.js'
 import type { Changes } from '#client/plans.js'
 import type { ChangePlanJson } from '#model/change-plan.js'
@@ -6,10 +7,11 @@ import type { SwarmService } from '#model/engine-api/extensions.js'
 import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
-import { keepImage, pinImage, sentAuth } from '../commands/service/registry.js'
+import { keepImage, pinImage, sentAuth, unlessFixed } from '../commands/service/registry.js'
 import type { Context } from '../context.js'
 import { isJob } from '../progress/task-states.js'
 import type { StackFile } from './load.js'
+import { buildImages, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
 import { DeployedObjects } from './deployed-objects.js'
 import { impliedNames } from './implied-names.js'
 import { Mistakes } from './mistakes.js'
@@ -24,6 +26,8 @@ export interface DeployOptions {
   prune: boolean
   resolveImage: 'always' | 'changed' | 'never'
   withRegistryAuth: boolean
+  /** Set to build the images first. */
+  build?: { quiet: boolean }
 }
 
 type Kind = 'secret' | 'config'
@@ -36,10 +40,11 @@ type Kind = 'secret' | 'config'
 export async function deployStack(
   context: Context,
   stack: string,
-  file: StackFile,
+  written: StackFile,
   options: DeployOptions,
   review: (changes: Changes) => Promise<number | ChangePlanJson | undefined>,
 ): Promise<string[] | number> {
+  const file = withImageNames(written, stack)
   const services = Object.entries(file.services)
   const networks = networksOf(file, stack)
   const mistakes = new Mistakes(file.locations)
@@ -68,10 +73,20 @@ export async function deployStack(
     ...[...networks.nameOf.values()].map((name) => `network ${name}`),
     ...names.map((name) => `service ${name}`),
   ]
-  const present = await context.api.services.list({ filters: ofStack(stack) })
+  const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
+  if (options.build) {
+    // A host that is no manager refuses now, and not after the builds.
+    await listPresent()
+    await buildImages(context, file, stack, options.build.quiet)
+  }
+  const present = await listPresent()
   const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
   const targets: Target[] = []
-  for (const spec of specs) targets.push(await settleImage(context, spec, there.get(spec.Name ?? ''), options))
+  const sources = new Map(Object.entries(written.services).map(([key, service]) => [scopedName(stack, key), service]))
+  for (const spec of specs)
+    targets.push(
+      await settleImage(context, spec, sources.get(spec.Name ?? '') ?? {}, there.get(spec.Name ?? ''), options),
+    )
   const plan = await review({
     Secrets: secrets.own,
     Configs: configs.own,
@@ -226,14 +241,15 @@ interface Target {
 async function settleImage(
   context: Context,
   spec: ServiceSpec,
+  source: Service,
   present: SwarmService | undefined,
   options: DeployOptions,
 ): Promise<Target> {
-  const unpinned = present
-    ? await keepDigestAndForceUpdate(context, spec, present, options)
-    : options.resolveImage === 'never'
-      ? []
-      : await pinImage(context, spec)
+  if (present) keepUnwritten(spec, present)
+  let unpinned: string[] = []
+  if (source.build && options.build) await useBuiltImage(context, spec, present)
+  else if (source.image === undefined) await useEarlierBuild(context, spec, present, options.resolveImage === 'always')
+  else unpinned = await resolveOrKeepDigest(context, spec, present, options)
   return { spec, present, unpinned, ...(await sentAuth(context, spec, options.withRegistryAuth)) }
 }
 
@@ -251,7 +267,8 @@ async function putServices(
     if (!present) {
       stdout.write(`Creating service ${name}\n`)
       const { ID: id = '', Warnings: warnings } = await api.services.create(spec, auth)
-      for (const warning of [...(warnings ?? []), ...unpinned]) stderr.write(`${warning}\n`)
+      for (const warning of [...(warnings ?? []), ...(await unlessFixed(context, id, unpinned))])
+        stderr.write(`${warning}\n`)
       await deployed.recordCreated('service', name, id)
       continue
     }
@@ -262,7 +279,8 @@ async function putServices(
     stdout.write(isChanged ? `Updating service ${name} (id: ${id})\n` : `Service ${name} is unchanged\n`)
     // An unchanged spec is sent too. It declares the version wanted that a rollback has restored.
     const { Warnings: warnings } = await api.services.update(id, present.Version?.Index ?? 0, spec, auth)
-    for (const warning of [...(warnings ?? []), ...(isChanged ? unpinned : [])]) stderr.write(`${warning}\n`)
+    for (const warning of [...(warnings ?? []), ...(isChanged ? await unlessFixed(context, id, unpinned) : [])])
+      stderr.write(`${warning}\n`)
     deployed.recordFinished('service', name)
   }
 }
@@ -274,21 +292,23 @@ function keepConfigPaths(container: ContainerSpec | undefined, before: Container
     if (file?.Name !== undefined && !paths.has(file.Name) && paths.has(`/${file.Name}`)) file.Name = `/${file.Name}`
 }
 
-/**
- * Keeps the digest of an unchanged image, and the counter of forced updates, so that tasks are replaced only for real
- * changes. Returns warnings.
- */
-async function keepDigestAndForceUpdate(
-  context: Context,
-  spec: ServiceSpec,
-  present: SwarmService,
-  { resolveImage }: DeployOptions,
-): Promise<string[]> {
+/** Keeps the counter of forced updates and the paths of configs, so that tasks are replaced only for real changes. */
+function keepUnwritten(spec: ServiceSpec, present: SwarmService): void {
   const task = (spec.TaskTemplate ??= {})
   task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
   keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)
-  const changed = present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
-  if (resolveImage === 'always' || (resolveImage === 'changed' && changed)) return pinImage(context, spec, present.Spec)
+}
+
+/** Asks the registry for the digest, or keeps the digest of an unchanged image. Returns warnings. */
+async function resolveOrKeepDigest(
+  context: Context,
+  spec: ServiceSpec,
+  present: SwarmService | undefined,
+  { resolveImage }: DeployOptions,
+): Promise<string[]> {
+  const changed = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
+  if (resolveImage === 'always' || (resolveImage === 'changed' && changed))
+    return pinImage(context, spec, present?.Spec)
   if (!changed) keepImage(spec, present.Spec)
   return []
 }

@@ -10,7 +10,7 @@ type Key = keyof Service
 /** The keys of a service that mean nothing on a cluster, with the reason and the remedy if something is missing then. */
 const meaningless: Partial<Record<Key, string>> = {
   attach: '',
-  build: 'a cluster runs images that exist: build and push them first, with `skep compose build` and `push`',
+  build: 'use --build to build the images first',
   container_name: '',
   cpu_count: 'it is for Windows: use cpus',
   cpu_percent: 'it is for Windows: use cpus',
@@ -52,7 +52,11 @@ const hookKeys: ReadonlySet<string> = new Set<keyof PreStart>([
 type Ignored = readonly [option: string, reason: string]
 
 /** The options of a file that a deployment ignores, as lines for the user. Users' own keys (`x-…`) are not settings. */
-export function ignoredOptions(file: StackFile, { conflicts }: Pick<ImpliedNames, 'conflicts'>): string {
+export function ignoredOptions(
+  file: StackFile,
+  { conflicts }: Pick<ImpliedNames, 'conflicts'>,
+  isBuilt = false,
+): string {
   const reasons = new Map<string, string>([
     ...Object.values(file.services).flatMap(unusedSettings),
     ...Object.entries(file.networks ?? {}).flatMap(([name, network]) => bridgeOptions(name, network)),
@@ -61,6 +65,7 @@ export function ignoredOptions(file: StackFile, { conflicts }: Pick<ImpliedNames
       ? [['jobs', 'a cluster does not start them: use a service with deploy.mode: replicated-job'] as const]
       : []),
   ])
+  if (isBuilt) for (const key of ['build', 'pull_policy: build']) reasons.delete(key)
   const given = [...reasons.keys()].sort()
   const formatIgnored = (what: string, keys: readonly string[]): string =>
     keys.length > 0 ? `Ignoring ${what} options: ${keys.join(', ')}\n\n` : ''

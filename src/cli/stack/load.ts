@@ -18,6 +18,8 @@ export interface StackFile extends ComposeFile {
   folder: string
   /** Services that are left out, because their profiles are not active. */
   inactive: readonly string[]
+  /** The inactive services. Images of others may be built on theirs. */
+  disabled: Record<string, Service>
 }
 
 export interface StackOptions extends LoadSettings {
@@ -50,6 +52,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     locations: loader.locations,
     folder,
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
+    disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),
   }
 }
 

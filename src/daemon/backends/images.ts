@@ -11,6 +11,7 @@ import type { ImageSignatures } from '#engine/image/trust/image-signatures.js'
 import { cycloneDxDocument } from '#engine/build/attestations/cyclonedx.js'
 import { spdxDocument } from '#engine/build/attestations/spdx.js'
 import type { ImageScans } from '#engine/scan/image-scans.js'
+import type { KeptImages } from '#node/kept-images.js'
 import type { Filters } from '#api/filters.js'
 
 /** The image operations of the API, for this host and registries. */
@@ -19,6 +20,7 @@ export function imagesBackend(
   registries: Registries,
   scans: ImageScans,
   signatures: ImageSignatures,
+  kept?: Pick<KeptImages, 'listKept'>,
 ): ImagesBackend {
   return {
     list: async (options) =>
@@ -45,7 +47,7 @@ export function imagesBackend(
     },
     history: (ref, platform) => images.history(ref, platform),
     tag: (ref, repo, tag) => images.tag(ref, repo, tag),
-    remove: (ref, options) => images.remove(ref, options),
+    remove: async (ref, options) => images.remove(ref, options, await kept?.listKept()),
     prune: (filters, needed) => images.prune(filters, needed),
     load: (archive, options, progress, signal) => images.load(archive, options, progress, signal),
     import: (source, options, progress, signal) => images.import(source, options, progress, signal),

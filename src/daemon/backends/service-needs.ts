@@ -1,9 +1,12 @@
 import type { KeyValueStore } from '#base/key-value.js'
 import type { Logger } from '#base/log.js'
+import { fixedIdsOf } from '#model/fixed-image.js'
 import type { PruneLimits } from '#model/service-needs.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import { TaskDb } from '#agent/task-db.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
+import { managerNeeded } from '#api/swarm/manager-needed.js'
+import type { ImageFixerDeps } from '#node/image-fixer.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
 const askTimeoutMs = 10_000
@@ -23,8 +26,18 @@ export async function askServiceNeeds(
   } catch (err) {
     log.warn('cannot ask the managers what services need: a prune leaves all named volumes', { err })
   }
-  const images = new TaskDb(db).list().flatMap(({ spec }) => spec.container?.image ?? [])
+  const images = new TaskDb(db)
+    .list()
+    .flatMap(({ spec }) => (spec.container ? [spec.container.image, ...fixedIdsOf(spec)] : []))
   return { volumes, images, unanswered: true }
+}
+
+/** This host as a manager, which fixes the images of services. Throws the reason if it is none. */
+export function localManager(swarm: SwarmNode): ReturnType<ImageFixerDeps['manager']> {
+  const control = swarm.control()
+  const { manager, identity } = swarm.membership ?? {}
+  if (!manager || !identity) throw managerNeeded.worker()
+  return { nodeId: identity.nodeId, view: manager.store.view(), askNode: (...question) => control.askNode(...question) }
 }
 
 /** Whether it is the container of a task that has yet to start, or whose end the agent has not seen. */

@@ -11,7 +11,7 @@ import { extraHost, genericResource } from '../../options/formats.js'
 import { containerLists, createFlags, type CommonFlagValues, type CreateFlagValues } from './flags.js'
 import { applyExtension, createEdits } from './extension-flags.js'
 import { configReferences, secretReferences } from './references.js'
-import { pinImage, sentAuth } from './registry.js'
+import { pinImage, sentAuth, unlessFixed } from './registry.js'
 import { applyCommonFlags } from './apply-common.js'
 
 export const create = verb({
@@ -38,7 +38,7 @@ export const create = verb({
       await sentAuth(context, spec, flags['with-registry-auth']),
     )
     context.stdout.write(`${id}\n`)
-    await warnAndFollow(context, id, [...(warnings ?? []), ...unpinned], flags)
+    await warnAndFollow(context, id, [...(warnings ?? []), ...(await unlessFixed(context, id, unpinned))], flags)
   },
 })
 

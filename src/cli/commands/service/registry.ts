@@ -38,10 +38,23 @@ export async function pinImage(context: Context, spec: ServiceSpec, current?: Se
     }
     // Include the default tag as docker does, so that the service is the same with either client.
     container.Image = withLatestTag(image)
+    askForOwnImage(spec)
     return [
       `image ${image} could not be accessed on a registry to record\nits digest. Each node will access ${image} independently,\npossibly leading to different nodes running different\nversions of the image.\n`,
     ]
   }
+}
+
+/** Has the daemon fix the image that the name means in the swarm now. Otherwise a service keeps the build that it has. */
+export function askForOwnImage({ TaskTemplate: task }: ServiceSpec): void {
+  if (task?.ContainerSpec) task.ContainerSpec.Skep = { ...task.ContainerSpec.Skep, FixedImage: {} }
+}
+
+/** The warnings of `pinImage` for a service that was written. They are not true if the daemon has fixed its image. */
+export async function unlessFixed({ api }: Context, serviceId: string, unpinned: string[]): Promise<string[]> {
+  if (unpinned.length === 0) return []
+  const service = await api.services.inspect(serviceId).catch(() => undefined)
+  return service?.Spec?.TaskTemplate?.ContainerSpec?.Skep?.FixedImage?.Builds ? [] : unpinned
 }
 
 /** Gives the spec the image of the `current` one, with its digest and its platforms. */

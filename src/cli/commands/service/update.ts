@@ -1,5 +1,7 @@
 import { invalid } from '#base/errors.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { isSameImageName } from '#model/fixed-image.js'
+import { splitReference } from '#model/image-reference.js'
 import type { EngineApi } from '#client/engine.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
@@ -9,7 +11,7 @@ import { planFlags } from '../../plan-flags.js'
 import { warnAndFollow } from '../../progress/converge.js'
 import { reviewOnRequest } from '../../stack/review.js'
 import { configReferences, secretReferences } from './references.js'
-import { pinImage, sentAuth } from './registry.js'
+import { askForOwnImage, pinImage, sentAuth, unlessFixed } from './registry.js'
 import { editList, updatedSpec } from './update-spec.js'
 
 /** Flags that may be combined with `--rollback`. */
@@ -35,6 +37,10 @@ export const update = verb({
       ? current
       : await withReferences(api, current, updatedSpec(current, flags, given, context.environment), flags)
     const unpinned = given.has('image') && !flags['no-resolve-image'] ? await pinImage(context, spec, current) : []
+    const { name: repository, tag } = splitReference(current.TaskTemplate?.ContainerSpec?.Image ?? '')
+    // The daemon looks for another name by itself.
+    const isSameTag = isSameImageName(tag ? `${repository}:${tag}` : repository, flags.image ?? '')
+    if (isSameTag && flags['no-resolve-image']) askForOwnImage(spec)
     const auth = await sentAuth(context, spec, flags['with-registry-auth'])
     const name = current.Name ?? ''
     const changes = flags.rollback
@@ -49,7 +55,7 @@ export const update = verb({
       flags.rollback ? { rollback: 'previous' } : auth,
     )
     context.stdout.write(`${ref}\n`)
-    await warnAndFollow(context, ref, [...(warnings ?? []), ...unpinned], flags)
+    await warnAndFollow(context, ref, [...(warnings ?? []), ...(await unlessFixed(context, id, unpinned))], flags)
     return 0
   },
 })

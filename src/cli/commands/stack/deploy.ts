@@ -23,6 +23,7 @@ export const deploy = verb({
   usage: '[STACK]',
   maxArgs: 1,
   flags: {
+    build: flag.bool('Build the images of services that have "build" before deploying'),
     'compose-file': composeFile,
     detach: flag.bool('Exit immediately instead of waiting for the stack services to converge', {
       short: 'd',
@@ -49,9 +50,14 @@ export const deploy = verb({
         "'skep stack deploy' requires 1 argument: the name of the stack, unless the Compose file has a name",
       )
     checkStackName(stack)
-    context.stderr.write(ignoredOptions(project, impliedNames(project.services)))
+    context.stderr.write(ignoredOptions(project, impliedNames(project.services), flags.build))
     warnOfIgnoredAddresses(context, project)
-    const options = { prune: flags.prune, resolveImage, withRegistryAuth: flags['with-registry-auth'] }
+    const options = {
+      prune: flags.prune,
+      resolveImage,
+      withRegistryAuth: flags['with-registry-auth'],
+      ...(flags.build && { build: { quiet: flags.quiet } }),
+    }
     const review = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
     const names = await deployStack(context, stack, project, options, (changes) =>
       reviewChanges(context, changes, review, scopedName(stack, '')),

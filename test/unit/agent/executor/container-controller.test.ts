@@ -176,6 +176,24 @@ describe('the container controller', () => {
     assert.deepEqual(pulled, ['app:1'])
   })
 
+  it('fetches the fixed image of its architecture, and goes by the name if there is none', async () => {
+    const asked: string[] = []
+    const get = async (ref: string): Promise<void> => {
+      asked.push(ref)
+      engine.images.add(ref)
+    }
+    deps.puller = { pull: get, fetch: get }
+    const prepare = (...platforms: string[]): Promise<void> => {
+      engine.containers.clear()
+      const fixedImage = { builds: platforms.map((platform) => ({ platform, id: `id of ${platform}` })), taggedAtMs: 1 }
+      return controllerOf(taskOf('t', {}, { image: 'own:1', fixedImage })).prepare(never)
+    }
+    await prepare('linux/arm64', 'linux/amd64')
+    await prepare('linux/amd64')
+    await prepare('linux/arm64')
+    assert.deepEqual(asked, ['id of linux/amd64', 'own:1'])
+  })
+
   it('pulls an image whose signature is not verified, before each start', async () => {
     const pulled: (string | undefined)[] = []
     let isVerified = false

@@ -1,0 +1,206 @@
+import type { Timer } from '#base/clock.js'
+import { kindOf } from '#base/errors.js'
+import { fixedIdsOf, fixedImagesSince, type KeepImageRequest } from '#model/fixed-image.js'
+import { Availability, NodeRole, NodeState, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service } from '#model/service.js'
+import { isPlaced } from '#model/task.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import type { ReadTx } from '../store/store.js'
+
+export interface ImageCopiesDeps extends LoopDeps {
+  /** What the nodes have reported. */
+  images: {
+    /** False until every node has reported. */
+    readonly isComplete: boolean
+    holdersOf(id: string): string[]
+    /** Lets a node fetch an image for which it has no task. */
+    allow(nodeId: string, id: string): Disposable
+  }
+  /** Resolves when the node has the image, and keeps it from being removed. */
+  askToKeep(nodeId: string, request: KeepImageRequest, signal: AbortSignal): Promise<void>
+}
+
+const copiesMin = 2
+/** How often the copies are counted. */
+const checkPeriodMs = 2_000
+/** How long a node that has failed to keep an image is passed over. */
+const retryAfterMs = 60_000
+/** The most images that one node is asked for at once. It answers other questions too. */
+const openPerNodeMax = 4
+
+/** An image that a service runs, or would run after a rollback. */
+interface Needed {
+  request: KeepImageRequest
+  serviceId: string
+  /** Nodes that have promised to keep it. */
+  keepers: Set<string>
+  /** Nodes that have not answered yet. */
+  asked: Set<string>
+  failedAtMs: Map<string, number>
+  /** Since when too few nodes have it. */
+  shortSinceMs?: number
+}
+
+/** Has two nodes, and each manager that has it anyway, keep every image that no registry has. */
+class ImageCopies implements LoopHandler {
+  readonly name = 'image copies'
+  private needed = new Map<string, Needed>()
+  private readonly openByNode = new Map<string, number>()
+  private readonly stopped = new AbortController()
+  private haveServicesChanged = false
+  private isCheckDue = false
+  private timer: Timer | undefined
+
+  constructor(
+    private readonly deps: ImageCopiesDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(): void {
+    this.haveServicesChanged = true
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table !== 'service') return
+    const service = change.object
+    // The periodic check finds images that are no longer needed.
+    if (requestsOf(service).some(({ id }) => !this.needed.has(id))) this.haveServicesChanged = true
+  }
+
+  stop(): void {
+    this.timer?.cancel()
+    this.stopped.abort(new Error('this manager no longer leads'))
+  }
+
+  async run(): Promise<void> {
+    if (!this.haveServicesChanged && !this.isCheckDue) return
+    const view = this.deps.store.view()
+    const before = this.needed
+    this.needed = listNeeded(view, before)
+    for (const [id, image] of this.needed) if (this.isCheckDue || !before.has(id)) this.reconcile(view, image)
+    this.haveServicesChanged = this.isCheckDue = false
+    if (this.needed.size === 0) return
+    this.timer ??= this.deps.clock.setTimer(checkPeriodMs, () => {
+      this.timer = undefined
+      this.isCheckDue = true
+      this.wake()
+    })
+  }
+
+  private reconcile(view: ReadTx, image: Needed): void {
+    const { images, clock } = this.deps
+    const nowMs = clock.monotonicMs()
+    const hasFailed = ({ id }: Node): boolean => nowMs - (image.failedAtMs.get(id) ?? -Infinity) < retryAfterMs
+    const holders = images
+      .holdersOf(image.request.id)
+      .flatMap((id) => view.get('node', id) ?? [])
+      .filter((node) => canKeep(node) && !hasFailed(node))
+    image.keepers = new Set(holders.map(({ id }) => id).filter((id) => image.keepers.has(id)))
+    const isChosen = (node: Node): boolean => isManager(node) || image.keepers.has(node.id) || image.asked.has(node.id)
+    const chosen = holders.filter(isChosen)
+    chosen.push(...holders.filter((node) => !isChosen(node)).slice(0, Math.max(0, copiesMin - chosen.length)))
+    for (const node of chosen) void this.ask(node.id, image)
+
+    if (holders.length === 0 || holders.length >= copiesMin || !images.isComplete) {
+      delete image.shortSinceMs
+      return
+    }
+    image.shortSinceMs ??= nowMs
+    // The service's new tasks may bring the image to another node anyway.
+    if (nowMs - image.shortSinceMs < checkPeriodMs || image.asked.size > 0) return
+    const others = view.list('node').filter((node) => canKeep(node) && !hasFailed(node) && node.id !== holders[0]?.id)
+    const spare = chooseSpare(view, others, image.serviceId)
+    if (spare) void this.ask(spare.id, image)
+  }
+
+  /** In the background, because the node may have to fetch the image. */
+  private async ask(nodeId: string, image: Needed): Promise<void> {
+    const open = this.openByNode.get(nodeId) ?? 0
+    if (image.keepers.has(nodeId) || image.asked.has(nodeId) || open >= openPerNodeMax) return
+    const { images, clock, log } = this.deps
+    const { id, name } = image.request
+    image.asked.add(nodeId)
+    this.openByNode.set(nodeId, open + 1)
+    using _allowed = images.allow(nodeId, id)
+    try {
+      while (!(await this.askOnce(nodeId, image.request))) if (this.needed.get(id) !== image) return
+      image.keepers.add(nodeId)
+    } catch (err) {
+      image.failedAtMs.set(nodeId, clock.monotonicMs())
+      if (!this.stopped.signal.aborted)
+        log.warn('a node cannot keep a copy of an image', { node: nodeId, image: name, id, err })
+    } finally {
+      image.asked.delete(nodeId)
+      const left = (this.openByNode.get(nodeId) ?? 1) - 1
+      if (left > 0) this.openByNode.set(nodeId, left)
+      else this.openByNode.delete(nodeId)
+    }
+  }
+
+  /** False if the node is still fetching: a large image takes longer than a question stays open. */
+  private async askOnce(nodeId: string, request: KeepImageRequest): Promise<boolean> {
+    try {
+      await this.deps.askToKeep(nodeId, request, this.stopped.signal)
+      return true
+    } catch (thrown) {
+      if (kindOf(thrown) === 'deadline') return false
+      throw thrown
+    }
+  }
+}
+
+/** The images that services need now, with what is `known` about them. */
+function listNeeded(tx: ReadTx, known: ReadonlyMap<string, Needed>): Map<string, Needed> {
+  const needed = new Map<string, Needed>()
+  for (const service of tx.list('service')) {
+    for (const request of requestsOf(service)) {
+      if (needed.has(request.id)) continue
+      const old = known.get(request.id)
+      // The keepers name the service to users, so they are asked again if it is another one.
+      const fresh = (): Needed => ({
+        request,
+        serviceId: service.id,
+        keepers: new Set(),
+        asked: new Set(),
+        failedAtMs: new Map(),
+      })
+      needed.set(request.id, old?.serviceId === service.id ? old : fresh())
+    }
+  }
+  return needed
+}
+
+function requestsOf({ spec, previousSpec, pendingDelete }: Service): KeepImageRequest[] {
+  if (pendingDelete) return []
+  return [spec, ...(previousSpec ? [previousSpec] : [])].flatMap(({ task }) =>
+    fixedIdsOf(task).map((id) => ({ id, name: task.container?.image ?? '', service: spec.name })),
+  )
+}
+
+/** Prefers a node that needs the image for a task, then one that is in service, then a manager. */
+function chooseSpare(tx: ReadTx, nodes: readonly Node[], serviceId: string): Node | undefined {
+  const withTask = new Set<string>(
+    tx
+      .tasksByService(serviceId)
+      .filter(isPlaced)
+      .map(({ nodeId }) => nodeId),
+  )
+  const roomy = nodes.filter(({ description }) => description?.spaceProblem === undefined)
+  const active = roomy.filter(({ spec }) => spec.availability === Availability.active)
+  return roomy.find(({ id }) => withTask.has(id)) ?? active.find(isManager) ?? active[0] ?? roomy[0]
+}
+
+function canKeep(node: Node): boolean {
+  return node.status.state === NodeState.ready && runsAtLeast(node, fixedImagesSince)
+}
+
+function isManager({ spec }: Node): boolean {
+  return spec.role === NodeRole.manager
+}
+
+/** The loop that keeps copies of the images that no registry has. Start it while leading. */
+export function imageCopiesLoop(deps: ImageCopiesDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new ImageCopies(deps, () => loop.wake()))
+  return loop
+}

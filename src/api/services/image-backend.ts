@@ -1,0 +1,21 @@
+import type { Service, ServiceSpec } from '#model/service.js'
+
+/** What the client has done about the image, besides sending its name. */
+export interface ImageIntent {
+  /** It has just asked this daemon for the registry's digest, as Docker's clients do for `--image` and in a deploy. */
+  wasLookedUp: boolean
+  /** The previous spec is restored, with its image. */
+  isRollback: boolean
+}
+
+/** Needs of the service endpoints for images that no registry has. */
+export interface ServiceImagesBackend {
+  /** Whether this host has an image of that name that it has neither pulled nor pushed. */
+  hasOwn(name: string): boolean
+  /** The spec with the fixed image that it is to have, if any, and warnings. `stored` is absent for a new service. */
+  fix(
+    spec: ServiceSpec,
+    stored: Service | undefined,
+    intent: ImageIntent,
+  ): Promise<{ spec: ServiceSpec; warnings: string[] }>
+}

@@ -1,0 +1,70 @@
+import { invalid } from '#base/errors.js'
+import type { Service } from '#compose/specification.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { isSameImageName } from '#model/fixed-image.js'
+import { splitReference, withLatestTag } from '#model/image-reference.js'
+import { askForOwnImage, keepImage } from '../commands/service/registry.js'
+import { buildOrder, type BuildProject } from '../compose/build-order.js'
+import { buildService } from '../compose/build-service.js'
+import { localImage } from '../compose/images.js'
+import { imageName } from '../compose/names.js'
+import type { Context } from '../context.js'
+import type { StackFile } from './load.js'
+
+/** The file with an image for each service that only has `build`: the name that `skep compose build` gives it. */
+export function withImageNames(file: StackFile, stack: string): StackFile {
+  const named = ([key, service]: [string, Service]): [string, Service] =>
+    service.build && service.image === undefined
+      ? [key, { ...service, image: imageName({ name: stack }, key, service).toLowerCase() }]
+      : [key, service]
+  return { ...file, services: Object.fromEntries(Object.entries(file.services).map(named)) }
+}
+
+/** Builds the images of the services that have `build`, one after the other. */
+export async function buildImages(context: Context, file: StackFile, stack: string, quiet: boolean): Promise<void> {
+  const { services, disabled, environment, secrets = {} } = file
+  const project: BuildProject = { name: stack.toLowerCase(), services, disabled, environment, secrets }
+  for (const key of buildOrder(project, Object.keys(services))) await buildService(context, project, key, { quiet })
+}
+
+/** Makes the spec name the image that was just built, whatever a registry has under its tag. */
+export async function useBuiltImage(
+  context: Context,
+  spec: ServiceSpec,
+  present: SwarmService | undefined,
+): Promise<void> {
+  const container = spec.TaskTemplate?.ContainerSpec
+  if (!container?.Image) return
+  container.Image = withLatestTag(container.Image)
+  if (container.Skep?.PullPolicy === 'always') delete container.Skep.PullPolicy
+  const before = present?.Spec?.TaskTemplate?.ContainerSpec
+  const { name } = splitReference(container.Image)
+  const { RepoDigests: pushed } = await context.api.images.inspect(container.Image)
+  const digests = (pushed ?? []).map(splitReference).filter((one) => isSameImageName(one.name, name))
+  const [first] = digests
+  // The daemon fixes only an image that was never pushed, or the image of a service that has a fixed one.
+  if (!first || (before?.Skep?.FixedImage && isSameImageName(before.Image ?? '', container.Image))) askForOwnImage(spec)
+  else if (digests.some(({ digest }) => before?.Image === `${container.Image}@${digest}`))
+    keepImage(spec, present?.Spec)
+  else container.Image = `${container.Image}@${first.digest}`
+}
+
+/**
+ * For a service whose file names no image, in a deploy without builds. Throws `invalid` if none was ever built.
+ * With `isResolved`, the service gets the newest build.
+ */
+export async function useEarlierBuild(
+  context: Context,
+  spec: ServiceSpec,
+  present: SwarmService | undefined,
+  isResolved: boolean,
+): Promise<void> {
+  const container = spec.TaskTemplate?.ContainerSpec
+  if (!container?.Image) return
+  container.Image = withLatestTag(container.Image)
+  const isDeployed = isSameImageName(present?.Spec?.TaskTemplate?.ContainerSpec?.Image ?? '', container.Image)
+  if (isDeployed && isResolved) askForOwnImage(spec)
+  if (!isDeployed && !(await localImage(context, container.Image)))
+    throw invalid(`service ${spec.Name ?? ''} has no image yet: build it with --build`)
+}

@@ -1,0 +1,58 @@
+import { shortId } from '#base/short-id.js'
+import { buildFor, fixedImagesSince, type FixedImage } from '#model/fixed-image.js'
+import { Availability, nodeName, NodeState, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { ServiceSpec } from '#model/service.js'
+import { matchesPlacement } from '#manager/orchestrator/placement.js'
+
+/** The most nodes that a warning names. */
+const namesMax = 10
+
+/** The nodes that may get a task of the service. */
+export function eligibleNodes(nodes: readonly Node[], { task }: ServiceSpec): Node[] {
+  return nodes.filter(
+    (node) =>
+      node.description !== undefined &&
+      node.status.state !== NodeState.down &&
+      node.spec.availability === Availability.active &&
+      matchesPlacement(task.placement, node),
+  )
+}
+
+/** Names the nodes that may get a task and will not run the fixed image. */
+export function warnOfUnservedNodes(nodes: readonly Node[], spec: ServiceSpec, fixed: FixedImage): string[] {
+  const image = spec.task.container?.image ?? ''
+  const eligible = eligibleNodes(nodes, spec)
+  const foreign = eligible.filter(({ description }) => !buildFor(fixed, description?.platform))
+  const older = eligible.filter(
+    (node) => buildFor(fixed, node.description?.platform) && !runsAtLeast(node, fixedImagesSince),
+  )
+  const outcome = `Tasks of ${spec.name} there run the node's own image of that name, and fail without one`
+  const warnings: string[] = []
+  if (older.length > 0) {
+    const names = listNodes(older, ({ description }) => description?.engineVersion)
+    warnings.push(
+      `${names} cannot get image ${image} from other nodes before skep ${fixedImagesSince}. ${outcome}: upgrade the node, or load the image there`,
+    )
+  }
+  if (foreign.length > 0) {
+    const platforms = fixed.builds.map(({ platform }) => platform).join(', ')
+    const names = listNodes(foreign, ({ description }) => description?.platform.architecture)
+    warnings.push(
+      `image ${image} is for ${platforms}, and another architecture is needed on ${names}. ${outcome}: build for all with --platform, or add a constraint on node.platform.arch`,
+    )
+  }
+  return warnings
+}
+
+/** `h2 (0.1.0), h3 (0.1.0)`, in the order of the names. */
+export function listNodes(nodes: readonly Node[], detailOf?: (node: Node) => string | undefined): string {
+  const names = nodes.map((node) => (detailOf ? `${nodeName(node)} (${detailOf(node) ?? 'unknown'})` : nodeName(node)))
+  const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : ''
+  return `${names.sort().slice(0, namesMax).join(', ')}${more}`
+}
+
+/** The short id of the first build, as `skep images` shows it. */
+export function shortIdOf({ builds }: FixedImage): string {
+  return shortId(builds[0]?.id ?? '')
+}

@@ -1,0 +1,95 @@
+import { strict as assert } from 'node:assert'
+import { StatusError } from '#base/errors.js'
+import type { NodeDescription } from '#model/node.js'
+import type { TaskSpec } from '#model/service.js'
+import { imageCopiesLoop } from '#manager/orchestrator/image-copies.js'
+import type { StoreLoop } from '#manager/store/store-loop.js'
+import { TestManager } from '#test/support/manager-loops.js'
+import { containerSpec, taskSpec } from '#test/support/objects.js'
+
+describe('the copies of an image that no registry has', () => {
+  let manager: TestManager
+  let loop: StoreLoop
+  /** `n1 a`: the node has the image, or has promised to keep it. */
+  let held: Set<string>
+  let kept: string[]
+  let failures: Map<string, StatusError[]>
+  let reports: { isComplete: boolean }
+
+  beforeEach(async () => {
+    manager = await TestManager.lead(4)
+    ;[held, kept, failures] = [new Set(), [], new Map()]
+    const allowed = new Set<string>()
+    const images = {
+      isComplete: true,
+      holdersOf: (id: string) => [...held].flatMap((one) => (one.endsWith(` ${id}`) ? one.slice(0, 2) : [])),
+      allow(nodeId: string, id: string) {
+        allowed.add(`${nodeId} ${id}`)
+        return { [Symbol.dispose]: () => void allowed.delete(`${nodeId} ${id}`) }
+      },
+    }
+    reports = images
+    loop = imageCopiesLoop({
+      ...manager.deps,
+      images,
+      async askToKeep(nodeId, { id }) {
+        const failure = failures.get(nodeId)?.shift()
+        if (failure) throw failure
+        assert.ok(allowed.has(`${nodeId} ${id}`))
+        held.add(`${nodeId} ${id}`)
+        kept.push(`${nodeId} ${id}`)
+      },
+    })
+    loop.start()
+  })
+  afterEach(async () => {
+    await loop[Symbol.asyncDispose]()
+    await manager[Symbol.asyncDispose]()
+  })
+
+  const taskOf = (id: string): TaskSpec =>
+    taskSpec({ container: containerSpec({ fixedImage: { builds: [{ platform: 'linux/amd64', id }], taggedAtMs: 1 } }) })
+  const create = (id: string): Promise<void> =>
+    manager.create('web', { task: taskOf(id), mode: { kind: 'replicated', replicas: 0 } })
+  const keptAfterAWhile = async (): Promise<string[]> => {
+    await manager.pass(10_000, 1_000)
+    return kept.splice(0).sort()
+  }
+
+  it('are two, also of the image for a rollback, and two again after a node is lost or removed', async () => {
+    held.add('n1 a').add('n1 b')
+    await create('a')
+    assert.deepEqual(kept, ['n1 a'])
+    await manager.updateSpec('web', (spec) => ({ ...spec, task: taskOf('b') }))
+    assert.deepEqual(await keptAfterAWhile(), ['n1 a', 'n1 b', 'n2 a', 'n2 b'])
+    await manager.setNode('n1', (node) => ({ ...node, status: { ...node.status, state: 'down' } }))
+    assert.deepEqual(await keptAfterAWhile(), ['n3 a', 'n3 b'])
+    await manager.updateSpec('web', (spec) => spec)
+    await manager.store.update((tx) => tx.remove('node', 'n2'))
+    assert.deepEqual(await keptAfterAWhile(), ['n4 b'])
+  })
+
+  it('are taken from the nodes that have the image anyway', async () => {
+    held.add('n2 a').add('n3 a').add('n4 a')
+    await create('a')
+    assert.deepEqual(await keptAfterAWhile(), ['n2 a', 'n3 a'])
+  })
+
+  it('go to no node of 0.1.0, to another node after a failure, and stay with one that is slow', async () => {
+    await manager.setNode('n2', (node) => ({
+      ...node,
+      description: { ...(node.description as NodeDescription), engineVersion: '0.1.0' },
+    }))
+    failures.set('n3', [new StatusError('exhausted', 'no space')]).set('n4', [new StatusError('deadline', 'no answer')])
+    held.add('n1 a')
+    await create('a')
+    assert.deepEqual(await keptAfterAWhile(), ['n1 a', 'n4 a'])
+  })
+
+  it('are not made before all nodes have reported to a new leader', async () => {
+    reports.isComplete = false
+    held.add('n1 a')
+    await create('a')
+    assert.deepEqual(await keptAfterAWhile(), ['n1 a'])
+  })
+})

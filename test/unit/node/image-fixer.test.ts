@@ -1,0 +1,245 @@
+import { strict as assert } from 'node:assert'
+import { unlessAborted } from '#base/abort.js'
+import type { ContainerSpec } from '#model/container-spec.js'
+import { fixedIdsOf } from '#model/fixed-image.js'
+import { parseReference } from '#model/image-reference.js'
+import type { Node, NodeDescription } from '#model/node.js'
+import type { ServiceSpec } from '#model/service.js'
+import type { ImageIntent } from '#api/services/image-backend.js'
+import type { ContentStore } from '#engine/image/content-store.js'
+import { MediaType } from '#engine/image/descriptor.js'
+import { ImageStore } from '#engine/image/image-store.js'
+import type { Snapshotter } from '#engine/snapshot/snapshotter.js'
+import { serviceNeeds } from '#manager/dispatcher/service-needs.js'
+import { jobSpec } from '#manager/orchestrator/start-order/pre-start.js'
+import { ImageFixer } from '#node/image-fixer.js'
+import { answerNamedImage, findNamedImage } from '#node/named-image.js'
+import { TestManager } from '#test/support/manager-loops.js'
+import { MemoryKeyValue } from '#test/support/memory-key-value.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+
+const digest = (letter: string): string => `sha256:${letter.repeat(64)}`
+const [a, b, c] = [digest('a'), digest('b'), digest('c')]
+/** As skep's client asks for the newest build. */
+const anew = { fixedImage: { builds: [], taggedAtMs: 0 } }
+
+describe('fixing the image of a service', () => {
+  let manager: TestManager
+  let stores: Map<string, ImageStore>
+  let silent: Set<string>
+
+  // n1 and n2 are managers, n3 is a worker.
+  beforeEach(async () => {
+    manager = await TestManager.lead(3)
+    for (const id of ['n1', 'n2'])
+      await manager.setNode(id, (node) => ({ ...node, spec: { ...node.spec, role: 'manager' } }))
+    const content = { takeWritten: () => undefined } as unknown as ContentStore
+    const open = () => new ImageStore(new MemoryKeyValue(), content, {} as Snapshotter, manager.clock)
+    stores = new Map(['n1', 'n2', 'n3'].map((id) => [id, open()]))
+    silent = new Set()
+  })
+  afterEach(() => manager[Symbol.asyncDispose]())
+
+  const storeOf = (nodeId: string): ImageStore => stores.get(nodeId) as ImageStore
+  const describeNode = (id: string, over: Partial<NodeDescription>): Promise<void> =>
+    manager.setNode(id, (node) => ({ ...node, description: { ...(node.description as NodeDescription), ...over } }))
+
+  /** Gives a node an image under these names, a second after the last one. */
+  async function put(nodeId: string, id: string, names = ['web:1'], architecture = 'amd64'): Promise<void> {
+    await manager.clock.advance(1_000)
+    const config = { os: 'linux', architecture, rootfs: { type: 'layers' as const, diff_ids: [] } }
+    await storeOf(nodeId).add(
+      { id, manifest: { mediaType: '', digest: digest('f'), size: 1 }, layers: [], config, addedAtMs: 0 },
+      [],
+    )
+    for (const name of names) await storeOf(nodeId).setName(parseReference(name), id)
+    await manager.clock.advance(1_000)
+  }
+
+  /** Writes the service `web` through a manager. */
+  async function write(nodeId: string, container: Partial<ContainerSpec> = {}, intent: Partial<ImageIntent> = {}) {
+    const fixer = new ImageFixer({
+      clock: manager.clock,
+      findHere: (name) => findNamedImage(storeOf(nodeId), name),
+      manager: () => ({
+        nodeId,
+        view: manager.store.view(),
+        askNode: (asked, _kind, body, signal) =>
+          silent.has(asked)
+            ? unlessAborted(new Promise(() => undefined), signal as AbortSignal)
+            : answerNamedImage(storeOf(asked), body),
+      }),
+    })
+    const stored = manager.store.view().get('service', 'web')
+    const sent: ServiceSpec = serviceSpec('web', {
+      task: taskSpec({ container: containerSpec({ image: 'web:1', ...container }) }),
+    })
+    const fixing = fixer.fix(sent, stored, { wasLookedUp: false, isRollback: false, ...intent })
+    if (silent.size > 0) await manager.pass(2_000, 1_000)
+    const { spec, warnings } = await fixing
+    await (stored ? manager.updateSpec('web', () => spec) : manager.create('web', spec))
+    await manager.pass(10_000, 5_000)
+    return { ids: fixedIdsOf(spec.task), image: spec.task.container?.image, said: warnings.join('\n') }
+  }
+  const runningIds = (): string[] => manager.running('web').map(({ id }) => id)
+
+  it('fixes an image that was built here, and leaves its name as it is', async () => {
+    await put('n1', a)
+    assert.deepEqual(await write('n1'), { ids: [a], image: 'web:1', said: '' })
+  })
+
+  it('leaves an image alone that was pulled or pushed under its name, but not under another one', async () => {
+    await put('n1', a, ['web:1', `web@${c}`, 'mine:1'])
+    assert.deepEqual(await write('n1', anew), { ids: [], image: 'web:1', said: '' })
+    assert.deepEqual((await write('n1', { image: 'mine:1' })).ids, [a])
+  })
+
+  it("runs the registry's digest in place of a local build, and says so", async () => {
+    await put('n1', a)
+    await write('n1')
+    const { ids, said } = await write('n1', { image: `web:1@${c}` })
+    assert.deepEqual(ids, [])
+    assert.match(said, /runs the registry's image web:1, not the one that was built/)
+  })
+
+  it('rolls a rebuilt tag out for either client, and nothing for a build without a change', async () => {
+    await put('n1', a)
+    await write('n1')
+    const first = runningIds()
+    await put('n1', a)
+    await write('n1', anew)
+    assert.deepEqual(runningIds(), first)
+    await put('n1', b)
+    assert.deepEqual((await write('n1', anew)).ids, [b])
+    assert.notDeepEqual(runningIds(), first)
+    await put('n1', c)
+    const { ids, said } = await write('n1', {}, { wasLookedUp: true })
+    assert.deepEqual(ids, [c])
+    assert.match(said, /is fixed to build cccccccccccc of n1/)
+  })
+
+  it('keeps the build through other updates, whatever the manager has under the name', async () => {
+    await put('n1', a, ['web:latest'])
+    await write('n1', { image: 'web' })
+    assert.deepEqual(await write('n2', { image: 'web:latest', env: ['A=1'] }), {
+      ids: [a],
+      image: 'web:latest',
+      said: '',
+    })
+    await put('n1', b, ['web:latest'])
+    const { ids, said } = await write('n1', { image: 'web:latest', env: ['A=2'] })
+    assert.deepEqual(ids, [a])
+    assert.match(said, /keeps build aaaaaaaaaaaa of image web:latest, and this host has a newer one/)
+  })
+
+  it('takes no build from a client, and none of the old name for a new one', async () => {
+    await put('n1', a)
+    await write('n1')
+    const { fixedImage } = manager.service('web').spec.task.container as Required<ContainerSpec>
+    const forged = { builds: [{ platform: 'linux/amd64', id: c }], taggedAtMs: 1 }
+    assert.deepEqual((await write('n1', { fixedImage: forged })).ids, [a])
+    assert.deepEqual((await write('n1', { image: 'other:1', fixedImage })).ids, [])
+  })
+
+  it('takes the build that any manager has tagged last', async () => {
+    await put('n1', a)
+    await put('n2', b)
+    const { ids, said } = await write('n1')
+    assert.deepEqual(ids, [b])
+    assert.match(said, /fixed to build bbbbbbbbbbbb of n2/)
+  })
+
+  it('does not go back to an older build while the manager with the newer one is silent', async () => {
+    await put('n1', a)
+    await put('n2', b)
+    await write('n2')
+    silent.add('n2')
+    const { ids, said } = await write('n1', anew)
+    assert.deepEqual(ids, [b])
+    assert.match(said, /no node that answers has build bbbbbbbbbbbb[^]*because aaaaaaaaaaaa on n1 is older/)
+    await put('n1', a)
+    assert.deepEqual((await write('n1', anew)).ids, [a])
+  })
+
+  it("takes a worker's image by its id only, and names the worker", async () => {
+    await put('n3', a)
+    const { ids, said } = await write('n1', anew)
+    assert.deepEqual(ids, [])
+    assert.match(said, /^n1, n2 cannot get image web:1, because only workers have it \(n3\)/)
+    assert.deepEqual((await write('n1', { image: a })).ids, [a])
+  })
+
+  it('says that no node has an image only if the client has not found it in a registry either', async () => {
+    assert.equal((await write('n1')).said, '')
+    assert.match((await write('n1', anew)).said, /^no node has image web:1/)
+  })
+
+  it('names workers of 0.1.0 and nodes of another architecture, and still gives them tasks', async () => {
+    await describeNode('n2', { platform: { os: 'linux', architecture: 'aarch64' } })
+    await describeNode('n3', { engineVersion: '0.1.0' })
+    await put('n1', a)
+    const { said } = await write('n1')
+    assert.match(said, /^n3 \(0\.1\.0\) cannot get image web:1 from other nodes/)
+    assert.match(said, /is for linux\/amd64, and another architecture is needed on n2 \(aarch64\)/)
+    await manager.updateSpec('web', (spec) => ({ ...spec, mode: { kind: 'replicated', replicas: 3 } }))
+    assert.deepEqual(
+      manager
+        .running('web')
+        .map(({ nodeId }) => nodeId)
+        .sort(),
+      ['n1', 'n2', 'n3'],
+    )
+  })
+
+  it('fixes each platform of an index, whatever digest the index has', async () => {
+    await describeNode('n2', { platform: { os: 'linux', architecture: 'aarch64' } })
+    await put('n1', a, [])
+    await put('n1', b, [], 'arm64')
+    const manifests = [b, a].map((image) => {
+      const { manifest, config } = storeOf('n1').find(image)
+      return { image, descriptor: { ...manifest, platform: { os: 'linux', architecture: config.architecture } } }
+    })
+    const descriptor = { mediaType: MediaType.ociIndex, digest: c, size: 1 }
+    await storeOf('n1').addIndex({ descriptor, manifests, addedAtMs: 0 }, [parseReference('web:1')])
+    assert.deepEqual(await write('n1'), { ids: [a, b], image: 'web:1', said: '' })
+  })
+
+  it('fixes nothing while a manager runs 0.1.0, and restarts no task for it after the upgrade', async () => {
+    await describeNode('n2', { engineVersion: '0.1.0' })
+    await put('n1', a)
+    const { ids, said } = await write('n1')
+    assert.deepEqual(ids, [])
+    assert.match(said, /until all managers run skep 0\.2\.0: upgrade n2 \(0\.1\.0\)/)
+    await describeNode('n2', { engineVersion: '0.2.0' })
+    assert.deepEqual((await write('n1', anew)).ids, [])
+    await put('n1', b)
+    assert.deepEqual((await write('n1', anew)).ids, [b])
+  })
+
+  it('fixes nothing for a service that always pulls', async () => {
+    await put('n1', a)
+    await write('n1')
+    const { ids, said } = await write('n1', { pullPolicy: 'always' })
+    assert.deepEqual(ids, [])
+    assert.match(said, /no longer runs the fixed build/)
+  })
+
+  it('keeps the build for a rollback from prunes, and restores it for a client that sends the previous spec', async () => {
+    await put('n1', a)
+    await write('n1')
+    await put('n1', b)
+    await write('n1', anew)
+    const view = manager.store.view()
+    assert.deepEqual(serviceNeeds(view, view.get('node', 'n2') as Node, []).images.sort(), [a, b, 'web:1'])
+    const previous = manager.service('web').previousSpec?.task.container
+    assert.deepEqual(await write('n1', previous), { ids: [a], image: 'web:1', said: '' })
+  })
+
+  it("runs a pre_start hook in the service's build unless it names another image", async () => {
+    await put('n1', a)
+    await write('n1')
+    const hook = { command: [], user: '', privileged: false, dir: '', env: [], perReplica: false }
+    const idsOf = (image: string): string[] => fixedIdsOf(jobSpec(manager.service('web'), { ...hook, image }, 0).task)
+    assert.deepEqual(['', 'web:1', 'tool:1'].map(idsOf), [[a], [a], []])
+  })
+})
