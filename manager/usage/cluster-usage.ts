@@ -25,9 +25,8 @@ export interface ClusterUsageDeps {
 const shareDelayMs = 1_000
 const shareTimeoutMs = 2_000
 const copyTimeoutMs = 60_000
-/** The limits of the time between two readings for the history. Its finest step must get at least one. */
+/** The least time between two readings for the history. */
 const recordPeriodMsMin = 5_000
-const recordPeriodMsMax = 10_000
 
 /**
  * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
@@ -88,8 +87,9 @@ export class ClusterUsage implements Disposable {
     this.copy ??= this.copyHistory().finally(() => (this.copy = undefined))
     try {
       do {
-        await delay(clock, Math.min(recordPeriodMsMax, Math.max(recordPeriodMsMin, this.current.periodMs)), signal)
-        await this.history.record()
+        const periodMs = Math.max(recordPeriodMsMin, this.current.periodMs)
+        await delay(clock, periodMs, signal)
+        await this.history.record(periodMs)
         await this.history.expire()
       } while (this.current.expire())
       signal.throwIfAborted()

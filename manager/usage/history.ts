@@ -37,10 +37,19 @@ export class History {
     return this.series.keys()
   }
 
-  /** Adds a reading to the mean of the current point. */
-  record(key: string, reading: readonly number[]): void {
+  /**
+   * Adds a reading to the mean of the current point. `periodMs` is the time between readings: in a large swarm it is
+   * longer than a step, and the reading also stands for the points that were skipped.
+   */
+  record(key: string, reading: readonly number[], periodMs = 0): void {
+    const previous = this.series.get(key)?.newest ?? Infinity
     const series = this.openSeries(key)
     if (!series) return
+    const skipped = series.newest - previous - 1
+    if (skipped > 0 && skipped <= Math.round(periodMs / series.stepMs)) {
+      for (let point = previous + 1; point < series.newest; point++)
+        series.values.set(reading, this.offsetOf(series, point))
+    }
     const offset = this.offsetOf(series, series.newest)
     series.readings++
     for (let column = 0; column < this.width; column++) {

@@ -23,12 +23,14 @@ export class UsageHistory {
     this.scopes = { services: create(), tasks: create(), nodes: create() }
   }
 
-  /** Adds the current figures. */
-  async record(): Promise<void> {
+  /** Adds the current figures. `periodMs` is the time between two calls. */
+  async record(periodMs: number): Promise<void> {
     const { store, current } = this.deps
     const slice = new TimeSlice()
-    const add = (scope: UsageScope, key: string, { started, measured, usage }: UsageSum): void =>
-      this.scopes[scope].record(key, [started, measured, ...usageFigureNames.map((name) => usage[name] ?? Number.NaN)])
+    const add = (scope: UsageScope, key: string, { started, measured, usage }: UsageSum): void => {
+      const figures = usageFigureNames.map((name) => usage[name] ?? Number.NaN)
+      this.scopes[scope].record(key, [started, measured, ...figures], periodMs)
+    }
     for (const { id } of store.view().list('service')) {
       const sum = current.sum(store.view().tasksByService(id))
       add('services', id, sum)

@@ -3,6 +3,7 @@ import type { ReportDataPathRequest } from '#wire/services/dispatcher-service.js
 import type { HostPeers } from '#wire/peer/peers.js'
 import type { Client } from '#wire/service-table.js'
 import type { ImagesMethods } from '#wire/services/images-service.js'
+import type { UsageReport, UsageReportResponse } from '#wire/services/usage-service.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import type { AssignmentConsumer } from '#agent/assignments.js'
 import type { NetworkConsumer } from '#agent/network-stream.js'
@@ -31,6 +32,8 @@ export interface SwarmAccess {
   imageTracker(): Client<ImagesMethods>
   /** Reports the data path's faults to the managers. Rejects with `unavailable` without a session. */
   reportDataPath(report: DataPathReport, signal: AbortSignal): Promise<void>
+  /** Reports the usage of this node's tasks to a manager. Rejects with `unavailable` without a session. */
+  reportUsage(report: UsageReport, signal: AbortSignal): Promise<UsageReportResponse>
 }
 
 /** The services of this host for a swarm: it runs tasks. */

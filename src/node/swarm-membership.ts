@@ -29,6 +29,7 @@ import { callAbsentNodes } from './manager-calls.js'
 import type { ManagerDisk } from './manager-disk.js'
 import { ManagerRole } from './manager-role.js'
 import { createPeerManager } from './peer-manager.js'
+import { sendUsage } from './send-usage.js'
 import type { SwarmState } from './state-file.js'
 
 interface SwarmMembershipDeps {
@@ -201,7 +202,7 @@ export class SwarmMembership {
       const address = session.state.connected ? session.state.manager : managers.choose()
       return clientOf(caService, connections.to(address ?? state.advertiseAddress))
     }
-    await agent.begin(identity.nodeId, createSwarmAccess(session, managers, state))
+    await agent.begin(identity.nodeId, createSwarmAccess(this))
     const background = [
       session.run(scope.signal),
       identity.keepRenewed(ca, scope.signal),
@@ -234,7 +235,8 @@ export class SwarmMembership {
 }
 
 /** The managers' services for this host, through the session with a manager. Callers limit the time by their signal. */
-function createSwarmAccess(session: Session, managers: ManagerList, state: SwarmState): SwarmAccess {
+function createSwarmAccess(membership: SwarmMembership): SwarmAccess {
+  const { session, managers, state } = membership
   const { dataPathAddress, publicDataPathAddress } = state
   return {
     dataPathAddress,
@@ -255,5 +257,6 @@ function createSwarmAccess(session: Session, managers: ManagerList, state: Swarm
     },
     imageTracker: () => session.client(imagesService),
     reportDataPath: (report, signal) => session.reportDataPath(report, signal),
+    reportUsage: (report, signal) => sendUsage(membership, report, signal),
   }
 }

@@ -16,6 +16,17 @@ describe('the history of usage', () => {
     assert.deepEqual(valuesOf(history).slice(-5), [Number.NaN, 3, Number.NaN, 0, Number.NaN])
   })
 
+  it('has no gaps between the rare readings of a large swarm, unless readings were missed', () => {
+    const clock = new ManualClock(0)
+    const history = new History(clock, 1)
+    history.record('a', [1], 33_000)
+    clock.jump(33_000)
+    history.record('a', [2], 33_000)
+    clock.jump(66_000)
+    history.record('a', [3], 33_000)
+    assert.deepEqual(valuesOf(history).slice(-7), [1, 2, 2, Number.NaN, Number.NaN, Number.NaN, 3])
+  })
+
   it('keeps exactly an hour, and shows no point of the hour before', () => {
     const clock = new ManualClock(0)
     const history = new History(clock, 1)
