@@ -1,5 +1,6 @@
 import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
+import { planDrain } from '../moves/plan.js'
 import { resolve } from '../store/resolve.js'
 import { ClusterControl } from './clusters.js'
 import type { ControlDeps } from './deps.js'
@@ -83,6 +84,7 @@ export function createControl(deps: ControlDeps): Control {
     moveVolume: (request) => moves.start(request),
     listVolumeMoves: async () => moves.list(),
     cancelVolumeMove: (id) => moves.cancel(id),
+    planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),
     serviceLogs: async function* (selector, options, signal) {

@@ -7,7 +7,7 @@ import { runsAtLeast } from '#model/release.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { volumeLocationId } from '#model/volume-location.js'
-import { hasEnded, isBeforeSwitch, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
+import { hasEnded, isBeforeSwitch, volumeMovesSince, type PlannedMove, type VolumeMove } from '#model/volume-move.js'
 import { isWanted } from '../orchestrator/slots.js'
 import { newTask } from '../orchestrator/task-factory.js'
 import { nodeCount, type Filter, type Refusal } from '../scheduler/filters/filter.js'
@@ -19,13 +19,6 @@ import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
 import { groupsOn, groupWith, tasksUsingVolumes, type BoundSlot, type VolumeGroup } from './groups.js'
-
-/** A move as far as the store can tell. Only the nodes know about room and rsync. */
-export interface PlannedMove
-  extends Pick<VolumeMove, 'volumes' | 'services' | 'sourceId' | 'sourceName' | 'targetId' | 'targetName'> {
-  /** Why the move is impossible, with the remedy. Empty if it is possible. */
-  problem: string
-}
 
 /** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
 export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {

@@ -3,12 +3,12 @@ import type { IdSource } from '#base/id.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
 import { Availability, NodeState, type Node } from '#model/node.js'
 import { volumeLocationId } from '#model/volume-location.js'
-import { hasEnded, isBeforeSwitch, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
+import { hasEnded, isBeforeSwitch, volumeMovesSince, type PlannedMove, type VolumeMove } from '#model/volume-move.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
 import { groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
-import { involves, MovePlanner, planDrain, type PlannedMove } from './plan.js'
+import { involves, MovePlanner, planDrain } from './plan.js'
 
 /* Every change of a move's phase. Each is one transaction, and decides by the store alone. */
 

@@ -1,16 +1,22 @@
 import type { ClusterVolumeSpec, Volume, VolumeCreateOptions, VolumeListResponse } from '#model/engine-api/volume.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
+import { VolumeMovesClient } from './volume-moves.js'
 
 /** Volumes, by name. */
 export class VolumesClient {
-  constructor(private readonly client: Client) {}
+  readonly moves: VolumeMovesClient
+
+  constructor(private readonly client: Client) {
+    this.moves = new VolumeMovesClient(client)
+  }
 
   async list(filters: FilterValues = {}): Promise<Volume[]> {
-    return (
-      (await this.client.json<VolumeListResponse>('GET', '/volumes', { query: { filters: filterText(filters) } }))
-        .Volumes ?? []
-    )
+    return (await this.listWithWarnings(filters)).Volumes ?? []
+  }
+
+  listWithWarnings(filters: FilterValues = {}): Promise<VolumeListResponse> {
+    return this.client.json('GET', '/volumes', { query: { filters: filterText(filters) } })
   }
 
   inspect(name: string): Promise<Volume> {

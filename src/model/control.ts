@@ -6,7 +6,7 @@ import type { Node, NodeSpec } from './node.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
 import type { Task } from './task.js'
-import type { MoveRequest, VolumeMove } from './volume-move.js'
+import type { MoveRequest, PlannedMove, VolumeMove } from './volume-move.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
 /** Selects tasks that match all given fields. */
@@ -90,13 +90,15 @@ export interface Control {
 
   /**
    * Starts to move a local volume, with all that its tasks use beside it. Throws `conflict` if services or nodes rule it
-   * out. A leader of 0.1.0 throws `unsupported`, as for the next two.
+   * out. A leader of 0.1.0 throws `unsupported`, as for the next three.
    */
   moveVolume(request: MoveRequest): Promise<VolumeMove>
   /** Oldest first, with those that ended in the last hour. */
   listVolumeMoves(): Promise<VolumeMove[]>
   /** Throws `conflict` once the move has switched. */
   cancelVolumeMove(id: string): Promise<VolumeMove>
+  /** What a drain of the node would move where. Changes nothing. */
+  planDrain(nodeRef: string): Promise<PlannedMove[]>
 
   /** Changes of the whole cluster from now on, until the signal is aborted. For events and progress. */
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>

@@ -50,6 +50,13 @@ export interface VolumeMove {
   triedNodeIds: NodeId[]
 }
 
+/** A move as far as the store can tell. Only the nodes know about room and rsync. */
+export interface PlannedMove
+  extends Pick<VolumeMove, 'volumes' | 'services' | 'sourceId' | 'sourceName' | 'targetId' | 'targetName'> {
+  /** Why the move is impossible, with the remedy. Empty if it is possible. */
+  problem: string
+}
+
 /** A user's request to move a volume. Nodes are references. */
 export interface MoveRequest {
   volume: string

@@ -41,10 +41,7 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
     await first.docker('network', 'create', '-d', 'overlay', 'back')
     const create = ['service', 'create', '-d', '--no-resolve-image', '--network', 'back', '--restart-delay', '1s']
     await first.docker(...create, '--name', 'db', '--mount', 'src=rows,dst=/data', '--stop-signal', 'INT', 'postgres')
-    const [task] = await converged(first, 'db', 1, 60_000)
-    const name = (await hostnames(first)).get(task?.NodeID ?? '')
-    home = lab.hosts.find((host) => host.name === name) ?? assert.fail('the database has no host')
-    other = lab.host(home === first ? 2 : 1)
+    await findHome()
     await query('create table rows (id text primary key)')
 
     mkdirSync(join(lab.folder, 'answers'))
@@ -64,6 +61,14 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
     await lab?.close()
   })
 
+  const findHome = async (): Promise<LabHost> => {
+    const first = lab.host(1)
+    const [task] = await converged(first, 'db', 1, 60_000)
+    const name = (await hostnames(first)).get(task?.NodeID ?? '')
+    home = lab.hosts.find((host) => host.name === name) ?? assert.fail('the database has no host')
+    other = lab.host(home === first ? 2 : 1)
+    return home
+  }
   const answersPath = ({ name }: LabHost): string => join(lab.folder, 'answers', name)
   const answers = (kind: 'stored' | 'failed', hosts = lab.hosts): string[] =>
     hosts
@@ -152,10 +157,16 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
     assert.notEqual(await database(), before)
   })
 
-  it('loses no row in a drain', async () => {
-    await other.docker('node', 'update', '--availability', 'drain', home.name)
-    await waitsForItsVolume()
-    await other.docker('node', 'update', '--availability', 'active', home.name)
+  it('loses no row in a drain, which moves its volume', async () => {
+    const drained = home
+    await other.docker('node', 'update', '--availability', 'drain', drained.name)
+    await eventually('the database has left', async () => (await findHome()) !== drained, { timeoutMs: 120_000 })
+    await other.docker('node', 'update', '--availability', 'active', drained.name)
+    const oldCopy = await eventually(
+      'the old copy is set aside',
+      async () => (await drained.docker('volume', 'ls', '-q', '--filter', 'label=skep.kept-aside')) || false,
+    )
+    await drained.docker('volume', 'rm', oldCopy)
     await assertNoRowIsLost()
   })
 

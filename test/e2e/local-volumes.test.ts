@@ -27,9 +27,11 @@ describe('services with local volumes in a swarm', function () {
   const hostOf = async (service: string): Promise<string> =>
     must(Object.keys(await spread(manager, await converged(manager, service, 1)))[0], `${service} runs`)
 
-  it('keeps a task waiting for its drained node, until the policy lets it go', async () => {
+  it('keeps a task whose volume cannot move waiting for its drained node, until the policy lets it go', async () => {
     await manager.docker(...create('db'))
     const home = await hostOf('db')
+    const other = home === 'h1' ? 'h2' : 'h1'
+    await manager.docker('node', 'update', '--availability', 'pause', other)
     const drain = await manager.trySkep('node', 'update', '--availability', 'drain', home)
     assert.equal(drain.stdout.trim(), home)
     assert.match(
@@ -41,6 +43,7 @@ describe('services with local volumes in a swarm', function () {
         ({ Status }) => Status.State === 'pending' && Status.Err?.includes('holds its volume db'),
       ),
     )
+    await manager.docker('node', 'update', '--availability', 'active', other)
     const update = await manager.trySkep('service', 'update', '-d', '--volume-policy', 'fresh', 'db')
     assert.match(update.stderr, /may start without the data of the volume db/)
     assert.notEqual(await hostOf('db'), home)

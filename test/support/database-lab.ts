@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { converged, hostnames, startSwarm } from '../e2e/support.js'
 import type { Lab, LabOptions } from '../lab/lab.js'
-import type { LabHost } from '../lab/lab-host.js'
+import { builtDaemon, type LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from './busybox-image.js'
 import { Pgbench } from './pgbench.js'
 import { postgresImage } from './postgres-image.js'
 
-export interface DatabaseLabOptions extends Pick<LabOptions, 'disks'> {
+export interface DatabaseLabOptions extends Pick<LabOptions, 'daemon' | 'disks'> {
   /** The default is 1. */
   managers?: number
   /** pgbench's scale. Each step adds 15 MB, and the default is 1. */
@@ -37,8 +37,8 @@ export class DatabaseLab implements AsyncDisposable {
   }
 
   static async start(options: DatabaseLabOptions = {}): Promise<DatabaseLab> {
-    const { managers = 1, daemonFlags: flags = [], disks = [] } = options
-    const started = new DatabaseLab(await startSwarm({ hosts: 3, managers, flags, disks }))
+    const { managers = 1, daemonFlags: flags = [], disks = [], daemon = builtDaemon } = options
+    const started = new DatabaseLab(await startSwarm({ hosts: 3, managers, flags, disks, daemon }))
     try {
       await started.createDatabase(options)
       return started

@@ -15,7 +15,7 @@ import type { Meta } from '#model/object.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import type { VolumeMove } from '#model/volume-move.js'
+import type { PlannedMove, VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { cluster, network, node, service } from './objects.js'
 
@@ -246,6 +246,9 @@ export class FakeControl implements Control {
   }
   async cancelVolumeMove(id: string): Promise<VolumeMove> {
     throw notFound(`move ${id} not found`)
+  }
+  async planDrain(): Promise<PlannedMove[]> {
+    return []
   }
 
   async plan() {

@@ -8,6 +8,7 @@ import type { ApiDeps } from '../backends.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import type { VolumesBackend } from './backend.js'
 import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './cluster-volume.js'
+import { moveWarnings, volumeMoveRoutes } from './moves.js'
 
 export function volumeRoutes({ volumes, swarm }: Pick<ApiDeps, 'volumes' | 'swarm'>): Route[] {
   const handlers = volumeHandlers(volumes, swarm)
@@ -18,6 +19,7 @@ export function volumeRoutes({ volumes, swarm }: Pick<ApiDeps, 'volumes' | 'swar
     { method: 'GET', path: '/volumes/:name', handle: handlers.inspect },
     { method: 'PUT', path: '/volumes/:name', handle: handlers.update },
     { method: 'DELETE', path: '/volumes/:name', handle: handlers.remove },
+    ...volumeMoveRoutes({ swarm }),
   ]
 }
 
@@ -44,9 +46,10 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
     const filters = exchange.query.filters(listFilters)
     const dangling = filters.flag('dangling')
     const warnings: string[] = []
-    const [found, ofCluster, users] = await Promise.all([
+    const [found, ofCluster, moves, users] = await Promise.all([
       volumes.list({ usage: false }),
       knowsCluster(exchange) ? clusterVolumes(swarm, warnings) : [],
+      knowsCluster(exchange) ? moveWarnings(() => swarm.control()) : [],
       dangling === undefined ? new Map<string, readonly string[]>() : volumes.users(),
     ])
     const kept = [...found, ...ofCluster].filter((volume) => {
@@ -60,7 +63,7 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
         filters.labels('label', volume.Labels)
       )
     })
-    exchange.json(200, { Volumes: kept, Warnings: warnings })
+    exchange.json(200, { Volumes: kept, Warnings: [...warnings, ...moves] })
   }
 
   const inspect: Handler = async (exchange) => {

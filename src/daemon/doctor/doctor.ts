@@ -1,3 +1,4 @@
+import { unfinishedMoves } from '#api/volumes/moves.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { Semaphore } from '#base/semaphore.js'
@@ -13,6 +14,7 @@ import type { HostParts } from '../host-parts.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
+import { moveFinding } from './move-findings.js'
 import { serviceFindings } from './service-findings.js'
 
 interface DoctorDeps {
@@ -72,6 +74,7 @@ export class Doctor {
       return serviceFindings({ service, nodes, nowMs: clock.nowMs() }, tasks)
     }
     const found = (await Promise.all(services.map((service) => turns.run(() => examine(service), signal)))).flat()
+    found.push(...(await unfinishedMoves(swarm.control())).map(moveFinding))
     if (found.length > 0 || services.length === 0) return found
     return [{ Check: 'tasks', Level: 'ok', Message: 'every service runs as it should' }]
   }

@@ -7952,6 +7952,172 @@ export namespace skep {
         }
 
         /**
+         * Properties of a PlannedMove.
+         * @deprecated Use skep.v1.PlannedMove.$Properties instead.
+         */
+        interface IPlannedMove extends skep.v1.PlannedMove.$Properties {
+        }
+
+        /** Represents a PlannedMove. */
+        class PlannedMove {
+
+            /**
+             * Constructs a new PlannedMove.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PlannedMove.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PlannedMove volumes. */
+            volumes: string[];
+
+            /** PlannedMove services. */
+            services: string[];
+
+            /** PlannedMove sourceId. */
+            sourceId: string;
+
+            /** PlannedMove sourceName. */
+            sourceName: string;
+
+            /** PlannedMove targetId. */
+            targetId: string;
+
+            /** PlannedMove targetName. */
+            targetName: string;
+
+            /** PlannedMove problem. */
+            problem: string;
+
+            /**
+             * Creates a new PlannedMove instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PlannedMove instance
+             */
+            static create(properties: skep.v1.PlannedMove.$Shape): skep.v1.PlannedMove & skep.v1.PlannedMove.$Shape;
+            static create(properties?: skep.v1.PlannedMove.$Properties): skep.v1.PlannedMove;
+
+            /**
+             * Encodes the specified PlannedMove message. Does not implicitly {@link skep.v1.PlannedMove.verify|verify} messages.
+             * @param message PlannedMove message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PlannedMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PlannedMove message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PlannedMove & skep.v1.PlannedMove.$Shape} PlannedMove
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PlannedMove & skep.v1.PlannedMove.$Shape;
+        }
+
+        namespace PlannedMove {
+
+            /** Properties of a PlannedMove. */
+            interface $Properties {
+
+                /** PlannedMove volumes */
+                volumes?: (string[]|null);
+
+                /** PlannedMove services */
+                services?: (string[]|null);
+
+                /** PlannedMove sourceId */
+                sourceId?: (string|null);
+
+                /** PlannedMove sourceName */
+                sourceName?: (string|null);
+
+                /** PlannedMove targetId */
+                targetId?: (string|null);
+
+                /** PlannedMove targetName */
+                targetName?: (string|null);
+
+                /** PlannedMove problem */
+                problem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PlannedMove. */
+            type $Shape = skep.v1.PlannedMove.$Properties;
+        }
+
+        /**
+         * Properties of a DrainPlan.
+         * @deprecated Use skep.v1.DrainPlan.$Properties instead.
+         */
+        interface IDrainPlan extends skep.v1.DrainPlan.$Properties {
+        }
+
+        /** Represents a DrainPlan. */
+        class DrainPlan {
+
+            /**
+             * Constructs a new DrainPlan.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.DrainPlan.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DrainPlan moves. */
+            moves: skep.v1.PlannedMove.$Properties[];
+
+            /**
+             * Creates a new DrainPlan instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DrainPlan instance
+             */
+            static create(properties: skep.v1.DrainPlan.$Shape): skep.v1.DrainPlan & skep.v1.DrainPlan.$Shape;
+            static create(properties?: skep.v1.DrainPlan.$Properties): skep.v1.DrainPlan;
+
+            /**
+             * Encodes the specified DrainPlan message. Does not implicitly {@link skep.v1.DrainPlan.verify|verify} messages.
+             * @param message DrainPlan message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.DrainPlan.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DrainPlan message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.DrainPlan & skep.v1.DrainPlan.$Shape} DrainPlan
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DrainPlan & skep.v1.DrainPlan.$Shape;
+        }
+
+        namespace DrainPlan {
+
+            /** Properties of a DrainPlan. */
+            interface $Properties {
+
+                /** DrainPlan moves */
+                moves?: (skep.v1.PlannedMove.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DrainPlan. */
+            type $Shape = skep.v1.DrainPlan.$Properties;
+        }
+
+        /**
          * Properties of a TokenRotation.
          * @deprecated Use skep.v1.TokenRotation.$Properties instead.
          */

@@ -66,6 +66,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     moveVolume: (request) => client.moveVolume(request),
     listVolumeMoves: () => all(client.listVolumeMoves({})),
     cancelVolumeMove: (ref) => client.cancelVolumeMove({ ref }),
+    planDrain: async (ref) => (await client.planDrain({ ref })).moves,
 
     watch: async function* (signal) {
       for await (const { events } of client.watch({}, { signal })) yield* events

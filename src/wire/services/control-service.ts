@@ -14,7 +14,7 @@ import type { Node, NodeSpec } from '#model/node.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import type { MoveRequest, VolumeMove } from '#model/volume-move.js'
+import type { MoveRequest, PlannedMove, VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -115,6 +115,7 @@ export const controlService = service('Control', {
   moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers, onceOnly),
   listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
+  planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
@@ -202,6 +203,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     moveVolume: (request) => control.moveVolume(request),
     listVolumeMoves: () => parts(control.listVolumeMoves()),
     cancelVolumeMove: ({ ref }) => control.cancelVolumeMove(ref),
+    planDrain: async ({ ref }) => ({ moves: await control.planDrain(ref) }),
 
     listNetworks: () => parts(control.listNetworks()),
     getNetwork: ({ ref }) => control.getNetwork(ref),

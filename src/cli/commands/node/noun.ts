@@ -3,11 +3,12 @@ import type { Node, NodeSpec } from '#model/engine-api/swarm.js'
 import { noun, verb, type Verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument, inspectEach } from '../../each.js'
-import { flag } from '#base/flags.js'
+import { flag, UsageError } from '#base/flags.js'
 import { inspectFormatHelp, printInspect } from '../../formatter.js'
 import { labelsOf } from '../../options/key-value.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { availabilityOf } from '../swarm/noun.js'
+import { followDrain, listEndedMoves, printDrainPlan } from './drain.js'
 import { ls } from './ls.js'
 import { prettyNode } from './pretty.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -35,17 +36,28 @@ const inspect = verb({
 const update = verb({
   name: 'update',
   summary: 'Update a node',
+  details:
+    'A drain moves the local volumes of services to other nodes, and waits for that. It ends with 1 if a move breaks off.',
   usage: 'NODE',
   minArgs: 1,
   flags: {
     availability: flag.string('Availability of the node ("active", "pause", "drain")'),
+    detach: flag.bool('Exit at once, instead of waiting for the volumes of a drained node to move', { short: 'd' }),
     'label-add': flag.list('Add or update a node label ("key=value")'),
     'label-rm': flag.list('Remove a node label if exists'),
+    plan: flag.bool('Show which volumes a drain would move and how long their tasks would pause, and change nothing'),
     role: flag.string('Role of the node ("worker", "manager")'),
   },
-  async run({ context, args: [ref = ''], flags }) {
+  async run({ context, args: [ref = ''], flags, given }) {
+    const availability = flags.availability === undefined ? undefined : availabilityOf(flags.availability)
+    if (flags.plan) {
+      if ((availability ?? 'drain') !== 'drain' || ['label-add', 'label-rm', 'role'].some((name) => given.has(name)))
+        throw new UsageError('--plan shows what a drain would do, and goes only with --availability drain')
+      return printDrainPlan(context, ref)
+    }
+    const endedMoves = availability === 'drain' && !flags.detach ? await listEndedMoves(context) : undefined
     const id = await change(context.api.nodes, ref, (spec) => {
-      if (flags.availability !== undefined) spec.Availability = availabilityOf(flags.availability)
+      if (availability !== undefined) spec.Availability = availability
       if (flags.role !== undefined) {
         if (flags.role !== 'worker' && flags.role !== 'manager')
           throw invalid(`invalid role "${flags.role}", only worker and manager are supported`)
@@ -58,8 +70,10 @@ const update = verb({
       }
       spec.Labels = labels
     })
-    if (flags.availability !== undefined) await warnOfWaitingTasks(context, id)
+    const code = endedMoves ? await followDrain(context, id, endedMoves) : 0
+    if (availability !== undefined) await warnOfWaitingTasks(context, id)
     context.stdout.write(`${ref}\n`)
+    return code
   },
 })
 

@@ -1,3 +1,4 @@
+import type { EngineApi } from '#client/engine.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import { flag } from '#base/flags.js'
 import { invalid } from '#base/errors.js'
@@ -11,6 +12,8 @@ import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../pru
 import { humanSize } from '#base/byte-size.js'
 import { labelsText } from '../container/ls.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
+import { move, moves } from './move.js'
+import { escapeInLines } from '../../terminal-text.js'
 import { withConfiguredFormat } from '../../options/configured.js'
 
 const create = verb({
@@ -135,12 +138,16 @@ const ls = verb({
       cluster ? isOwn : !flags.cluster
     const sortByName = (volumes: Volume[]): Volume[] => volumes.sort((a, b) => naturalOrder(a.Name ?? '', b.Name ?? ''))
     const shown = flags['all-nodes'] ? flags : withConfiguredFormat(context, 'volumesFormat', flags)
-    return showAnswers(
-      context,
-      flags,
-      async (api) => (await api.volumes.list(filters)).filter((volume) => isShown(volume, api === context.api)),
-      (answers) =>
-        printNodeListing(context, answers, sortByName, flags.cluster ? clusterListing : volumeListing, shown),
+    const listVolumes = async (api: EngineApi): Promise<Volume[]> => {
+      const isOwn = api === context.api
+      const { Volumes: volumes, Warnings: warnings } = await api.volumes.listWithWarnings(filters)
+      // Every manager has the same warnings.
+      if (isOwn && !flags.quiet)
+        for (const warning of warnings ?? []) context.stderr.write(escapeInLines(`WARNING: ${warning}\n`))
+      return (volumes ?? []).filter((volume) => isShown(volume, isOwn))
+    }
+    return showAnswers(context, flags, listVolumes, (answers) =>
+      printNodeListing(context, answers, sortByName, flags.cluster ? clusterListing : volumeListing, shown),
     )
   },
 })
@@ -181,4 +188,4 @@ const prune = verb({
   },
 })
 
-export const volume = noun('volume', 'Manage volumes', [create, inspect, ls, prune, rm, update])
+export const volume = noun('volume', 'Manage volumes', [create, inspect, ls, move, moves, prune, rm, update])

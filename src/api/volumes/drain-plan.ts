@@ -1,0 +1,50 @@
+import { messageOf } from '#base/errors.js'
+import { Semaphore } from '#base/semaphore.js'
+import type { Control } from '#model/control.js'
+import type { PlannedMove } from '#model/volume-move.js'
+import type { DrainPlanJson, PlannedMoveJson } from '#model/volume-move-json.js'
+import { volumeMoveQuestion, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
+
+/** The last pass reads the whole volume on both nodes. docs/data.md has the measurement. */
+const lastPassBytesPerSecond = 200e6
+/** What a pause takes whatever the size: the steps of the leader and the start of a container. */
+const pauseSecondsMin = 2
+const measuredAtOnce = 4
+
+/** Says what a drain of the node would move, with sizes from that node. Changes nothing. */
+export async function planDrain(control: Control, nodeRef: string, signal: AbortSignal): Promise<DrainPlanJson> {
+  const { id: nodeId } = await control.getNode(nodeRef)
+  const turns = new Semaphore(measuredAtOnce)
+  const describe = async (move: PlannedMove): Promise<PlannedMoveJson> => {
+    const { volumes: Volumes, services: Services, targetId: TargetID, targetName: TargetName, problem } = move
+    const planned = { Volumes, Services, TargetID, TargetName, Problem: problem }
+    if (problem !== '') return planned
+    try {
+      const bytes = await turns.run(() => measureVolumes(control, nodeId, Volumes, signal), signal)
+      return {
+        ...planned,
+        TotalBytes: bytes,
+        LikelyPauseSeconds: Math.round(pauseSecondsMin + bytes / lastPassBytesPerSecond),
+      }
+    } catch (thrown) {
+      return { ...planned, Problem: messageOf(thrown) }
+    }
+  }
+  return { Moves: await Promise.all((await control.planDrain(nodeId)).map(describe)) }
+}
+
+/** The node answers each question within a second, so a large volume takes several. */
+async function measureVolumes(
+  control: Control,
+  nodeId: string,
+  volumes: string[],
+  signal: AbortSignal,
+): Promise<number> {
+  const step: MoveStep = { step: 'measure', moveId: `plan-${volumes[0] ?? ''}`, volumes }
+  for (;;) {
+    signal.throwIfAborted()
+    const answer = await control.askNode(nodeId, volumeMoveQuestion, Buffer.from(JSON.stringify(step)), signal)
+    const report = JSON.parse(Buffer.from(answer).toString('utf8')) as StepReport
+    if (report.isDone) return Number(report.totalBytes ?? 0)
+  }
+}

@@ -1,0 +1,120 @@
+import { rfc3339 } from '#base/clock.js'
+import { invalid, kindOf, notFound, StatusError } from '#base/errors.js'
+import type { Control } from '#model/control.js'
+import { localVolumesOf } from '#model/local-volumes.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
+import type { Task } from '#model/task.js'
+import { volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
+import {
+  describeMove,
+  encodeVolumeMove,
+  latestMoves,
+  moveHasEnded,
+  type VolumeMoveDetails,
+  type VolumeMoveJson,
+} from '#model/volume-move-json.js'
+import type { ApiDeps } from '../backends.js'
+import type { Handler, Route } from '../route.js'
+import { planDrain } from './drain-plan.js'
+
+/** Not in Docker's API: moves of local volumes between nodes. */
+export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  const start: Handler = async (exchange) => {
+    const [target, source] = [exchange.query.text('node'), exchange.query.text('from')]
+    if (target === undefined) throw invalid('name the node that is to get the volume in the query parameter "node"')
+    const request = { volume: exchange.param('name'), target, ...(source !== undefined && { source }) }
+    exchange.json(201, encodeVolumeMove(await swarm.control().moveVolume(request)))
+  }
+
+  const list: Handler = async (exchange) => {
+    exchange.json(200, await listMoves(swarm.control()))
+  }
+
+  const inspect: Handler = async (exchange) => {
+    const [control, id] = [swarm.control(), exchange.param('id')]
+    const move = (await control.listVolumeMoves()).find((one) => one.id === id)
+    if (!move) throw notFound(`volume move ${id} not found`)
+    const tasks = move.phase === 'done' ? await tasksAfter(control, move) : []
+    exchange.json(200, { ...encodeVolumeMove(move), Tasks: tasks.map(encodeTask) } satisfies VolumeMoveDetails)
+  }
+
+  const cancel: Handler = async (exchange) => {
+    exchange.json(200, encodeVolumeMove(await swarm.control().cancelVolumeMove(exchange.param('id'))))
+  }
+
+  const plan: Handler = async (exchange) => {
+    exchange.json(200, await planDrain(swarm.control(), exchange.param('id'), exchange.signal))
+  }
+
+  const routes: Route[] = [
+    { method: 'POST', path: '/skep/v1/volumes/:name/move', handle: start },
+    { method: 'GET', path: '/skep/v1/volume-moves', handle: list },
+    { method: 'GET', path: '/skep/v1/volume-moves/:id', handle: inspect },
+    { method: 'POST', path: '/skep/v1/volume-moves/:id/cancel', handle: cancel },
+    { method: 'GET', path: '/skep/v1/nodes/:id/drain-plan', handle: plan },
+  ]
+  return routes.map((route) => ({ ...route, handle: explainingOldLeader(route.handle) }))
+}
+
+/** The moves that are under way or have failed, and that no later one has replaced. Empty under a leader of 0.1.0. */
+export async function unfinishedMoves(control: Control): Promise<VolumeMoveJson[]> {
+  try {
+    return latestMoves(await listMoves(control)).filter((move) => !moveHasEnded(move) || move.Phase === 'failed')
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'unsupported') throw thrown
+    return []
+  }
+}
+
+/** For the list of volumes, which works without a leader too. */
+export async function moveWarnings(control: () => Control): Promise<string[]> {
+  try {
+    return (await unfinishedMoves(control())).map(describeMove)
+  } catch {
+    return []
+  }
+}
+
+/** The oldest first. */
+async function listMoves(control: Control): Promise<VolumeMoveJson[]> {
+  return (await control.listVolumeMoves())
+    .toSorted((a, b) => a.meta.createdAtMs - b.meta.createdAtMs || a.triedNodeIds.length - b.triedNodeIds.length)
+    .map(encodeVolumeMove)
+}
+
+/** The tasks of services that use the moved volumes on the target, or are still to be placed. Jobs are left out. */
+async function tasksAfter(control: Control, move: VolumeMove): Promise<Task[]> {
+  const services = (await control.listServices()).filter(({ spec }) => move.services.includes(spec.name))
+  const tasks = await Promise.all(services.map(({ id }) => control.listTasks({ serviceId: id })))
+  const goesOn = ({ nodeId, desiredState, meta }: Task): boolean =>
+    nodeId === ''
+      ? desiredState <= TaskState.running
+      : nodeId === move.targetId && meta.createdAtMs >= move.meta.createdAtMs
+  return tasks
+    .flat()
+    .filter((task) => task.jobIteration === undefined && goesOn(task))
+    .filter((task) => localVolumesOf(task).some(({ name }) => move.volumes.includes(name)))
+    .sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
+}
+
+function encodeTask({ id, serviceAnnotations, slot, status }: Task): VolumeMoveDetails['Tasks'][number] {
+  return {
+    ID: id,
+    Name: `${serviceAnnotations.name}.${slot}`,
+    State: taskStateName(status.state),
+    Error: status.err,
+    Timestamp: rfc3339(status.timestampMs),
+  }
+}
+
+function explainingOldLeader(handle: Handler): Handler {
+  return async (exchange) => {
+    try {
+      await handle(exchange)
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'unsupported') throw thrown
+      const message = `volumes move only once all managers run skep ${volumeMovesSince} or later: upgrade them first`
+      throw new StatusError('unsupported', message, { cause: thrown })
+    }
+  }
+}

@@ -1,0 +1,88 @@
+import { humanSize } from '#base/byte-size.js'
+import { invalid, notFound } from '#base/errors.js'
+import { flag, UsageError } from '#base/flags.js'
+import { shortId } from '#base/short-id.js'
+import { moveActivity, moveCounts, moveHasEnded, moveName, type VolumeMoveJson } from '#model/volume-move-json.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { ExitError } from '../../errors.js'
+import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { followMoves } from '../../progress/volume-moves.js'
+import { escapeInLines } from '../../terminal-text.js'
+import { ago } from '../../units.js'
+
+export const move = verb({
+  name: 'move',
+  summary: 'Move a local volume, and the tasks that use it, to another node',
+  details: [
+    'Copies while the tasks run, stops them, copies the rest, and starts them on NODE.',
+    'The other volumes of these tasks move too. The old copy is kept aside.',
+    'Ends with 0 once the tasks run there. After Ctrl-C, the move goes on.',
+  ].join('\n'),
+  usage: 'VOLUME [NODE]',
+  minArgs: 1,
+  maxArgs: 2,
+  flags: {
+    cancel: flag.bool('Cancel the move of the volume, which stays where it was'),
+    detach: flag.bool("Print the move's ID and exit, instead of waiting for its end", { short: 'd' }),
+    from: flag.string('The node to move it from, if several have a volume of that name'),
+    quiet: flag.bool('Suppress progress output', { short: 'q' }),
+  },
+  async run({ context, args: [volume = '', node], flags }) {
+    if (flags.cancel) {
+      if (node !== undefined) throw new UsageError('--cancel takes only the volume')
+      return cancelMove(context, volume, flags.from)
+    }
+    if (node === undefined) throw new UsageError(`name the node that is to get ${volume}`)
+    const { ID: id } = await context.api.volumes.moves.start(volume, node, flags.from)
+    if (flags.detach) return void context.stdout.write(`${id}\n`)
+    const [outcome] = await followMoves(context, ({ ID }) => ID === id, flags.quiet ? undefined : context.stdout)
+    if (!outcome)
+      throw notFound(`the managers no longer know the move of ${volume}: "skep service ps" shows where its tasks are`)
+    if (!outcome.succeeded) throw new ExitError(1, escapeInLines(outcome.text))
+    context.stdout.write(escapeInLines(`${outcome.text}\n`))
+  },
+})
+
+async function cancelMove({ api, stdout }: Context, volume: string, from: string | undefined): Promise<void> {
+  const sourceId = from === undefined ? undefined : (await api.nodes.inspect(from)).ID
+  const running = (await api.volumes.moves.list()).filter(
+    (one) => !moveHasEnded(one) && one.Volumes.includes(volume) && one.SourceID === (sourceId ?? one.SourceID),
+  )
+  const [only, second] = running
+  if (!only) throw notFound(`no move of ${volume} is under way: "skep volume moves" lists them`)
+  if (second)
+    throw invalid(
+      `${volume} is moving from ${running.map((one) => one.SourceName).join(' and ')}: choose one with --from`,
+    )
+  await api.volumes.moves.cancel(only.ID)
+  stdout.write(escapeInLines(`Cancelled ${moveName(only)}. The data stays on ${only.SourceName}.\n`))
+}
+
+const moveListing = (nowMs: number): Listing<VolumeMoveJson> => ({
+  columns: {
+    ID: { header: 'ID', value: ({ ID }) => ID, cell: ({ ID }) => shortId(ID) },
+    Volumes: { header: 'VOLUMES', value: ({ Volumes }) => Volumes.join(',') },
+    Services: { header: 'SERVICES', value: ({ Services }) => Services.join(',') },
+    From: { header: 'FROM', value: ({ SourceName }) => SourceName },
+    To: { header: 'TO', value: ({ TargetName }) => TargetName },
+    Size: { header: 'SIZE', value: ({ TotalBytes }) => (TotalBytes > 0 ? humanSize(TotalBytes, 3) : '') },
+    Started: { header: 'STARTED', value: ({ CreatedAt }) => ago(CreatedAt, nowMs) },
+    Phase: { header: 'PHASE', value: ({ Phase }) => Phase },
+    Status: {
+      header: 'STATUS',
+      value: (one) =>
+        one.Phase === 'failed' ? `failed: ${one.Error}` : `${moveActivity(one)} ${moveCounts(one)}`.trim(),
+    },
+  },
+  table: ['Volumes', 'Services', 'From', 'To', 'Size', 'Started', 'Status'],
+})
+
+export const moves = verb({
+  name: 'moves',
+  summary: 'List the moves of volumes that are under way or have ended in the last hour',
+  flags: { format: flag.string(listFormatHelp) },
+  async run({ context, flags }) {
+    printListing(context, await context.api.volumes.moves.list(), moveListing(context.clock.nowMs()), flags)
+  },
+})

@@ -1,0 +1,30 @@
+import type { DrainPlanJson, VolumeMoveDetails, VolumeMoveJson } from '#model/volume-move-json.js'
+import type { Client } from './client.js'
+
+/** Not in Docker's API: moves of local volumes between nodes. Needs a manager of 0.2.0 or later. */
+export class VolumeMovesClient {
+  constructor(private readonly client: Client) {}
+
+  /** `from` is needed only if several nodes have a volume of that name. */
+  start(volume: string, node: string, from?: string): Promise<VolumeMoveJson> {
+    return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/move`, { query: { node, from } })
+  }
+
+  /** The moves that are under way or have ended lately, the oldest first. */
+  list(): Promise<VolumeMoveJson[]> {
+    return this.client.json('GET', '/skep/v1/volume-moves')
+  }
+
+  inspect(id: string): Promise<VolumeMoveDetails> {
+    return this.client.json('GET', `/skep/v1/volume-moves/${encodeURIComponent(id)}`)
+  }
+
+  cancel(id: string): Promise<VolumeMoveJson> {
+    return this.client.json('POST', `/skep/v1/volume-moves/${encodeURIComponent(id)}/cancel`)
+  }
+
+  /** Says what a drain of the node would move. Changes nothing. */
+  planDrain(node: string): Promise<DrainPlanJson> {
+    return this.client.json('GET', `/skep/v1/nodes/${encodeURIComponent(node)}/drain-plan`)
+  }
+}

@@ -1,0 +1,119 @@
+import { humanSize } from '#base/byte-size.js'
+import { rfc3339 } from '#base/clock.js'
+import { hasEnded, type MovePhase, type VolumeMove } from './volume-move.js'
+
+/** A `VolumeMove` in the API's JSON. Times are in RFC 3339. */
+export interface VolumeMoveJson {
+  ID: string
+  Volumes: string[]
+  Services: string[]
+  SourceID: string
+  SourceName: string
+  TargetID: string
+  TargetName: string
+  Cause: VolumeMove['cause']
+  Phase: MovePhase
+  Error: string
+  TotalBytes: number
+  CopiedBytes: number
+  CreatedAt: string
+  PausedAt?: string
+  EndedAt?: string
+  /** Whether the nodes have cleaned up after its end. */
+  CleanedUp: boolean
+}
+
+/** The answer about one move. */
+export interface VolumeMoveDetails extends VolumeMoveJson {
+  /** Once it is done, the tasks that go on with the volumes, the oldest first. */
+  Tasks: { ID: string; Name: string; State: string; Error: string; Timestamp: string }[]
+}
+
+/** What a drain of a node would do with its local volumes. */
+export interface DrainPlanJson {
+  Moves: PlannedMoveJson[]
+}
+
+export interface PlannedMoveJson {
+  Volumes: string[]
+  Services: string[]
+  /** Empty if no node can take them. */
+  TargetID: string
+  TargetName: string
+  /** Why they cannot move. Empty if they can. */
+  Problem: string
+  /** Both are absent if the volumes could not be measured. The time for stopping and starting the tasks comes on top. */
+  TotalBytes?: number
+  LikelyPauseSeconds?: number
+}
+
+export function encodeVolumeMove(move: VolumeMove): VolumeMoveJson {
+  return {
+    ID: move.id,
+    Volumes: move.volumes,
+    Services: move.services,
+    SourceID: move.sourceId,
+    SourceName: move.sourceName,
+    TargetID: move.targetId,
+    TargetName: move.targetName,
+    Cause: move.cause,
+    Phase: move.phase,
+    Error: move.error,
+    TotalBytes: move.totalBytes,
+    CopiedBytes: move.copiedBytes,
+    CreatedAt: rfc3339(move.meta.createdAtMs),
+    ...(move.pausedAtMs !== undefined && { PausedAt: rfc3339(move.pausedAtMs) }),
+    ...(move.endedAtMs !== undefined && { EndedAt: rfc3339(move.endedAtMs) }),
+    CleanedUp: hasEnded(move) && move.uncleanNodeIds.length === 0,
+  }
+}
+
+export const moveHasEnded = ({ Phase: phase }: VolumeMoveJson): boolean => hasEnded({ phase })
+
+/** Leaves out each move after which one of its volumes was moved from the same node again. `moves` has the oldest first. */
+export function latestMoves(moves: readonly VolumeMoveJson[]): VolumeMoveJson[] {
+  const keysOf = ({ Volumes, SourceID }: VolumeMoveJson): string[] => Volumes.map((name) => `${SourceID}/${name}`)
+  const latest = new Map(moves.flatMap((move) => keysOf(move).map((key) => [key, move] as const)))
+  return moves.filter((move) => keysOf(move).every((key) => latest.get(key) === move))
+}
+
+/** `the move of pgdata from h2 to h3`. */
+export function moveName({ Volumes, SourceName, TargetName }: VolumeMoveJson): string {
+  return `the move of ${Volumes.join(', ')} from ${SourceName}${TargetName === '' ? '' : ` to ${TargetName}`}`
+}
+
+/** A sentence about a move that has failed or is under way. */
+export function describeMove(move: VolumeMoveJson): string {
+  if (move.Phase === 'failed')
+    return `${moveName(move)} has failed, and the data stays on ${move.SourceName}: ${move.Error}`
+  const counts = moveCounts(move)
+  return `${moveName(move)} is under way: ${moveActivity(move)}${counts === '' ? '' : ` (${counts})`}`
+}
+
+/** What happens in the move's phase, and what it waits for. */
+export function moveActivity(move: VolumeMoveJson): string {
+  const services = move.Services.join(', ')
+  const activities: Record<MovePhase, string> = {
+    queued: 'queued',
+    checking: 'checking the nodes',
+    copying: `copying ${humanSize(move.TotalBytes, 3)} to ${move.TargetName}`,
+    stopping: services === '' ? 'holding the volume' : `stopping ${services}`,
+    finishing: 'copying what has changed',
+    switched: `switching to ${move.TargetName}`,
+    done: `moved to ${move.TargetName}`,
+    failed: 'failed',
+    cancelled: 'cancelled',
+  }
+  return `${activities[move.Phase]}${move.Error === '' || moveHasEnded(move) ? '' : `: ${move.Error}`}`
+}
+
+/** How much of the first pass is done, from 0 to 1. Undefined in other phases. The volume may grow meanwhile. */
+export function copiedShare({ Phase, CopiedBytes, TotalBytes }: VolumeMoveJson): number | undefined {
+  return Phase === 'copying' && TotalBytes > 0 ? Math.min(1, CopiedBytes / TotalBytes) : undefined
+}
+
+/** `42%` during the first pass, otherwise empty. */
+export function moveCounts(move: VolumeMoveJson): string {
+  const share = copiedShare(move)
+  return share === undefined ? '' : `${Math.floor(share * 100)}%`
+}
