@@ -3,7 +3,7 @@ import type { Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { onAbort } from '#base/abort.js'
 import { internal, StatusError, unavailable } from '#base/errors.js'
-import { execOk } from '#sys/exec.js'
+import { exec, execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { programEnvironment, startRsync, type RsyncEnd } from './rsync.js'
 import { roomRemedy } from './tree-size.js'
@@ -66,10 +66,11 @@ munge symlinks = no
 `
 
 /** Sends a directory to `receiveTree`, which learns whether that succeeded. Throws if the stream fails. */
-export async function sendTree(stream: Duplex, { folder, isExact, environment, signal }: Pass): Promise<void> {
+export async function sendTree(stream: Duplex, pass: Pass): Promise<void> {
+  const { folder, isExact, environment, signal } = pass
   const failed = new AbortController()
-  // A write through mmap may change neither the size nor any time of a file.
-  const args = [...copyArguments, ...(isExact ? ['--checksum'] : []), `${folder}/`, 'peer::copy/']
+  stream.on('error', () => failed.abort())
+  const args = [...copyArguments, ...(isExact ? await chooseExactArguments(pass) : []), `${folder}/`, 'peer::copy/']
   const { child, ended } = startRsync(args, {
     descriptors: ['ignore', 'ignore', 'output', 'output', 'input'],
     env: programEnvironment(environment),
@@ -81,7 +82,6 @@ export async function sendTree(stream: Duplex, { folder, isExact, environment, s
     const end = await ended
     yield Buffer.concat([frame(Buffer.alloc(0)), Buffer.from(findFailure(end, isExact) ?? success)])
   }
-  stream.once('error', () => failed.abort())
   stream.pipe(input)
   input.once('close', () => stream.unpipe(input).resume())
   try {
@@ -92,6 +92,14 @@ export async function sendTree(stream: Duplex, { folder, isExact, environment, s
     input.destroy()
     await ended
   }
+}
+
+async function chooseExactArguments({ folder, environment, signal }: Pass): Promise<string[]> {
+  // Blocks of the size of a database's pages save a fifth of the time, but the sender keeps a sum of each in memory.
+  const search = [folder, '-size', '+4G', '-print', '-quit']
+  const { stdout: hugeFile } = await exec('find', search, { env: programEnvironment(environment), signal })
+  // A write through mmap may change neither the size nor any time of a file.
+  return ['--checksum', ...(hugeFile === '' ? ['--block-size=8192'] : [])]
 }
 
 /**
