@@ -12,6 +12,7 @@ import { newestContainerField } from '#model/container-spec.js'
 import type { Network } from '#model/network.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
+import { volumeMoveQuestion } from '#model/volume-move-steps.js'
 import { issuerOf } from '#pki/issuer.js'
 import { callController } from '#agent/csi/controller.js'
 import { DriverWatch } from '#agent/csi/driver-watch.js'
@@ -23,6 +24,7 @@ import type { ManagerConnection } from '#wire/transport.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import { ManagerContact } from '#agent/manager-contact.js'
+import { NodeMoves } from '#agent/moves/node-moves.js'
 import { Reporter } from '#agent/reporter.js'
 import { TaskDb } from '#agent/task-db.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
@@ -42,6 +44,7 @@ import { HostWatch } from './host-watch.js'
 import { SwarmImages } from './images/swarm-images.js'
 import { SpaceWatch } from './space-watch.js'
 import { TaskPuller } from './task-puller.js'
+import { findRunningUsers } from './volume-users.js'
 
 interface LocalAgentDeps {
   parts: AgentHost
@@ -73,6 +76,7 @@ export class LocalAgent implements AgentSide {
   private readonly host: HostWatch
   private readonly space: SpaceWatch
   private readonly storage: DriverWatch
+  private readonly moves: NodeMoves
   private worker: Worker | undefined
   private readonly applying = new Sequencer()
   private swarm: SwarmAccess | undefined
@@ -126,6 +130,17 @@ export class LocalAgent implements AgentSide {
     this.space = new SpaceWatch({ paths, statfs, clock: deps.clock, log: deps.log })
     this.storage = new DriverWatch({ probeDrivers: () => deps.parts.csiDrivers.probeDrivers(), clock: deps.clock })
     this.questions.set(csiQuestion, (body) => this.answerStorage(body))
+    this.moves = new NodeMoves({
+      volumes: deps.parts.volumes,
+      records: deps.parts.db.bucket('volume-moves'),
+      peers: this.peers,
+      runningUsers: (volume) => findRunningUsers(deps.parts, volume, (taskId) => this.worker?.has(taskId) ?? false),
+      keepMs: deps.config['keep-moved-volumes'] / 1e6,
+      environment: process.env,
+      clock: deps.clock,
+      log: deps.log.child({ part: 'volumes' }),
+    })
+    this.questions.set(volumeMoveQuestion, (body) => this.moves.answer(body))
     this.networks = {
       // Keep the order also across sessions.
       onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
@@ -150,6 +165,7 @@ export class LocalAgent implements AgentSide {
     this.host.begin(swarm, this.deps.parts.events)
     this.space.begin(() => swarm.describeAgain())
     this.storage.begin(() => swarm.describeAgain())
+    this.moves.begin()
     this.images.begin(() => swarm.imageTracker())
     this.worker = this.createWorker()
     this.worker.start()
@@ -172,6 +188,7 @@ export class LocalAgent implements AgentSide {
     this.space.end()
     this.storage.end()
     this.images.end()
+    await this.moves.end()
     await worker?.close()
   }
 
@@ -182,6 +199,7 @@ export class LocalAgent implements AgentSide {
     await worker.leave()
     await worker.close()
     await this.deps.parts.clusterVolumes.clear()
+    await this.moves.clear()
     this.dataPath.end()
     this.host.end()
     this.space.end()
