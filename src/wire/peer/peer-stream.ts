@@ -95,11 +95,15 @@ export class PeerStream extends Duplex {
   }
 
   override _writev(writes: { chunk: Buffer }[], done: (error?: Error) => void): void {
-    const chunk = writes.length === 1 && writes[0] ? writes[0].chunk : Buffer.concat(writes.map((one) => one.chunk))
-    let at = 0
-    for (; chunk.length - at > dataBytesMax; at += dataBytesMax)
-      this.writeFrame(FrameKind.data, chunk.subarray(at, at + dataBytesMax))
-    this.writeFrame(FrameKind.data, chunk.subarray(at), (error) => done(error ? this.lostError() : undefined))
+    const finish = (error?: Error | null): void => done(error ? this.lostError() : undefined)
+    this.socket.cork()
+    for (const [index, { chunk }] of writes.entries()) {
+      let at = 0
+      for (; chunk.length - at > dataBytesMax; at += dataBytesMax)
+        this.writeFrame(FrameKind.data, chunk.subarray(at, at + dataBytesMax))
+      this.writeFrame(FrameKind.data, chunk.subarray(at), index === writes.length - 1 ? finish : undefined)
+    }
+    this.socket.uncork()
   }
 
   override _final(done: () => void): void {
