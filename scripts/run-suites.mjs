@@ -161,7 +161,7 @@ const endToEndBesideOthers = [
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
-    'build-cache',
+    ...['build-cache', 'usage'],
     ...[
       'network-subnets',
       'rootless',

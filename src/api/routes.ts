@@ -14,6 +14,7 @@ import { withTaskRoutes } from './remote/task-routes.js'
 import type { Route } from './route.js'
 import { secretRoutes } from './secrets/handlers.js'
 import { serviceRoutes } from './services/handlers.js'
+import { statsRoutes } from './stats/handlers.js'
 import { swarmRoutes } from './swarm/handlers.js'
 import { systemRoutes } from './system/handlers.js'
 import { taskRoutes } from './tasks/handlers.js'
@@ -39,5 +40,6 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...configRoutes(deps),
     ...planRoutes(deps),
     ...traceRoutes(deps),
+    ...statsRoutes(deps),
   ]
 }

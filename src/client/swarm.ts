@@ -1,5 +1,7 @@
+import { messageOf, StatusError } from '#base/errors.js'
 import type { Swarm, SwarmInitRequest, SwarmJoinRequest, SwarmSpec, Node, NodeSpec } from '#model/engine-api/swarm.js'
 import type { SwarmTask } from '#model/engine-api/extensions.js'
+import type { UsageJson, UsageQuery } from '#model/usage.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
 import type { LogsQuery } from './containers.js'
@@ -11,6 +13,17 @@ export class SwarmClient {
 
   inspect(): Promise<Swarm> {
     return this.client.json('GET', '/swarm')
+  }
+
+  /** Not in Docker's API: what services, tasks or nodes use. Throws `unsupported` if the daemon is older than 0.2.0. */
+  async usage({ scope, services, nodes, history }: UsageQuery, signal?: AbortSignal): Promise<UsageJson> {
+    const query = { service: services, node: nodes, history }
+    try {
+      return await this.client.json<UsageJson>('GET', `/skep/v1/stats/${scope}`, { query, signal })
+    } catch (thrown) {
+      if (messageOf(thrown) !== 'page not found') throw thrown
+      throw new StatusError('unsupported', 'this daemon has no figures of the swarm: ask a manager with skep 0.2.0')
+    }
   }
 
   /** Returns the node's id. */

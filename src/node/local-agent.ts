@@ -29,12 +29,14 @@ import { Reporter } from '#agent/reporter.js'
 import { TaskDb } from '#agent/task-db.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
 import { drainTask } from '#agent/task-drain.js'
+import { UsageReporter } from '#agent/usage/usage-reporter.js'
 import { Worker } from '#agent/worker.js'
 import { machineName } from '#sys/machine-name.js'
 import { encryptionCheck } from './encryption-check.js'
 import type { AgentHost, AgentSettings } from './agent-host.js'
 import { version } from '#sys/version.js'
 import type { Engine } from '#engine/containers/engine.js'
+import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
 import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
@@ -63,8 +65,11 @@ export class LocalAgent implements AgentSide {
   readonly contact: ManagerContact
   readonly peers = new HostPeers()
   readonly consumer: AgentSide['consumer'] = {
-    onAssignments: (assignments) =>
-      this.worker ? this.worker.onAssignments(assignments) : Promise.reject(new Error('this node is not ready')),
+    onAssignments: async (assignments) => {
+      if (!this.worker) throw new Error('this node is not ready')
+      await this.worker.onAssignments(assignments)
+      this.usage?.wake()
+    },
   }
   readonly networks: AgentSide['networks']
   /** Handlers for questions of users on other nodes, by kind. */
@@ -78,6 +83,7 @@ export class LocalAgent implements AgentSide {
   private readonly storage: DriverWatch
   private readonly moves: NodeMoves
   private worker: Worker | undefined
+  private usage: UsageReporter | undefined
   private readonly applying = new Sequencer()
   private swarm: SwarmAccess | undefined
   private nodeId = ''
@@ -169,6 +175,13 @@ export class LocalAgent implements AgentSide {
     this.images.begin(() => swarm.imageTracker())
     this.worker = this.createWorker()
     this.worker.start()
+    this.usage = new UsageReporter({
+      tasks: () => this.worker?.tasks() ?? [],
+      readCounters: (containerId) => readUsageCounters(this.deps.parts.engine.context, containerId),
+      send: (report, signal) => swarm.reportUsage(report, signal),
+      clock: this.deps.clock,
+      log: this.deps.log.child({ part: 'usage' }),
+    })
     this.deps.parts.attached.follow(swarm.attachments)
   }
 
@@ -189,6 +202,7 @@ export class LocalAgent implements AgentSide {
     this.storage.end()
     this.images.end()
     await this.moves.end()
+    this.usage?.[Symbol.dispose]()
     await worker?.close()
   }
 
@@ -196,6 +210,7 @@ export class LocalAgent implements AgentSide {
     const worker = this.worker ?? this.createWorker()
     if (!this.worker) worker.start()
     this.worker = undefined
+    this.usage?.[Symbol.dispose]()
     await worker.leave()
     await worker.close()
     await this.deps.parts.clusterVolumes.clear()

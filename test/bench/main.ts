@@ -41,6 +41,7 @@ import { benchService } from './service.js'
 import { probed, SkepEngine } from './skep-engine.js'
 import { benchStalls } from './stalls.js'
 import { benchStats } from './stats.js'
+import { benchNodeUsage, benchUsage } from './usage.js'
 import { benchWrites } from './writes.js'
 
 /** Benchmarks of daemons, which can have a peer. */
@@ -60,6 +61,7 @@ const engineBenches: Readonly<Record<string, Bench>> = {
   stalls: benchStalls,
   logs: benchLogs,
   stats: benchStats,
+  'node-usage': benchNodeUsage,
 }
 /** Benchmarks that measure how long the daemon's event loop was blocked. */
 const probedBenches: ReadonlySet<string> = new Set(['copy', 'projects', 'pull', 'large-pull', 'stalls', 'logs'])
@@ -73,6 +75,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   raft: benchRaft,
+  usage: benchUsage,
   writes: (context) =>
     values.peer === 'etcd' ? benchReplicated(context) : benchWrites(context, [resolve(values.daemon)]),
   scale: (context) =>

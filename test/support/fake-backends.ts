@@ -418,6 +418,7 @@ export class FakeSwarm implements SwarmBackend {
     if (this.state === 'worker') throw managerNeeded.worker()
     return this.theControl
   }
+  usage: SwarmBackend['usage'] = () => Promise.reject(managerNeeded.worker())
 }
 
 export class FakeSystem implements SystemBackend {

@@ -2,6 +2,7 @@ import type { Availability } from '#model/node.js'
 import type { Control } from '#model/control.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type { PruneLimits } from '#model/service-needs.js'
+import type { UsageJson, UsageQuery } from '#model/usage.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 
 export interface SwarmInitOptions {
@@ -48,4 +49,6 @@ export interface SwarmBackend {
    * manager or is locked, or if there is no leader.
    */
   control(): Control
+  /** What services, tasks or nodes use. Throws as `control` does, and `notFound` for an unknown name. */
+  usage(query: UsageQuery): Promise<UsageJson>
 }

@@ -1,6 +1,7 @@
 import type { SwarmBackend } from '#api/swarm/backend.js'
 import { encodeClusterInfo } from '#api/swarm/encode.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
+import { must } from '#base/assert.js'
 import type { SwarmInfo } from '#model/engine-api/swarm.js'
 import { managerUnlockKey, parseUnlockKey, printUnlockKey } from '#manager/keys/unlock-key.js'
 import { splitAddress } from '#node/addresses.js'
@@ -23,6 +24,11 @@ export function swarmBackend(node: SwarmNode, needs: SwarmBackend['needs']): Swa
     localInfo: () => localInfo(node),
     info: () => swarmInfo(node),
     control: () => node.control(),
+    usage: async (query) => {
+      // This throws the reason if the node is no manager.
+      node.control()
+      return must(node.membership?.manager, 'a node with the control API has a manager').usage.describe(query)
+    },
   }
 }
 

@@ -7,6 +7,7 @@ import { flag, UsageError } from '#base/flags.js'
 import { inspectFormatHelp, printInspect } from '../../formatter.js'
 import { labelsOf } from '../../options/key-value.js'
 import { listTasks, taskFlags } from '../../task-table.js'
+import { usageVerb } from '../../usage/usage-verb.js'
 import { availabilityOf } from '../swarm/noun.js'
 import { followDrain, listEndedMoves, printDrainPlan } from './drain.js'
 import { ls } from './ls.js'
@@ -155,4 +156,5 @@ export const node = noun('node', 'Manage Swarm nodes', [
   roleVerb('demote', 'worker', 'Demote one or more nodes from manager in the swarm', 'demoted in the swarm.'),
   ps,
   rm,
+  usageVerb('node'),
 ])

@@ -3,6 +3,7 @@ import { noun, verb } from '../../command.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
 import { listTasks, taskFlags } from '../../task-table.js'
+import { usageVerb } from '../../usage/usage-verb.js'
 import { create } from './create.js'
 import { exec } from './exec.js'
 import { inspect } from './inspect.js'
@@ -59,5 +60,6 @@ export const service = noun('service', 'Manage Swarm services', [
   rm,
   rollback,
   scale,
+  usageVerb('service'),
   update,
 ])

@@ -1,0 +1,18 @@
+import { invalid } from '#base/errors.js'
+import { usageScopes } from '#model/usage.js'
+import type { ApiDeps } from '../backends.js'
+import type { Handler, Route } from '../route.js'
+
+/** Not in Docker's API: the usage of services, tasks or nodes, as a `UsageJson`. Any manager answers by itself. */
+export function statsRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  return usageScopes.map((scope) => {
+    const handle: Handler = async (exchange) => {
+      const { query } = exchange
+      const [services, nodes] = [query.all('service'), query.all('node')]
+      if ((scope === 'services' && nodes.length > 0) || (scope === 'nodes' && services.length > 0))
+        throw invalid(`${scope} are selected by their own names: ask /skep/v1/stats/tasks for a service on a node`)
+      exchange.json(200, await swarm.usage({ scope, services, nodes, history: query.flag('history') }))
+    }
+    return { method: 'GET', path: `/skep/v1/stats/${scope}`, handle }
+  })
+}

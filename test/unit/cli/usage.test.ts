@@ -1,0 +1,61 @@
+import { strict as assert } from 'node:assert'
+import type { UsageItemJson, UsageJson } from '#model/usage.js'
+import { FakeDaemon, type Answers } from './support/fake-daemon.js'
+import { runLine } from './support/run-line.js'
+
+function item(name: string, cpus: number | null, memoryBytes: number | null): UsageItemJson {
+  const rate = cpus === null ? null : 1_500
+  return {
+    ID: `${name}-id`,
+    Name: name,
+    Tasks: 2,
+    MeasuredTasks: cpus === null ? 0 : 2,
+    Usage: { CPUs: cpus, MemoryBytes: memoryBytes, ReceivedBytesPerSecond: rate, SentBytesPerSecond: rate },
+    Reserved: { CPUs: 0.5, MemoryBytes: 2 ** 20 },
+    Limit: { CPUs: 0, MemoryBytes: 2 ** 30 },
+  }
+}
+
+const usage: UsageJson = {
+  Read: '2026-01-01T00:00:00Z',
+  PeriodSeconds: 2,
+  Items: [item('away', null, null), item('idle', 0, 2 ** 29), item('web', 1.25, 2 ** 21)],
+  MissingNodes: [{ ID: 'n', Name: 'w2', Reason: 'is down' }],
+}
+
+describe('service stats and node stats', () => {
+  async function run(line: string, answers: Answers = { 'GET /skep/v1/stats/services': usage }) {
+    await using daemon = await FakeDaemon.start(answers)
+    return await runLine(line, { host: daemon.host })
+  }
+
+  it('show the busiest first, tell missing from 0, and name the node', async () => {
+    const { code, stdout, stderr } = await run('service stats --no-stream')
+    assert.deepEqual(
+      stdout
+        .trimEnd()
+        .split('\n')
+        .map((line) => line.trimEnd().split(/ {2,}/).join('|')),
+      [
+        'NAME|TASKS|CPU %|CPU RESERVED / LIMIT|MEM USAGE / LIMIT|MEM RESERVED|NET I/O',
+        'web|2|125.00%|50% / none|2MiB / 1GiB|1MiB|1.5kB/s / 1.5kB/s',
+        'idle|2|0.00%|50% / none|512MiB / 1GiB|1MiB|1.5kB/s / 1.5kB/s',
+        'away|0 of 2|--|50% / none|-- / 1GiB|1MiB|-- / --',
+      ],
+    )
+    assert.deepEqual([code, stderr], [0, 'WARNING: figures are missing: node w2 is down\n'])
+  })
+
+  it('take another order and a template', async () => {
+    const { stdout } = await run('node stats --no-stream --tasks --sort memory --format {{.Name}}={{.MemPerc}}', {
+      'GET /skep/v1/stats/tasks': usage,
+    })
+    assert.equal(stdout, 'idle=50.00%\nweb=0.20%\naway=--\n')
+  })
+
+  it('refuse an unknown order', async () => {
+    const { code, stderr } = await run('service stats --sort size')
+    assert.match(stderr, /cannot sort by "size": use cpu, memory, network or name/)
+    assert.equal(code, 1)
+  })
+})
