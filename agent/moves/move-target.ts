@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
 import { mkdir, opendir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { conflict, internal, kindOf } from '#base/errors.js'
+import { conflict, internal } from '#base/errors.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { receiveTree } from '#engine/volume/tree-copy.js'
-import { checkRoom } from '#engine/volume/tree-size.js'
+import { checkRoom, NoRoomError } from '#engine/volume/tree-size.js'
 import { asideName } from '#model/kept-volume.js'
 import { removeTree } from '#sys/remove-tree.js'
 import {
@@ -60,7 +60,7 @@ export class MoveTarget {
       await this.receiveAll(moveId, record.details ?? [], step)
     } catch (thrown) {
       // Free the disk at once: nothing can be stored on it, not even that the move has failed.
-      if (kindOf(thrown) === 'exhausted') await removeTree(this.folderOf(moveId))
+      if (thrown instanceof NoRoomError) await removeTree(this.folderOf(moveId))
       throw thrown
     }
     await this.save(moveId, { ...record, state: step.isLast ? 'complete' : 'copied' })

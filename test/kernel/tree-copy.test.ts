@@ -167,7 +167,7 @@ describe('a copy of a tree by rsync', () => {
   it('names the remedy for a disk that becomes full', async () => {
     shell(root, 'mount -t tmpfs -o size=1m tmpfs copy')
     writeFileSync(join(source, 'large'), randomBytes(16 << 20))
-    await assert.rejects(pass(false), { kind: 'exhausted', message: /became full.*enlarge the disk/ })
+    await assert.rejects(pass(false), { kind: 'conflict', message: /became full.*enlarge the disk/ })
   })
 
   it('writes nothing through a link that an earlier pass has left', async () => {

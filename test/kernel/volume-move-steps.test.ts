@@ -224,7 +224,7 @@ describe('the steps of a move on its nodes', () => {
     mountTarget('size=1m')
     write(source, 'data', randomBytes(2 << 20))
     await assert.rejects(run('measure', 'prepare'), {
-      kind: 'exhausted',
+      kind: 'conflict',
       message: /it needs 2.1\d*MB.*enlarge the disk/,
     })
   })
@@ -238,7 +238,7 @@ describe('the steps of a move on its nodes', () => {
     mountTarget('size=1m')
     await run('measure', 'offer')
     write(source, 'data', randomBytes(8 << 20))
-    await assert.rejects(steps.first(), { kind: 'exhausted' })
+    await assert.rejects(steps.first(), { kind: 'conflict' })
     assert.deepEqual(incoming(), [])
   })
 

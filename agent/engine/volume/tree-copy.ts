@@ -2,11 +2,11 @@ import { rm, writeFile } from 'node:fs/promises'
 import type { Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { onAbort } from '#base/abort.js'
-import { internal, StatusError, unavailable } from '#base/errors.js'
+import { internal, unavailable } from '#base/errors.js'
 import { exec, execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { programEnvironment, startRsync, type RsyncEnd } from './rsync.js'
-import { roomRemedy } from './tree-size.js'
+import { NoRoomError } from './tree-size.js'
 
 /**
  * One pass of rsync over any stream. The sender is rsync's client, so it reads with arguments of its own and never
@@ -104,8 +104,8 @@ async function chooseExactArguments({ folder, environment, signal }: Pass): Prom
 
 /**
  * Makes a directory equal to the one that `sendTree` reads, and resolves once that is on disk. It writes in place, so
- * the directory must not be a copy that anybody relies on. Uses the file `FOLDER.conf` meanwhile. Throws `exhausted` for
- * a full disk, `unavailable` or the stream's error if that ends early, and `internal` with rsync's messages.
+ * the directory must not be a copy that anybody relies on. Uses the file `FOLDER.conf` meanwhile. Throws
+ * `NoRoomError`, `unavailable` or the stream's error if that ends early, and `internal` with rsync's messages.
  */
 export async function receiveTree(stream: Duplex, pass: Pass, onBytes: (count: number) => void): Promise<void> {
   const config = `${pass.folder}.conf`
@@ -119,7 +119,7 @@ export async function receiveTree(stream: Duplex, pass: Pass, onBytes: (count: n
   } catch (thrown) {
     pass.signal.throwIfAborted()
     if (!/no space left|quota exceeded/i.test(String(thrown))) throw thrown
-    throw new StatusError('exhausted', `the disk became full during the copy: ${roomRemedy}`, { cause: thrown })
+    throw new NoRoomError('the disk became full during the copy', thrown)
   } finally {
     stream.destroy()
     await rm(config, { force: true })

@@ -31,14 +31,19 @@ export async function measureTree(
 const reservedShare = 0.1
 const reservedBytesMax = 5 * 1024 ** 3
 
-export const roomRemedy = 'free space with "skep system prune", or enlarge the disk'
+/** A copy does not fit. Its kind is not `exhausted`, because callers try again after that. */
+export class NoRoomError extends StatusError {
+  constructor(problem: string, cause?: unknown) {
+    super('conflict', `${problem}: free space with "skep system prune", or enlarge the disk`, { cause })
+  }
+}
 
-/** Throws `exhausted` unless a tree of this size fits on the file system of `folder`. */
+/** Throws `NoRoomError` unless a tree of this size fits on the file system of `folder`. */
 export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Promise<void> {
   const { bavail, bsize, files, ffree } = await statfs(folder)
   const freeBytes = bavail * bsize
   const reservedBytes = Math.min(reservedBytesMax, freeBytes * reservedShare)
-  const refuse = (cause: string): Error => new StatusError('exhausted', `no room for the copy: ${cause}: ${roomRemedy}`)
+  const refuse = (cause: string): Error => new NoRoomError(`no room for the copy: ${cause}`)
   if (bytes > freeBytes - reservedBytes)
     throw refuse(
       `it needs ${humanSize(bytes)}, and the disk has ${humanSize(freeBytes)} free, of which ${humanSize(reservedBytes)} are kept for containers`,

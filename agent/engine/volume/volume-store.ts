@@ -1,45 +1,26 @@
-import { existsSync } from 'node:fs'
-import { rename } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { rfc3339, type Clock } from '#base/clock.js'
 import { conflict, internal, invalid, kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
-import { keptAsideLabel, keptUntilLabel } from '#model/kept-volume.js'
-import { syncFolder } from '#sys/atomic-file.js'
 import { isMounted, MountFlag } from '../kernel/mount.js'
 import { parseMountOptions } from './mount-options.js'
 import { lookupHost, mountVolume } from './mount-volume.js'
 import { volumeFilesHere, type VolumeFiles } from './volume-files.js'
 import type { VolumeFolder } from './volume-folder.js'
 import { VolumePlugins, type PluginVolume, type VolumePlugin } from './volume-plugins.js'
+import { checkVolumeName, keptAsideLabels, localDriver, needsMount, type VolumeRecord } from './volume-record.js'
+import { VolumeRenames } from './volume-renames.js'
 import { Plugins } from '../plugin-protocol/plugins.js'
 
 /** Docker's label for volumes that were created without a name. */
 const anonymousLabel = 'com.docker.volume.anonymous'
-const localDriver = 'local'
 
 /** Containers with a mounted volume, as stored for the next daemon. */
 interface MountHolders {
   holders: string[]
-}
-
-interface VolumeRecord {
-  driver: string
-  options: Record<string, string>
-  labels: Record<string, string>
-  createdMs: number
-  /** Of a volume that was set aside: its former name, and when it is removed. */
-  keptAside?: { name: string; untilMs?: number }
-}
-
-/** A directory that is becoming a volume. It is stored first, so that the next daemon can finish the change. */
-interface Rename {
-  /** Relative to the root. For a volume, this is its name. */
-  from: string
-  record: VolumeRecord
 }
 
 /** Keeps a name from being mounted, created or removed. */
@@ -82,8 +63,7 @@ export class VolumeStore {
   private readonly holders = new Map<string, Set<string>>()
   private readonly mounts: Bucket<MountHolders>
   private readonly locks: Bucket<VolumeLock>
-  /** By the new name. */
-  private readonly renames: Bucket<Rename>
+  private readonly renames: VolumeRenames
   /** Serializes the changes of each volume. */
   private readonly changes = new KeyedSequencer()
   private listener: (event: VolumeEvent) => void = () => undefined
@@ -103,12 +83,16 @@ export class VolumeStore {
     // Containers continue while the daemon is down.
     for (const { key, value } of this.mounts.list()) this.holders.set(key, new Set(value.holders))
     this.locks = store.bucket('volume-locks')
-    this.renames = store.bucket('volume-renames')
+    this.renames = new VolumeRenames(root, store, {
+      has: (name) => this.records.has(name),
+      add: (name, record) => this.addRecord(name, record),
+      remove: (name) => this.removeRecord(name),
+    })
   }
 
   /** Finishes the renames that a crash interrupted. Call it before anything uses a volume. */
-  async recover(): Promise<void> {
-    for (const { key, value } of this.renames.list()) await this.finishRename(key, value)
+  recover(): Promise<void> {
+    return this.renames.recover()
   }
 
   /** The listener for all changes. */
@@ -161,9 +145,7 @@ export class VolumeStore {
         labels,
         createdMs: this.clock.nowMs(),
       }
-      await this.bucket.put(name, record)
-      this.records.set(name, record)
-      this.listener({ action: 'create', name, attributes: { driver: record.driver } })
+      await this.addRecord(name, record)
       return { name, driver: record.driver, mountpoint: plugin ? '' : this.folder(name) }
     })
   }
@@ -384,7 +366,7 @@ export class VolumeStore {
    */
   adopt(name: string, from: string, labels: Record<string, string>): Promise<void> {
     const record = { driver: localDriver, options: {}, labels, createdMs: this.clock.nowMs() }
-    return this.changes.run(name, () => this.rename(name, { from, record }))
+    return this.changes.run(name, () => this.renames.run(name, { from, record }))
   }
 
   /**
@@ -394,7 +376,9 @@ export class VolumeStore {
   setAside(name: string, newName: string, untilMs?: number): Promise<void> {
     const keptAside = { name, ...(untilMs !== undefined && { untilMs }) }
     const record = { driver: localDriver, options: {}, labels: {}, createdMs: this.clock.nowMs(), keptAside }
-    return this.changes.run(name, () => this.changes.run(newName, () => this.rename(newName, { from: name, record })))
+    return this.changes.run(name, () =>
+      this.changes.run(newName, () => this.renames.run(newName, { from: name, record })),
+    )
   }
 
   /** Removes the volumes that were set aside and whose time is over, unless a container names them. */
@@ -405,32 +389,6 @@ export class VolumeStore {
       await this.changes.run(name, async () => {
         if (isExpired(name) && !this.locks.get(name) && this.usersOf(name).length === 0) await this.drop(name)
       })
-  }
-
-  private async rename(name: string, change: Rename): Promise<void> {
-    const begun = this.renames.get(name)
-    if (begun) return this.finishRename(name, begun)
-    if (!existsSync(join(this.root, change.from)) && this.records.has(name)) return
-    checkVolumeName(name)
-    if (this.records.has(name) || existsSync(join(this.root, name)))
-      throw conflict(`cannot create volume ${name}: ${join(this.root, name)} exists; remove the volume or directory`)
-    await this.renames.put(name, change)
-    await this.finishRename(name, change)
-  }
-
-  private async finishRename(name: string, { from, record }: Rename): Promise<void> {
-    const [oldPath, newPath] = [join(this.root, from), join(this.root, name)]
-    if (!existsSync(newPath) && existsSync(oldPath)) await rename(oldPath, newPath)
-    for (const parent of new Set([dirname(oldPath), this.root])) if (existsSync(parent)) await syncFolder(parent)
-    await this.bucket.put(name, record)
-    this.records.set(name, record)
-    if (this.records.has(from)) {
-      await this.bucket.delete(from)
-      this.records.delete(from)
-      this.listener({ action: 'destroy', name: from, attributes: { driver: localDriver } })
-    }
-    await this.renames.delete(name)
-    this.listener({ action: 'create', name, attributes: { driver: localDriver } })
   }
 
   private checkUnlocked(name: string): void {
@@ -506,10 +464,21 @@ export class VolumeStore {
       await this.unmount(name)
       await this.files.removeTree(join(this.root, name))
     }
+    await this.removeRecord(name)
+  }
+
+  private async addRecord(name: string, record: VolumeRecord): Promise<void> {
+    await this.bucket.put(name, record)
+    this.records.set(name, record)
+    this.listener({ action: 'create', name, attributes: { driver: record.driver } })
+  }
+
+  private async removeRecord(name: string): Promise<void> {
+    const { driver } = this.record(name)
     await this.mounts.delete(name)
     await this.bucket.delete(name)
     this.records.delete(name)
-    this.listener({ action: 'destroy', name, attributes: { driver: record.driver } })
+    this.listener({ action: 'destroy', name, attributes: { driver } })
   }
 
   /** The directory with the content of a local volume. */
@@ -686,38 +655,10 @@ export class VolumeStore {
   }
 }
 
-function keptAsideLabels({ keptAside }: VolumeRecord): Record<string, string> {
-  return {
-    ...(keptAside && { [keptAsideLabel]: keptAside.name }),
-    ...(keptAside?.untilMs !== undefined && { [keptUntilLabel]: new Date(keptAside.untilMs).toISOString() }),
-  }
-}
-
 const noVolume = (name: string): StatusError => notFound(`get ${name}: no such volume`)
 
 /** Ignores the error of a missing or disabled driver if `force` allows it, else throws it again. */
 function ignoreIfGone(thrown: unknown, borne: boolean): undefined {
   if (!borne || !['notFound', 'conflict'].includes(kindOf(thrown))) throw thrown
   return undefined
-}
-
-/** Whether the volume is unmounted after its last user. */
-function needsMount(record: VolumeRecord): boolean {
-  return record.driver !== localDriver || parseMountOptions(record.options) !== undefined
-}
-
-const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/
-/** The name of a volume is also the name of its directory. */
-const nameLengthMax = 255
-
-/** Throws `invalid` with Docker's text for a malformed name. */
-export function checkVolumeName(name: string): void {
-  if (name.length === 1) throw invalid('volume name is too short, names should be at least two alphanumeric characters')
-  if (!namePattern.test(name)) {
-    throw invalid(
-      `create ${name}: ${JSON.stringify(name)} includes invalid characters for a local volume name, only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed. If you intended to pass a host directory, use absolute path`,
-    )
-  }
-  if (name.length > nameLengthMax)
-    throw invalid(`create ${name.slice(0, 20)}...: a volume name has at most ${nameLengthMax} characters`)
 }

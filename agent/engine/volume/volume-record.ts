@@ -1,0 +1,44 @@
+import { invalid } from '#base/errors.js'
+import { keptAsideLabel, keptUntilLabel } from '#model/kept-volume.js'
+import { parseMountOptions } from './mount-options.js'
+
+export const localDriver = 'local'
+
+/** What a host stores about a volume, by its name. */
+export interface VolumeRecord {
+  driver: string
+  options: Record<string, string>
+  labels: Record<string, string>
+  createdMs: number
+  /** Of a volume that was set aside: its former name, and when it is removed. */
+  keptAside?: { name: string; untilMs?: number }
+}
+
+/** The labels that show that a volume was set aside. Users cannot set what they stand for. */
+export function keptAsideLabels({ keptAside }: VolumeRecord): Record<string, string> {
+  return {
+    ...(keptAside && { [keptAsideLabel]: keptAside.name }),
+    ...(keptAside?.untilMs !== undefined && { [keptUntilLabel]: new Date(keptAside.untilMs).toISOString() }),
+  }
+}
+
+/** Whether the volume is unmounted after its last user. */
+export function needsMount(record: VolumeRecord): boolean {
+  return record.driver !== localDriver || parseMountOptions(record.options) !== undefined
+}
+
+const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]+$/
+/** The name of a volume is also the name of its directory. */
+const nameLengthMax = 255
+
+/** Throws `invalid` with Docker's text for a malformed name. */
+export function checkVolumeName(name: string): void {
+  if (name.length === 1) throw invalid('volume name is too short, names should be at least two alphanumeric characters')
+  if (!namePattern.test(name)) {
+    throw invalid(
+      `create ${name}: ${JSON.stringify(name)} includes invalid characters for a local volume name, only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed. If you intended to pass a host directory, use absolute path`,
+    )
+  }
+  if (name.length > nameLengthMax)
+    throw invalid(`create ${name.slice(0, 20)}...: a volume name has at most ${nameLengthMax} characters`)
+}
