@@ -1,5 +1,6 @@
 import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
+import { keptAsideLabel } from '#model/kept-volume.js'
 import type { Filters } from '../filters.js'
 import { mapOf, orNull, shape, text } from '#model/json-check.js'
 import type { Handler, Route } from '../route.js'
@@ -177,5 +178,6 @@ async function clusterVolumes(swarm: SwarmBackend, warnings: string[]): Promise<
 }
 
 function mayPrune({ Labels }: Volume, filters: Filters): boolean {
+  if (Labels?.[keptAsideLabel] !== undefined) return false
   return filters.labels('label', Labels) && (!filters.has('label!') || !filters.labels('label!', Labels))
 }

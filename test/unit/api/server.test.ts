@@ -615,6 +615,13 @@ describe('the API server', () => {
     assert.deepEqual(volumes.reclaimed, [10, 20, 10])
   })
 
+  it('never prunes the old copy of a moved volume', async () => {
+    await daemon.deps.volumes.create({ Name: 'named' })
+    await daemon.deps.volumes.create({ Name: 'data.old-1', Labels: { 'skep.kept-aside': 'data' } })
+    const answer = await call('POST', '/v1.51/volumes/prune?filters=%7B%22all%22%3A%5B%22true%22%5D%7D')
+    assert.deepEqual((JSON.parse(answer.text) as { VolumesDeleted: string[] }).VolumesDeleted, ['named'])
+  })
+
   it('says so when a prune keeps named volumes because no manager answers', async () => {
     const { volumes, swarm } = daemon.deps
     swarm.needs = (names) => Promise.resolve({ volumes: names, images: [], unanswered: true })
