@@ -47,6 +47,8 @@ const holdersReadMax = 32
 const eagerWaitersMax = 8
 const eagerWaitMs = 1_000
 const waitMs = 10_000
+/** After an election, a node waits this long for the reports of others before it asks a registry. */
+const reportsWaitMs = 5_000
 const oldNodesNamedMax = 5
 const oldNodesCacheMs = 5_000
 const digestPattern = /^sha256:[0-9a-f]{64}$/
@@ -63,6 +65,7 @@ export class ImageTracker {
   private readonly awaited = new Set<string>()
   /** The number of `allow`s by node and image. */
   private readonly allowed = new Map<string, number>()
+  private startedMs = -Infinity
   private oldNodes = { names: [] as string[], readMs: -Infinity }
 
   constructor(private readonly deps: ImageTrackerDeps) {}
@@ -87,6 +90,7 @@ export class ImageTracker {
 
   /** Called when this manager becomes the leader. */
   start(tx: ReadTx): void {
+    this.startedMs = this.deps.clock.monotonicMs()
     for (const node of tx.list('node'))
       if (node.status.state !== NodeState.down && runsAtLeast(node, sharesImagesSince)) this.awaited.add(node.id)
   }
@@ -196,6 +200,7 @@ export class ImageTracker {
     }
     if (sources.size > 0) return answer('wait')
     if (!request.useRegistry) return answer('none')
+    if (!this.isComplete && nowMs - this.startedMs < reportsWaitMs) return answer('wait')
     return answer(transfers.tryRegistry(receiver, nowMs) ? 'registry' : 'wait')
   }
 

@@ -75,7 +75,7 @@ export class LocalAgent implements AgentSide {
   /** Handlers for questions of users on other nodes, by kind. */
   readonly questions = new Map<string, (body: Uint8Array) => Promise<Uint8Array>>()
   private readonly images: SwarmImages
-  private readonly puller: TaskPuller
+  readonly puller: TaskPuller
   private readonly cluster: ClusterNetworking
   private readonly dataPath: DataPathWatch
   private readonly host: HostWatch

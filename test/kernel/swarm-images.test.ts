@@ -97,7 +97,10 @@ describe('images between the nodes of a swarm', function () {
         failRegistry(status, code)
         swarm.tracker.stop()
         swarm.tracker.start(swarm.store.view())
-        await assert.rejects(b.pull(web.name), { name: 'TemporaryError', message: /waiting for nodes to report/ })
+        await assert.rejects(withTime(b.pull(web.name)), {
+          name: 'TemporaryError',
+          message: /waiting for nodes to report/,
+        })
         await a.report()
         await b.pull(web.name)
         assert.equal(b.host.store.find(web.name).id, web.id)
