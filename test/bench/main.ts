@@ -42,6 +42,7 @@ import { probed, SkepEngine } from './skep-engine.js'
 import { benchStalls } from './stalls.js'
 import { benchStats } from './stats.js'
 import { benchNodeUsage, benchUsage } from './usage.js'
+import { benchSwarmPull } from './swarm-pull.js'
 import { benchWrites } from './writes.js'
 
 /** Benchmarks of daemons, which can have a peer. */
@@ -74,6 +75,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   network: (context) => benchNetwork(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
+  'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
   raft: benchRaft,
   usage: benchUsage,
   writes: (context) =>

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import { eventually } from '../support/eventually.js'
 import { registryProgram } from '../support/registry-process.js'
 import { paired, repetitions, type Bench, type BenchContext } from './bench.js'
-import { layeredImage, uploadImage } from './layered-image.js'
+import { layeredImage, uploadImage, type LayeredImage } from './layered-image.js'
 import {
   beginPeak,
   cpuMs,
@@ -63,7 +63,7 @@ async function measurePulls(context: BenchContext, size: ImageSize, kept: string
     if (!existsSync(complete)) {
       rmSync(folder, { recursive: true, force: true })
       mkdirSync(folder, { recursive: true })
-      await fillRegistry(context, folder, size)
+      await fillRegistry(folder, { 'bench/layers:1': await makeImage(context, size) })
       writeFileSync(complete, '')
     }
     const measured = new Map<string, Measured>()
@@ -128,19 +128,18 @@ async function measure(engine: MeasuredEngine, folder: string): Promise<Measured
   }
 }
 
-async function fillRegistry(
-  { say, engines }: BenchContext,
-  folder: string,
-  { layers, bytes }: ImageSize,
-): Promise<void> {
-  const [first] = engines
-  if (!first || registryProgram === undefined)
-    throw new Error('docker-registry is missing: run scripts/setup.sh --bench')
+async function makeImage({ say }: BenchContext, { layers, bytes }: ImageSize): Promise<LayeredImage> {
   say(`pull: an image of ${layers} layers is made`)
   const made = await layeredImage(layers, bytes)
   say(
     `pull: ${made.files} files, ${Math.round(made.layers.reduce((sum, { data }) => sum + data.length, 0) / 1e6)} MB packed`,
   )
+  return made
+}
+
+/** Stores images by name in the directory `data` of `folder`, as a registry does. */
+export async function fillRegistry(folder: string, images: Record<string, LayeredImage>): Promise<void> {
+  if (registryProgram === undefined) throw new Error('docker-registry is missing: run scripts/setup.sh --bench')
   // Outside of the lab, only this process sends requests to it.
   const child = spawn(registryProgram, ['serve', configFile(folder, port + 1)], { stdio: 'ignore' })
   try {
@@ -151,7 +150,7 @@ async function fillRegistry(
         () => false,
       ),
     )
-    await uploadImage(origin, 'bench/layers:1', made)
+    for (const [name, made] of Object.entries(images)) await uploadImage(origin, name, made)
   } finally {
     await ended(child)
   }
