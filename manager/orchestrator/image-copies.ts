@@ -25,7 +25,7 @@ const copiesMin = 2
 /** How often the copies are counted. */
 const checkPeriodMs = 2_000
 /** How long a node that has failed to keep an image is passed over. */
-const retryAfterMs = 60_000
+const retryAfterMs = 20_000
 /** The most images that one node is asked for at once. It answers other questions too. */
 const openPerNodeMax = 4
 

@@ -45,6 +45,7 @@ import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { reload } from './reload.js'
 import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
+import { keepImageQuestion } from '#model/fixed-image.js'
 import { volumeDriverQuestion } from '#model/volume-driver.js'
 import { volumeKindsQuestion } from '#model/volume-location.js'
 import { answerVolumeDriver } from '#node/volume-drivers.js'
@@ -165,6 +166,13 @@ export async function startDaemon(
       db: parts.db,
       askNeeds: (volumes) => askServiceNeeds({ swarm, db: parts.db, log }, volumes),
     })
+    const stopping = new AbortController()
+    scope.defer(() => stopping.abort(unavailable('the daemon is stopping')))
+    agent.questions.set(keepImageQuestion, (body) =>
+      keptImages.answerKeep(body, async (imageId, name) => {
+        if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
+      }),
+    )
     const doctor = new Doctor({ config, parts, tools, swarm, clock })
     for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })

@@ -6,7 +6,7 @@ import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
-import { registryProgram } from '../support/registry-process.js'
+import { startLabRegistry } from '../support/lab-registry.js'
 import { paired, repetitions, type BenchContext } from './bench.js'
 import { DockerEngine } from './docker-engine.js'
 import type { MeasuredEngine } from './measured-engine.js'
@@ -41,7 +41,7 @@ export async function benchRollout(context: BenchContext, deps: { daemon: string
   const skep = lab.hosts.slice(0, nodeCount).map((host) => new SkepEngine(host))
   const docker = lab.hosts.slice(nodeCount).map((host) => new DockerEngine(host, ['--insecure-registry', registry]))
   try {
-    await startRegistry(lab, registry)
+    await startLabRegistry(lab.outside, join(lab.folder, 'registry'))
     const folder = join(lab.folder, 'context')
     mkdirSync(folder)
     writeFileSync(join(folder, 'Dockerfile'), dockerfile)
@@ -122,13 +122,4 @@ async function startSwarm(lab: Lab, engines: readonly MeasuredEngine[]): Promise
   for (const worker of workers)
     await worker.docker('swarm', 'join', '--token', token, '--advertise-addr', worker.ipv4, `${manager.ipv4}:2377`)
   return manager
-}
-
-/** On the lab's outside machine. It ends with the lab. */
-async function startRegistry(lab: Lab, address: string): Promise<void> {
-  const settings = join(lab.outside.folder, 'registry.yml')
-  const storage = { filesystem: { rootdirectory: join(lab.outside.folder, 'registry') } }
-  writeFileSync(settings, JSON.stringify({ version: '0.1', storage, http: { addr: address } }))
-  lab.outside.spawn(registryProgram ?? 'docker-registry', ['serve', settings], { stdio: 'ignore' }).unref()
-  await eventually('the registry answers', () => lab.outside.http(`http://${address}/v2/`))
 }
