@@ -1,0 +1,79 @@
+import { invalid } from '#base/errors.js'
+
+/** Where a repository of restic is. `text` is what restic is given. */
+export type Repository =
+  | { kind: 'directory'; text: string }
+  | { kind: 's3'; text: string }
+  | { kind: 'sftp'; text: string; user: string; host: string; port: string }
+
+const forms = 'use /DIRECTORY, s3:https://HOST/BUCKET[/PATH], sftp:USER@HOST:PATH or sftp://USER@HOST:PORT//PATH'
+const host = String.raw`[a-zA-Z0-9][\w.-]*|\[[0-9a-fA-F:]+\]`
+const user = String.raw`\w[\w.-]*`
+const s3Pattern = new RegExp(String.raw`^s3:(?:https?://)?(?:${host})(?::\d{1,5})?/[\w.-]+(?:/[^?#@]*)?$`)
+const sftpPatterns = [
+  new RegExp(String.raw`^sftp://(?<user>${user})@(?<host>${host})(?::(?<port>\d{1,5}))?/[^?#]+$`),
+  new RegExp(String.raw`^sftp:(?<user>${user})@(?<host>[a-zA-Z0-9][\w.-]*):.+$`),
+]
+
+/**
+ * Accepts three of the forms in restic's "Preparing a new repository". Others, such as `rclone:`, run programs. Throws
+ * `invalid` without the text, which may have a password in it.
+ */
+export function parseRepository(given: string): Repository {
+  const text = given.replace(/(?<=[^/:])\/+$/, '')
+  if (text.length > 1024 || /\p{Cc}/u.test(text)) throw invalid(`invalid repository: ${forms}`)
+  if (text.startsWith('/')) return { kind: 'directory', text }
+  if (s3Pattern.test(text)) return { kind: 's3', text }
+  const found = sftpPatterns.map((pattern) => pattern.exec(text)?.groups).find(Boolean)
+  if (!found) throw invalid(`invalid repository: ${forms}, and put passwords into the credentials`)
+  const address = (found['host'] ?? '').replace(/^\[|\]$/g, '')
+  return { kind: 'sftp', text, user: found['user'] ?? '', host: address, port: found['port'] ?? '22' }
+}
+
+const variables = [
+  'RESTIC_PASSWORD',
+  'RESTIC_COMPRESSION',
+  'AWS_ACCESS_KEY_ID',
+  'AWS_SECRET_ACCESS_KEY',
+  'AWS_SESSION_TOKEN',
+  'AWS_DEFAULT_REGION',
+  'SSH_PRIVATE_KEY',
+  'SSH_KNOWN_HOSTS',
+] as const
+
+type Variable = (typeof variables)[number]
+export type Credentials = Partial<Record<Variable, string>>
+
+/** Without keys, restic would use those of the host, or ask a cloud's metadata service. */
+const required: Record<Repository['kind'], Variable[]> = {
+  directory: ['RESTIC_PASSWORD'],
+  s3: ['RESTIC_PASSWORD', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'],
+  sftp: ['RESTIC_PASSWORD', 'SSH_PRIVATE_KEY', 'SSH_KNOWN_HOSTS'],
+}
+
+/** They have to fit into a header of a request, in base64. */
+export const credentialsBytesMax = 10_000
+
+/**
+ * Reads lines of `NAME=value`. A value in quotes may span lines. Nothing is expanded or unescaped. Throws `invalid`
+ * with the number of a line, and never with its content.
+ */
+export function parseCredentials(content: string, kind: Repository['kind']): Credentials {
+  if (Buffer.byteLength(content) > credentialsBytesMax || content.includes('\0'))
+    throw invalid(`the credentials must be text of at most ${credentialsBytesMax} bytes`)
+  const text = content.replaceAll('\r\n', '\n')
+  const entry = /[ \t]*(?:#.*|(?:export +)?(\w+)=(?:"([^"]*)"[ \t]*|'([^']*)'[ \t]*|(?!["'])(.*)))?(?:\n|$)/y
+  const credentials: Credentials = {}
+  while (entry.lastIndex < text.length) {
+    const line = text.slice(0, entry.lastIndex).split('\n').length
+    const match = entry.exec(text)
+    if (!match) throw invalid(`line ${line} of the credentials is not NAME=value, as in RESTIC_PASSWORD=...`)
+    if (match[1] === undefined) continue
+    const name = variables.find((known) => known === match[1])
+    if (!name) throw invalid(`line ${line} of the credentials sets an unknown variable: use ${variables.join(', ')}`)
+    credentials[name] = match[2] ?? match[3] ?? match[4] ?? ''
+  }
+  const missing = required[kind].filter((name) => !credentials[name])
+  if (missing.length > 0) throw invalid(`the credentials lack ${missing.join(' and ')}: add a line NAME=value for each`)
+  return credentials
+}

@@ -1,0 +1,88 @@
+/**
+ * A label that a volume gets with its first backup: a random id that tells it from other volumes of its name. It moves
+ * with the volume.
+ */
+export const backupSeriesLabel = 'skep.backup-series'
+
+/** A repository of restic, and what opens it. See `parseRepository` and `parseCredentials`. */
+export interface RepositoryAccess {
+  repository: string
+  /** The content of a secret or file. Never log or store it. */
+  credentials: string
+}
+
+/** A complete backup: one moment of the volumes of a task or container. The API shows it as it is. */
+export interface VolumeBackup {
+  /** The id of restic's snapshot with the data. */
+  ID: string
+  /** The moment that it shows, in RFC 3339 with milliseconds. */
+  Time: string
+  /** The first is the volume that it was made for. */
+  Volumes: { Name: string; Series: string }[]
+  /** The size of the files. */
+  Bytes: number
+  /** `swarm-ID`, or `host-ID` for a host outside a swarm. */
+  Origin: string
+  /** Whether another swarm or host has made it. */
+  Foreign: boolean
+  Hostname: string
+  /** Empty outside a swarm. */
+  NodeID: string
+  /** Only scheduled backups are ever forgotten. */
+  Scheduled: boolean
+}
+
+export interface BackupProgress {
+  phase: 'opening' | 'capturing' | 'saving' | 'restoring' | 'replacing'
+  doneBytes?: number
+  totalBytes?: number
+}
+
+/** What all requests about the backups of a volume have. */
+export interface BackupCall extends RepositoryAccess {
+  volume: string
+  /** Aborting it ends restic. */
+  signal: AbortSignal
+  onProgress?(progress: BackupProgress): void
+}
+
+export interface BackupRequest extends BackupCall {
+  isScheduled?: boolean
+  /** Creates a missing repository even if this host has used one there before, or the disk seems not to be mounted. */
+  forceInit?: boolean
+}
+
+export interface RestoreRequest extends BackupCall {
+  /** Takes the last backup up to this time, instead of the last of all. */
+  atMs?: number
+  /** Takes the backup whose id begins like this. */
+  id?: string
+  /** Leaves the backup's other volumes alone. */
+  isAlone?: boolean
+  allowForeign?: boolean
+  /** The volume takes the place of the one that was backed up on another node, and so continues its series. */
+  takesOver?: boolean
+  /** Only chooses the backup, and checks that no container is in the way. */
+  isDryRun?: boolean
+}
+
+export interface RestoreResult {
+  Backup: VolumeBackup
+  /** `KeptAs` is the volume that now has the former data. */
+  Volumes: { Name: string; KeptAs?: string }[]
+}
+
+/** The backups of one host's volumes. Errors name their remedy, and never contain credentials. */
+export interface VolumeBackups {
+  /** Backs up the volume with all that its containers use beside it. Creates a repository that is surely absent. */
+  backUp(request: BackupRequest): Promise<VolumeBackup>
+  /** The complete backups that hold a volume of that name, foreign ones too, the oldest first. */
+  list(request: BackupCall): Promise<VolumeBackup[]>
+  /**
+   * Removes all but the last `keep` scheduled backups that were made for this very volume, and frees their space.
+   * Returns the removed ones.
+   */
+  forget(request: BackupCall & { keep: number }): Promise<VolumeBackup[]>
+  /** Replaces or creates all the volumes or none. Throws `conflict` while a container runs with one of them. */
+  restore(request: RestoreRequest): Promise<RestoreResult>
+}
