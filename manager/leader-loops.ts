@@ -78,7 +78,7 @@ export function leaderLoops({
       ...orchestration,
       askVolumeKinds: (nodeId, names, signal) => askInJson<VolumeKind[]>(nodeId, volumeKindsQuestion, names, signal),
     }),
-    moveLoop({ ...orchestration, askNode: askInJson }),
+    moveLoop({ ...orchestration, askNode: askInJson, allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id) }),
     schedulerLoop(orchestration),
     taskReaperLoop(orchestration),
     fileVersionReaperLoop(orchestration),

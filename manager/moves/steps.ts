@@ -1,15 +1,20 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { fixedIdsOf } from '#model/fixed-image.js'
 import { NodeState } from '#model/node.js'
-import { volumeMoveQuestion, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
+import { moveImageQuestion, volumeMoveQuestion, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
 import type { VolumeMove } from '#model/volume-move.js'
 import type { Store } from '../store/store.js'
+import { groupsOn, groupWith } from './groups.js'
+import { slotHasTask } from './plan.js'
 
 export interface StepDeps {
   store: Store
   clock: Clock
   /** Asks a node a question whose body and answer are JSON. */
   askNode<T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T>
+  /** Lets a node fetch an image from other nodes, although it has no task with it. */
+  allowImage(nodeId: string, imageId: string): Disposable
 }
 
 export type Progress = Partial<Pick<VolumeMove, 'totalBytes' | 'copiedBytes'>>
@@ -65,12 +70,35 @@ export class MoveSteps {
       const totalBytes = byteCount(measured)
       await this.noteProgress({ totalBytes })
       await this.runStep(targetId, { step: 'prepare', sourceId, totalBytes, details })
+      await this.sendImages()
     } else if (phase === 'switched') {
       await this.runStep(targetId, { step: 'adopt' })
     } else {
       if (phase === 'finishing') await this.runStep(sourceId, { step: 'hold' })
       await this.runStep(sourceId, { step: 'offer', targetId })
       await this.runStep(targetId, { step: 'copy', sourceId, pass: phase === 'finishing' ? 'last' : 'first' })
+    }
+  }
+
+  /** A task that cannot get its image on the target must not be stopped on the source. */
+  private async sendImages(): Promise<void> {
+    const { sourceId, targetId, volumes } = this.move
+    const view = this.deps.store.view()
+    const { slots } = groupWith(groupsOn(view, sourceId), volumes)
+    const wanted = slots.filter(({ service, slot }) => slotHasTask(view, service.id, slot))
+    for (const spec of new Set(wanted.map(({ service }) => service.spec.task))) {
+      if (!spec.container) continue
+      const { image, fixedImage, registryAuth, pullPolicy } = spec.container
+      const permits = fixedIdsOf(spec).map((id) => this.deps.allowImage(targetId, id))
+      using _permits = { [Symbol.dispose]: () => permits.forEach((permit) => permit[Symbol.dispose]()) }
+      for (let isThere = false; !isThere; )
+        try {
+          await this.ask(targetId, moveImageQuestion, { image, fixedImage, registryAuth, pullPolicy })
+          isThere = true
+        } catch (thrown) {
+          // A large image takes longer than a question stays open.
+          if (kindOf(thrown) !== 'deadline') throw thrown
+        }
     }
   }
 

@@ -12,7 +12,9 @@ import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { volumeLocationId, type VolumeLocation } from '#model/volume-location.js'
+import { volumeMovesSince } from '#model/volume-move.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
+import { listWithReleases, managersBefore } from './releases.js'
 import type { ReadTx } from './store.js'
 
 /** The node that holds a task's local volume. */
@@ -22,7 +24,7 @@ export interface VolumeHome {
   nodeName: string
   /** Set if the node is down or removed, and a newer node has its hostname. */
   rejoinedHostname?: string
-  /** Set if the node is drained, and the last move of the volume away from it has failed. */
+  /** Set if the node is drained, and the volume could not move away from it. */
   moveError?: string
 }
 
@@ -169,7 +171,9 @@ export class VolumeHomes {
     if (spec.availability !== Availability.drain) return {}
     const moves = this.view.movesOfVolume(volume).filter(({ sourceId }) => sourceId === id)
     const [last] = moves.sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
-    return last?.phase === 'failed' ? { moveError: last.error } : {}
+    if (last) return last.phase === 'failed' ? { moveError: last.error } : {}
+    const older = managersBefore(this.view, volumeMovesSince)
+    return older.length > 0 ? { moveError: `first upgrade the managers ${listWithReleases(older)}` } : {}
   }
 
   private holder(volume: string, { serviceId, serviceAnnotations }: VolumeUser, nodeId: NodeId): Holder {

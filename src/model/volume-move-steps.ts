@@ -1,3 +1,5 @@
+import type { ContainerSpec } from './container-spec.js'
+
 /** The kind of the question that has a node do a step of a move. The body is a `MoveStep`, the answer a `StepReport`, in JSON. */
 export const volumeMoveQuestion = 'volume-move'
 
@@ -47,3 +49,9 @@ export interface StepReport {
   /** Of `copy`: how far the pass is. */
   copiedBytes?: number
 }
+
+/** The kind of the question that has the target get an image before the pause. The answer comes when it is there. */
+export const moveImageQuestion = 'volume-move-image'
+
+/** The body of that question, in JSON. */
+export type MoveImage = Pick<ContainerSpec, 'image' | 'fixedImage' | 'registryAuth' | 'pullPolicy'>

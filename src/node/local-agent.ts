@@ -12,7 +12,7 @@ import { newestContainerField } from '#model/container-spec.js'
 import type { Network } from '#model/network.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
-import { volumeMoveQuestion } from '#model/volume-move-steps.js'
+import { moveImageQuestion, volumeMoveQuestion } from '#model/volume-move-steps.js'
 import { issuerOf } from '#pki/issuer.js'
 import { callController } from '#agent/csi/controller.js'
 import { DriverWatch } from '#agent/csi/driver-watch.js'
@@ -44,6 +44,7 @@ import { DataPathWatch } from './data-path-watch.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
 import { SwarmImages } from './images/swarm-images.js'
+import { MoveImages } from './move-images.js'
 import { SpaceWatch } from './space-watch.js'
 import { TaskPuller } from './task-puller.js'
 import { findRunningUsers } from './volume-users.js'
@@ -82,6 +83,7 @@ export class LocalAgent implements AgentSide {
   private readonly space: SpaceWatch
   private readonly storage: DriverWatch
   private readonly moves: NodeMoves
+  private readonly moveImages: MoveImages
   private worker: Worker | undefined
   private usage: UsageReporter | undefined
   private readonly applying = new Sequencer()
@@ -147,6 +149,12 @@ export class LocalAgent implements AgentSide {
       log: deps.log.child({ part: 'volumes' }),
     })
     this.questions.set(volumeMoveQuestion, (body) => this.moves.answer(body))
+    this.moveImages = new MoveImages({
+      images,
+      puller: this.puller,
+      platform: { os: 'linux', architecture: machineName },
+    })
+    this.questions.set(moveImageQuestion, (body) => this.moveImages.answer(body))
     this.networks = {
       // Keep the order also across sessions.
       onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
@@ -200,6 +208,7 @@ export class LocalAgent implements AgentSide {
     this.host.end()
     this.space.end()
     this.storage.end()
+    this.moveImages.end()
     this.images.end()
     await this.moves.end()
     this.usage?.[Symbol.dispose]()
@@ -219,6 +228,7 @@ export class LocalAgent implements AgentSide {
     this.host.end()
     this.space.end()
     this.storage.end()
+    this.moveImages.end()
     this.images.end()
     await this.cluster.end()
     this.deps.parts.attached.follow('none')

@@ -16,6 +16,13 @@ describe('a simulated swarm', () => {
     await live(1002, { turns: 10, managers: 3 })
   })
 
+  it('loses no write while volumes move in trouble', async () => {
+    let moved = 0
+    const print = (line: string): void => void (moved += Number(/from n\d to n\d: done/.test(line)))
+    for (let seed = 1; seed <= 10 && moved < 4; seed++) await live(seed, { turns: 20, managers: 1, moves: true, print })
+    assert.ok(moved >= 4)
+  })
+
   it('shows an acknowledged change on every manager, or fails on a leader that was replaced', readsAtReplacedLeader)
 
   it('starts a task that follows a label only after the old one has stopped', followsLabel)

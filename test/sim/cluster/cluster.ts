@@ -16,6 +16,7 @@ import { RunningContainers } from './running-containers.js'
 import { isInZoneA } from './specs.js'
 import { stateReport } from './state-report.js'
 import { StaysWithVolume } from './volume-homes.js'
+import { NoWriteIsLost } from './volume-writes.js'
 import { SimWire } from './wire.js'
 
 /** A promise that was broken, with the seed and the last events. */
@@ -60,6 +61,10 @@ export class SimCluster {
       isStranded: (taskId) => this.state.stranded.has(taskId),
       started: (young, others) => oneWriter.started(young, others),
     })
+    const writes = new NoWriteIsLost({
+      ...{ violation, log, running: () => this.containers.all },
+      host: (name) => this.hosts.find((host) => host.name === name),
+    })
     const note = (line: string): void => this.log.note(line)
     this.state = new CommittedState({
       nowMs: () => this.clock.nowMs(),
@@ -67,14 +72,23 @@ export class SimCluster {
       note,
       violation,
       observe: (event, view) => {
-        for (const check of [oneWriter, staysWithVolume]) check.observe(event, view)
+        for (const check of [oneWriter, staysWithVolume, writes]) check.observe(event, view)
       },
     })
     this.world = {
       clock: this.clock,
       rng: this.rng,
       wire: this.wire,
-      containers: this.containers,
+      hosts: this.hosts,
+      containers: {
+        started: (host, container) => {
+          for (const check of [this.containers, writes]) check.started(host, container)
+        },
+        ended: (host, container) => {
+          writes.write(host, container)
+          this.containers.ended(host, container)
+        },
+      },
       authority: new SimAuthority(
         this.clock,
         seededRng(seed ^ 0xca),

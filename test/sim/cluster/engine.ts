@@ -48,6 +48,8 @@ export interface ContainerWatcher {
  */
 export class SimEngine {
   luck: EngineLuck = goodLuck
+  /** Whether a move keeps containers from using the volume. */
+  isLocked: (volume: string) => boolean = () => false
   readonly containers = new Map<string, SimContainer>()
   private readonly images = new Set<string>()
   private count = 0
@@ -164,6 +166,8 @@ export class SimEngine {
   private start(container: SimContainer): void {
     if (container.state.Running) throw new StatusError('notModified', 'it is running already')
     if (container.retired) throw conflict(`container ${container.name} cannot be started`)
+    if (container.body.HostConfig?.Mounts?.some(({ Source = '' }) => this.isLocked(Source)))
+      throw conflict('a volume of the container is being moved')
     if (this.chance(this.luck.startFails)) {
       container.state = { ...container.state, ExitCode: 127, Error: 'the runtime failed' }
       throw internal('the runtime failed')

@@ -1,3 +1,4 @@
+import { StatusError } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
 import { seededRng, type Rng } from '#base/rng.js'
@@ -16,9 +17,11 @@ import type { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
 import { newestContainerField } from '#model/container-spec.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
+import { moveImageQuestion, volumeMoveQuestion, type MoveStep } from '#model/volume-move-steps.js'
 import type { ManagerDisk } from '#node/manager-disk.js'
 import { ManagerRole } from '#node/manager-role.js'
 import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
+import { FakeMoveNode } from '#test/support/fake-move-node.js'
 import { mortalDisk } from '../host-disk.js'
 import { MemoryDisk } from '../memory-disk.js'
 import type { SimClock } from '../sim-clock.js'
@@ -26,6 +29,7 @@ import { SimIdentity, type HeldCertificate, type SimAuthority } from './certific
 import { daemonLog } from './daemon-log.js'
 import { SimEngine, type ContainerWatcher } from './engine.js'
 import { HostTables } from './host-tables.js'
+import { volumesOf } from './one-writer.js'
 import { processClock, type Process } from './process.js'
 import { SimRecords } from './records.js'
 import { ReceivedFiles, SimTaskFiles } from './task-files.js'
@@ -51,6 +55,7 @@ export interface HostWorld {
   readonly wire: SimWire
   readonly containers: ContainerWatcher
   readonly authority: SimAuthority
+  readonly hosts: readonly SimHost[]
   log(line: string): void
   note(line: string): void
   violation(what: string): void
@@ -63,6 +68,15 @@ export class SimHost {
   readonly engine: SimEngine
   readonly tables = new HostTables()
   readonly files = new SimTaskFiles()
+  readonly volumes = new FakeMoveNode({
+    peer: (name) => {
+      const { hosts, wire } = this.world
+      const isCut = wire.isCut(this.name, name) || wire.isCut(name, this.name)
+      return hosts.find((host) => host.name === name && host.process && !isCut)?.volumes
+    },
+    isInUse: (volume) =>
+      [...this.engine.containers.values()].some((one) => one.state.Running && volumesOf(one).includes(volume)),
+  })
   process: Process | undefined
   /** How far the wall clock is ahead. */
   skewMs = 0
@@ -105,6 +119,7 @@ export class SimHost {
       },
       ended: (host, container) => containers.ended(host, container),
     })
+    this.engine.isLocked = (volume) => this.volumes.locked.includes(volume)
     this.records = new SimRecords(clock, seededRng(rng.below(2 ** 31)))
     this.disk.before = (operation) => this.wait(operation === 'sync' ? 1 + rng.below(rng.below(20) === 0 ? 200 : 5) : 0)
   }
@@ -194,6 +209,7 @@ export class SimHost {
       contact,
       describe: () => description,
       advertiseAddress: this.name,
+      onQuestion: (kind, body) => this.answer(process, kind, body),
       onManagers: (known) => (this.managers = known),
       ...deps,
     })
@@ -240,6 +256,16 @@ export class SimHost {
     // The managers read the issuer of the certificate at the start of a session.
     identity.onChange(() => session.refresh())
     void session.run(this.ending.signal)
+  }
+
+  /** Only the steps of moves are simulated. They take long enough for troubles to hit them. */
+  private async answer(process: Process, kind: string, body: Uint8Array): Promise<Uint8Array> {
+    if (kind === moveImageQuestion) return Buffer.from('{}')
+    if (kind !== volumeMoveQuestion) throw new StatusError('unsupported', `there are no questions of kind ${kind}`)
+    const step = JSON.parse(Buffer.from(body).toString()) as MoveStep
+    await this.wait(1 + this.world.rng.below(step.step === 'copy' ? 1_000 : 200))
+    if (process.dead) return new Promise(() => undefined)
+    return Buffer.from(JSON.stringify(this.volumes.answer(step)))
   }
 
   /** The manager runs while the certificate says so, as on a real host. */
@@ -339,6 +365,7 @@ export class SimHost {
     this.worker = undefined
     this.world.wire.ended(process, silently)
     this.records.crash()
+    this.volumes.restart()
   }
 
   /** The daemon restarts in an orderly way. Containers run on. */

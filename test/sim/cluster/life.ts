@@ -10,6 +10,8 @@ export interface LifeOptions {
   managers?: number
   /** How long the swarm may take until it is at rest. */
   settleMs?: number
+  /** Whether users move volumes all the time. They do in every second life of the usual length. */
+  moves?: boolean
   /** Called with each event. */
   print?: ((line: string) => void) | undefined
 }
@@ -39,7 +41,7 @@ export interface LifeResult {
  */
 export async function live(
   seed: number,
-  { turns, managers, settleMs = 400_000, print }: LifeOptions,
+  { turns, managers, settleMs = 400_000, moves = turns >= turnsDefault && seed % 2 === 0, print }: LifeOptions,
 ): Promise<LifeResult> {
   const cluster = new SimCluster(seed, print)
   const { rng } = cluster
@@ -48,9 +50,11 @@ export async function live(
     await cluster.found(managers ?? (rng.below(4) === 0 ? 3 : 1), 2 + rng.below(2))
     const users = new Users(cluster)
     await users.begin()
+    if (moves) await users.runDatabase()
     for (let turn = 0; turn < turns; turn++) {
       if (rng.below(100) < 55) for (let i = rng.below(3); i >= 0; i--) users.act()
       else trouble(cluster)
+      if (moves) users.moveVolumes()
       await cluster.run(20 + rng.below(rng.below(8) === 0 ? 12_000 : 1_500))
     }
     // Long enough for nodes that are cut off to act alone, and for the managers to give up waiting for them.

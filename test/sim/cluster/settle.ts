@@ -80,6 +80,8 @@ function makeServicesRunnable(cluster: SimCluster, corrected: Set<string>): Prom
 function waitsForVolumeInVain(cluster: SimCluster, { id, spec }: Service): boolean {
   if (spec.labels[volumePolicyLabel] === 'fresh') return false
   return (cluster.leader?.store.view().tasksByService(id) ?? []).some(({ status, desiredState }) => {
+    const [, target] = /moves from \S+ to (\S+): \S+ is down/.exec(status.err) ?? []
+    if (cluster.hosts.some(({ name, lost }) => name === target && lost)) return desiredState <= TaskState.complete
     const [, holder, problem] = /\((\S+) holds its volume \S+ but (.*)/.exec(status.err) ?? []
     if (problem === undefined || desiredState > TaskState.complete) return false
     return (

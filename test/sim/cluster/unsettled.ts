@@ -3,6 +3,7 @@ import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { hasEnded } from '#model/volume-move.js'
 import type { ReadTx } from '#manager/store/store.js'
 import type { SimCluster } from './cluster.js'
 import { nameOf } from './committed-state.js'
@@ -16,6 +17,7 @@ export function unsettledReason(cluster: SimCluster): string | undefined {
   return (
     wrongObject(view, lost) ??
     wrongRole(cluster, view) ??
+    unfinishedMove(cluster, view, lost) ??
     differentContainers(cluster, view) ??
     differentFiles(cluster, view) ??
     differentTables(cluster, view)
@@ -46,6 +48,17 @@ function wrongObject(view: ReadTx, lost: ReadonlySet<string>): string | undefine
     if (reason !== undefined) return `service ${service.spec.name}: ${reason}`
   }
   return undefined
+}
+
+/** Every move ends, and leaves no volume locked. Only a lost node may keep one waiting. */
+function unfinishedMove(cluster: SimCluster, view: ReadTx, lost: ReadonlySet<string>): string | undefined {
+  const open = view.list('volumeMove').filter((move) => !hasEnded(move))
+  const stuck = open.filter(({ phase, targetId }) => phase === 'switched' && lost.has(targetId))
+  const move = open.find((one) => !stuck.includes(one))
+  if (move) return `the move of ${move.volumes.join(' ')} is ${move.phase}`
+  const isLeftLocked = (volume: string): boolean => !stuck.some(({ volumes }) => volumes.includes(volume))
+  const host = cluster.members.find(({ name, volumes }) => !lost.has(name) && volumes.locked.some(isLeftLocked))
+  return host && `${host.name} keeps ${host.volumes.locked.join(' ')} locked`
 }
 
 function serviceReason(

@@ -1,5 +1,6 @@
 import { kindOf, messageOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
+import type { Availability } from '#model/node.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import { networkSpec } from '#test/support/objects.js'
 import type { SimCluster } from './cluster.js'
@@ -74,11 +75,42 @@ export class Users {
     else {
       const node = this.cluster.pick(this.cluster.members)?.name ?? ''
       const availability = this.cluster.pick(['active', 'drain', 'pause', 'active'] as const) ?? 'active'
-      this.attempt(`set ${node} to ${availability}`, async () => {
-        const { id, meta, spec } = await control.getNode(node)
-        await control.updateNode(id, meta.version, { ...spec, availability })
-      })
+      this.setAvailability(control, node, availability)
     }
+  }
+
+  /** Gives `db` a spec with which it runs anywhere, so that there are volumes to move. */
+  async runDatabase(): Promise<void> {
+    const control = this.cluster.leader?.control
+    const { task, ...spec } = withImage(randomSpec(this.cluster.rng, 'db'), 'app:0')
+    const placement = { constraints: [], preferences: [], maxReplicas: 0, platforms: [] }
+    const { resources: _, ...modest } = task
+    const database = { ...spec, mode: scaled(spec.mode, 2), task: { ...modest, placement } }
+    await this.cluster.run(500)
+    if (control)
+      this.attempt('run db', async () => {
+        await this.remove(control, 'db').catch(() => undefined)
+        await this.create(control, database)
+      })
+    await this.cluster.run(4_000)
+  }
+
+  /** Often a user moves a volume, or drains its node. Sometimes one cancels the newest move. */
+  moveVolumes(): void {
+    const { cluster } = this
+    const control = cluster.pick(cluster.managers)?.control
+    const record = cluster.pick(cluster.leader?.store.view().list('volumeLocation') ?? [])
+    if (!control || !record) return
+    const { volume, nodeId } = record
+    const target = cluster.pick(cluster.members.filter(({ name }) => name !== nodeId))?.name ?? ''
+    const dice = cluster.rng.below(20)
+    if (dice < 10) this.attempt(`move ${volume} to ${target}`, () => control.moveVolume({ volume, target }))
+    else if (dice === 10) this.setAvailability(control, nodeId, 'drain')
+    else if (dice === 11)
+      this.attempt('cancel a move', async () => {
+        const move = (await control.listVolumeMoves()).at(-1)
+        if (move) await control.cancelVolumeMove(move.id)
+      })
   }
 
   /** Acknowledged services that nobody removed must be there. */
@@ -118,6 +150,13 @@ export class Users {
         await pause()
         await update(force)
       })
+  }
+
+  private setAvailability(control: Control, node: string, availability: Availability): void {
+    this.attempt(`set ${node} to ${availability}`, async () => {
+      const { id, meta, spec } = await control.getNode(node)
+      await control.updateNode(id, meta.version, { ...spec, availability })
+    })
   }
 
   private changeZone(control: Control): void {

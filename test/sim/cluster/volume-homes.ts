@@ -5,7 +5,7 @@ import { volumePolicyLabel } from '#model/volume-policy.js'
 import { nameOf } from './committed-state.js'
 
 /**
- * A slot of `db` gets no other node than the one on which it last ran with its volume. The exceptions are the policy
+ * A slot of `db` gets no other node than the one on which it last ran with its volume, or to which that has moved. The exceptions are the policy
  * `fresh`, and a service that was created again with constraints or after that node was removed.
  */
 export class StaysWithVolume {
@@ -16,6 +16,12 @@ export class StaysWithVolume {
 
   /** A change of the cluster's state. */
   observe(event: StoreEvent, view: ReadTx): void {
+    if (event.table === 'volumeMove' && event.object.phase === 'done' && event.old?.phase === 'switched') {
+      const { volumes, sourceId, targetId } = event.object
+      for (const [slot, task] of this.lastRun)
+        if (task.nodeId === sourceId && volumes.includes(`db-${slot}`))
+          this.lastRun.set(slot, { ...task, nodeId: targetId })
+    }
     if (event.table !== 'task' || event.action !== 'update' || event.object.serviceAnnotations.name !== 'db') return
     const { old, object: task } = event
     const service = view.get('service', task.serviceId)

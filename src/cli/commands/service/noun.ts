@@ -1,5 +1,8 @@
 import { kindOf } from '#base/errors.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import { describeMove, moveHasEnded } from '#model/volume-move-json.js'
 import { noun, verb } from '../../command.js'
+import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
 import { ExitError } from '../../errors.js'
 import { listTasks, taskFlags } from '../../task-table.js'
@@ -20,20 +23,33 @@ const ps = verb({
   maxArgs: Infinity,
   flags: taskFlags,
   async run({ context, args, flags }) {
-    const found: string[] = []
+    const found: SwarmService[] = []
     const missing: string[] = []
     for (const ref of args) {
       try {
-        found.push((await context.api.services.inspect(ref)).ID ?? ref)
+        found.push(await context.api.services.inspect(ref))
       } catch (thrown) {
         if (kindOf(thrown) !== 'notFound') throw thrown
         missing.push(`no such service: ${ref}`)
       }
     }
-    if (found.length > 0) await listTasks(context, flags, { service: found })
+    if (found.length > 0) await listTasks(context, flags, { service: found.map(({ ID = '' }) => ID) })
+    if (!flags.quiet) await printMoves(context, found)
     if (missing.length > 0) throw new ExitError(1, missing.join('\n'))
   },
 })
+
+/** While a volume is being copied, its task runs as ever and shows nothing of it. */
+async function printMoves({ api, stderr }: Context, services: readonly SwarmService[]): Promise<void> {
+  const hasVolume = ({ Spec }: SwarmService): boolean =>
+    Spec?.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type = 'volume' }) => Type === 'volume') === true
+  const names = services.filter(hasVolume).map(({ Spec }) => Spec?.Name)
+  if (names.length === 0) return
+  // A daemon or leader of 0.1.0 has no moves.
+  for (const move of await api.volumes.moves.list().catch(() => []))
+    if (!moveHasEnded(move) && move.Services.some((name) => names.includes(name)))
+      stderr.write(`${describeMove(move)}\n`)
+}
 
 const rm = verb({
   name: 'rm',

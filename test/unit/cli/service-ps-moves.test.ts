@@ -1,0 +1,30 @@
+import { strict as assert } from 'node:assert'
+import { FakeDaemon } from './support/fake-daemon.js'
+import { runLine } from './support/run-line.js'
+
+describe('service ps of a service with a volume', () => {
+  const move = {
+    ...{ Volumes: ['pgdata'], Services: ['db'], Phase: 'copying', Error: '' },
+    ...{ SourceName: 'h2', TargetName: 'h3', TotalBytes: 2e9, CopiedBytes: 1e9 },
+  }
+
+  async function run(moves: object) {
+    const Mounts = [{ Type: 'volume', Source: 'pgdata', Target: '/data' }]
+    await using daemon = await FakeDaemon.start({
+      'GET /services/db': { ID: 's1', Spec: { Name: 'db', TaskTemplate: { ContainerSpec: { Mounts } } } },
+      'GET /tasks': [],
+      'GET /skep/v1/volume-moves': () => moves,
+    })
+    return await runLine('service ps db', { host: daemon.host })
+  }
+
+  it('names the move that is under way, and no other', async () => {
+    const { stderr } = await run([move, { ...move, Phase: 'done' }, { ...move, Services: ['other'] }])
+    assert.match(stderr, /^the move of pgdata from h2 to h3 is under way: copying 2GB to h3.*\n$/)
+  })
+
+  it('succeeds if the daemon knows no moves', async () => {
+    const { code, stderr } = await run(new Error('page not found'))
+    assert.deepEqual([code, stderr], [0, ''])
+  })
+})

@@ -1,0 +1,175 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import { planDrain } from '#manager/moves/plan.js'
+import { TaskState } from '#model/task-state.js'
+import { MoveFixture, reserving } from './fixture.js'
+
+describe('draining a node with volumes', () => {
+  let swarm: MoveFixture
+  beforeEach(async () => (swarm = await MoveFixture.start()))
+  afterEach(() => swarm[Symbol.asyncDispose]())
+
+  async function drain(stallAt?: string): Promise<void> {
+    if (stallAt !== undefined) swarm.stalled.add(stallAt)
+    await swarm.setAvailability('n1', 'drain')
+    await swarm.settle()
+  }
+
+  for (const order of ['stop-first', 'start-first'] as const)
+    it(`keeps a ${order} task running during the first pass, while other tasks leave at once`, async () => {
+      const update = { parallelism: 1, delayNs: 0, maxFailureRatio: 0, failureAction: 'pause', order } as const
+      await swarm.deploy('db', { update })
+      await swarm.deploy('web', { volumes: [] })
+      await drain('copy first')
+      await swarm.replaceLeader()
+      await swarm.settle()
+      assert.deepEqual([swarm.nodesOf('db'), swarm.tasksOf('db').length], [['n1'], 1])
+      assert.notDeepEqual(swarm.nodesOf('web'), ['n1'])
+      assert.deepEqual(await swarm.control.volumeWarnings({ nodeId: 'n1' }), [])
+      await swarm.resume()
+      assert.deepEqual(swarm.nodesOf('db'), [swarm.moves[0]?.targetId])
+    })
+
+  it('moves what the plan says, and counts the room that each move takes', async () => {
+    await swarm.deploy('a', { ...reserving(2), volumes: ['a'] })
+    await swarm.deploy('b', { ...reserving(2), volumes: ['b'] })
+    for (const id of ['n2', 'n3'])
+      await swarm.deploy(`on-${id}`, { ...reserving(1), volumes: [], constraints: [`node.id==${id}`] })
+    const planned = planDrain(swarm.manager.store.view(), 'n1')
+    assert.deepEqual(planned.map(({ targetId }) => targetId).sort(), ['n2', 'n3'])
+    await drain()
+    for (const { services, targetId } of planned) assert.deepEqual(swarm.nodesOf(services[0] ?? ''), [targetId])
+  })
+
+  it('copies two volumes at a time', async () => {
+    await swarm.deploy('db', { volumes: ['data-{{.Task.Slot}}'], mode: { kind: 'replicated', replicas: 3 } })
+    await drain('copy first')
+    assert.deepEqual(swarm.phases.sort(), ['copying', 'copying', 'queued'])
+    await swarm.resume()
+    assert.deepEqual(swarm.phases, ['done', 'done', 'done'])
+  })
+
+  it('tries another node if the first has no room, without stopping the task', async () => {
+    await swarm.deploy('db')
+    const first = planDrain(swarm.manager.store.view(), 'n1')[0]?.targetId ?? ''
+    swarm.node(first).hasRoom = false
+    await drain('copy first')
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['failed', 'copying'], ['n1']])
+    await swarm.resume()
+    assert.deepEqual(swarm.nodesOf('db'), [first === 'n2' ? 'n3' : 'n2'])
+  })
+
+  it('gives up if no node has room, and the task says why it waits', async () => {
+    await swarm.deploy('db')
+    for (const node of swarm.nodes.values()) node.hasRoom = false
+    await drain()
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['failed', 'failed'], []])
+    assert.match(
+      swarm.waitOf('db'),
+      /is drained\). The volume cannot move: n\d: there is no room.*--availability active n1/,
+    )
+    await swarm.setAvailability('n1', 'active')
+    await swarm.settle()
+    assert.deepEqual(swarm.nodesOf('db'), ['n1'])
+  })
+
+  it('gives up after three attempts that break off', async () => {
+    await swarm.deploy('db')
+    swarm.onStep = (step) => assert.notEqual(step, 'copy first', 'the disk is broken')
+    await drain()
+    assert.deepEqual(swarm.phases, ['failed', 'failed', 'failed'])
+    assert.match(swarm.waitOf('db'), /the disk is broken/)
+  })
+
+  it('warns of a volume whose service may run nowhere else', async () => {
+    await swarm.deploy('db', { constraints: ['node.id==n1'] })
+    await drain()
+    assert.deepEqual(swarm.phases, ['failed'])
+    const [warning = ''] = await swarm.control.volumeWarnings({ nodeId: 'n1' })
+    assert.match(warning, /db.1 wait: .*cannot move: no suitable node \(.*constraint/)
+  })
+
+  for (const step of ['copy first', 'copy last'])
+    it(`cancels its moves at ${step} when the node is active again`, async () => {
+      await swarm.deploy('db')
+      await drain(step)
+      await swarm.setAvailability('n1', 'active')
+      await swarm.resume()
+      assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['cancelled'], ['n1']])
+    })
+
+  it('completes an update that begins during the first pass, on the target', async () => {
+    const update = {
+      parallelism: 1,
+      delayNs: 0,
+      maxFailureRatio: 0,
+      failureAction: 'rollback',
+      order: 'stop-first',
+    } as const
+    await swarm.deploy('db', { update })
+    await drain('copy first')
+    await swarm.deploy('db', { update, image: 'db:2' })
+    await swarm.settle(200_000)
+    assert.deepEqual(swarm.nodesOf('db'), ['n1'])
+    await swarm.resume()
+    await swarm.settle(40_000)
+    const running = swarm.tasksOf('db').filter(({ status }) => status.state === TaskState.running)
+    assert.deepEqual(
+      running.map(({ nodeId, spec }) => [nodeId, spec.container?.image]),
+      [[swarm.moves[0]?.targetId, 'db:2']],
+    )
+    assert.equal((await swarm.control.getService('db')).updateStatus?.state, 'completed')
+  })
+
+  it('runs a job again that it has to stop, on the target', async () => {
+    await swarm.deploy('db')
+    await swarm.deploy('dump', { mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: 1 } })
+    await drain('copy first')
+    assert.deepEqual(swarm.nodesOf('dump'), ['n1'])
+    await swarm.resume()
+    const targetId = swarm.moves[0]?.targetId
+    assert.deepEqual([swarm.nodesOf('db'), swarm.nodesOf('dump')], [[targetId], [targetId]])
+  })
+
+  it('stores no move while a manager runs 0.1.0, and says so', async () => {
+    await swarm.manager.setNode('n3', (node) => ({
+      ...node,
+      spec: { ...node.spec, role: 'manager' },
+      description: { ...must(node.description, 'n3 is described'), engineVersion: '0.1.0' },
+    }))
+    await swarm.deploy('db')
+    // Without records, only the task's container shows where the data is.
+    await swarm.manager.store.update((tx) => {
+      const task = must(swarm.tasksOf('db')[0], 'db has a task')
+      tx.update('task', { ...task, status: { ...task.status, container: { containerId: 'c', pid: 1, exitCode: 0 } } })
+    })
+    await drain()
+    assert.deepEqual(swarm.moves, [])
+    assert.match(swarm.waitOf('db'), /cannot move: first upgrade the managers n3 \(0.1.0\)/)
+  })
+
+  it('leaves a move that a user has started alone', async () => {
+    await swarm.deploy('db')
+    await swarm.move('copy first')
+    await drain()
+    await swarm.setAvailability('n1', 'active')
+    await swarm.resume()
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['done'], ['n2']])
+  })
+
+  it('moves the volume of a service without replicas, and not a cache', async () => {
+    await swarm.deploy('cache', {
+      volumes: ['cache'],
+      labels: { 'skep.volume-policy': 'fresh' },
+      mode: { kind: 'replicated', replicas: 0 },
+    })
+    await swarm.deploy('db')
+    await swarm.deploy('db', { mode: { kind: 'replicated', replicas: 0 } })
+    await drain()
+    await swarm.deploy('db')
+    assert.deepEqual(
+      [swarm.moves.map(({ volumes }) => volumes), swarm.nodesOf('db')],
+      [[['data']], [swarm.moves[0]?.targetId]],
+    )
+  })
+})
