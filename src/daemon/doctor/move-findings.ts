@@ -1,13 +1,13 @@
 import type { Finding } from '#model/doctor-report.js'
 import { describeMove, type VolumeMoveJson } from '#model/volume-move-json.js'
 
-/** A move that has failed or is under way. It is a problem only if it keeps a drained node from becoming empty. */
+/** A move that has failed or is under way. A task that waits for it is a finding of its own. */
 export function moveFinding(move: VolumeMoveJson): Finding {
   const [volume = ''] = move.Volumes
   const hasFailed = move.Phase === 'failed'
   return {
     Check: 'volume move',
-    Level: hasFailed && move.Cause === 'drain' ? 'problem' : 'warning',
+    Level: 'warning',
     Message: describeMove(move),
     Remedy: hasFailed
       ? `"skep volume move ${volume} ${move.TargetName === '' ? 'NODE' : move.TargetName}" tries again`

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import type { VolumeMoveDetails } from '#model/volume-move-json.js'
 import { FakeDaemon, type Answers } from './support/fake-daemon.js'
-import { runLine, type LineOptions } from './support/run-line.js'
+import { JumpingClock, runLine, type LineOptions } from './support/run-line.js'
 
 const at = (seconds: number): string => new Date(Date.parse('2026-01-02T03:00:00Z') + seconds * 1000).toISOString()
 
@@ -14,6 +14,13 @@ const moveOf = (fields: Partial<VolumeMoveDetails> = {}): VolumeMoveDetails => (
 const taskOf = (State: string, Error = '') => ({ ID: 't1', Name: 'db.1', State, Error, Timestamp: at(24.5) })
 const done = (fields: Partial<VolumeMoveDetails> = {}): VolumeMoveDetails =>
   moveOf({ Phase: 'done', PausedAt: at(20), EndedAt: at(23), CleanedUp: true, Tasks: [taskOf('running')], ...fields })
+
+/** Makes minutes pass in a few requests. */
+class HurriedClock extends JumpingClock {
+  override setTimer(delayMs: number, callback: () => void): { cancel(): void } {
+    return super.setTimer(delayMs * 20, callback)
+  }
+}
 
 /** Each listing of the moves shows the next of the states, and the last one stays. An error is a daemon that fails. */
 async function run(
@@ -34,7 +41,7 @@ async function run(
     'POST /nodes/n2/update': {},
     ...more,
   })
-  const result = await runLine(line, { host: daemon.host, ...options })
+  const result = await runLine(line, { host: daemon.host, clock: new HurriedClock(), ...options })
   return { ...result, posts: daemon.calls.filter(({ method }) => method === 'POST') }
 }
 
@@ -136,7 +143,18 @@ describe('a drain that moves volumes', () => {
   })
 
   it('does not wait with --detach', async () => {
-    assert.equal((await run(`${drain} -d`, [[moveOf()]])).stdout, 'h2\n')
+    const { stdout, stderr } = await run(`${drain} -d`, [[], [moveOf()]])
+    assert.deepEqual([stdout, stderr], ['h2\n', 'WARNING: the move of pgdata from h2 to h3 is under way: queued\n'])
+  })
+
+  it('warns once of a volume that no node can take, also if no task waits for it', async () => {
+    const states = [[], [moveOf({ Phase: 'failed', TargetID: '', TargetName: '', Error: 'no suitable node' })]]
+    const idle = await run(drain, states)
+    assert.match(idle.stderr, /^WARNING: the move of pgdata from h2 has failed, .*no suitable node\n$/)
+    const Warnings = ['h2 holds its volume pgdata, but is drained']
+    const waiting = await run(drain, states, { 'GET /skep/v1/nodes/n2/warnings': { Warnings } })
+    assert.equal(waiting.stderr, `WARNING: ${Warnings[0]}\n`)
+    assert.deepEqual([idle.code, waiting.code], [0, 0])
   })
 
   it('is planned without a change', async () => {

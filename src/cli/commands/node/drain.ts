@@ -1,7 +1,7 @@
 import { humanSize } from '#base/byte-size.js'
 import { kindOf } from '#base/errors.js'
 import { shortDuration } from '#base/human-duration.js'
-import { moveHasEnded, type PlannedMoveJson } from '#model/volume-move-json.js'
+import { describeMove, moveHasEnded, type PlannedMoveJson } from '#model/volume-move-json.js'
 import type { Context } from '../../context.js'
 import { followMoves } from '../../progress/volume-moves.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -41,7 +41,7 @@ export async function listEndedMoves({ api }: Context): Promise<Set<string> | un
 
 /**
  * Follows the moves away from a drained node, on standard error, because scripts read the node's name from standard
- * output. Returns the exit code: 1 if a move broke off. A volume that no node can take is left to the node's warnings.
+ * output. Returns the exit code: 1 if a move broke off. A volume that no node can take is only a warning.
  */
 export async function followDrain(context: Context, nodeId: string, endedBefore: ReadonlySet<string>): Promise<number> {
   const outcomes = await followMoves(
@@ -51,4 +51,22 @@ export async function followDrain(context: Context, nodeId: string, endedBefore:
   )
   for (const { text } of outcomes) context.stderr.write(escapeInLines(`${text}\n`))
   return outcomes.every(({ succeeded }) => succeeded) ? 0 : 1
+}
+
+/**
+ * Warns of moves that are still under way, and of volumes that no node can take unless an earlier warning names them: a
+ * service without replicas has no task that waits.
+ */
+export async function warnOfRemainingVolumes(
+  { api, stderr }: Context,
+  nodeId: string,
+  endedBefore: ReadonlySet<string>,
+  warnings: readonly string[],
+): Promise<void> {
+  const isNamed = (volume: string): boolean => warnings.some((warning) => warning.includes(`volume ${volume},`))
+  for (const move of await api.volumes.moves.list().catch(() => [])) {
+    if (move.SourceID !== nodeId || endedBefore.has(move.ID)) continue
+    if (!moveHasEnded(move) || (move.TargetID === '' && !move.Volumes.some(isNamed)))
+      stderr.write(escapeInLines(`WARNING: ${describeMove(move)}\n`))
+  }
 }

@@ -9,7 +9,7 @@ import { labelsOf } from '../../options/key-value.js'
 import { listTasks, taskFlags } from '../../task-table.js'
 import { usageVerb } from '../../usage/usage-verb.js'
 import { availabilityOf } from '../swarm/noun.js'
-import { followDrain, listEndedMoves, printDrainPlan } from './drain.js'
+import { followDrain, listEndedMoves, printDrainPlan, warnOfRemainingVolumes } from './drain.js'
 import { ls } from './ls.js'
 import { prettyNode } from './pretty.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -56,7 +56,7 @@ const update = verb({
         throw new UsageError('--plan shows what a drain would do, and goes only with --availability drain')
       return printDrainPlan(context, ref)
     }
-    const endedMoves = availability === 'drain' && !flags.detach ? await listEndedMoves(context) : undefined
+    const endedMoves = availability === 'drain' ? await listEndedMoves(context) : undefined
     const id = await change(context.api.nodes, ref, (spec) => {
       if (availability !== undefined) spec.Availability = availability
       if (flags.role !== undefined) {
@@ -71,16 +71,19 @@ const update = verb({
       }
       spec.Labels = labels
     })
-    const code = endedMoves ? await followDrain(context, id, endedMoves) : 0
-    if (availability !== undefined) await warnOfWaitingTasks(context, id)
+    const code = endedMoves && !flags.detach ? await followDrain(context, id, endedMoves) : 0
+    const warnings = availability === undefined ? [] : await warnOfWaitingTasks(context, id)
+    if (endedMoves) await warnOfRemainingVolumes(context, id, endedMoves, warnings)
     context.stdout.write(`${ref}\n`)
     return code
   },
 })
 
 /** The change of the node has been made, so a daemon that cannot tell is no reason to fail. */
-async function warnOfWaitingTasks({ api, stderr }: Context, id: string): Promise<void> {
-  for (const warning of await api.nodes.warnings(id).catch(() => [])) stderr.write(`WARNING: ${warning}\n`)
+async function warnOfWaitingTasks({ api, stderr }: Context, id: string): Promise<string[]> {
+  const warnings = await api.nodes.warnings(id).catch(() => [])
+  for (const warning of warnings) stderr.write(`WARNING: ${warning}\n`)
+  return warnings
 }
 
 type Nodes = Context['api']['nodes']
