@@ -170,6 +170,7 @@ const endToEndBesideOthers = [
       'compose-check',
       'compose-data',
       'local-volumes',
+      'volume-move',
     ],
     'transports',
     'peers',

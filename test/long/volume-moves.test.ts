@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdirSync, readdirSync, rmSync, statfsSync, symlinkSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { MovePhase } from '#model/volume-move.js'
 import type { VolumeMoveJson } from '#model/volume-move-json.js'
@@ -136,16 +136,17 @@ describe('moves of a volume, with PostgreSQL under pgbench, between ext4 and btr
 
   it('refuses a target without room, and does not pause', async () => {
     const task = await taskId()
-    const filler = join(other.dataRoot, 'filler')
-    const { bavail, bsize } = statfsSync(other.dataRoot)
-    execFileSync('fallocate', ['-l', String(bavail * bsize - 30e6), filler])
+    // The target keeps enough room to take tasks.
+    const mountPoint = await home.docker('volume', 'inspect', '-f', '{{.Mountpoint}}', 'pgdata')
+    const fillers = [mountPoint, other.dataRoot].map((directory) => join(directory, 'filler'))
+    for (const filler of fillers) execFileSync('fallocate', ['-l', '2200M', filler])
     try {
       const { code, stderr } = await manager.trySkep('volume', 'move', 'pgdata', other.name)
       assert.match(stderr, new RegExp(`has failed, and the data stays on ${home.name}: .*(room|space)`))
       assert.equal(code, 1)
     } finally {
-      rmSync(filler)
-      execFileSync('sync', ['-f', other.dataRoot])
+      for (const filler of fillers) rmSync(filler)
+      execFileSync('sync', ['-f', mountPoint, other.dataRoot])
     }
     assert.match((await manager.trySkep('doctor')).stdout, /the move of pgdata .* has failed/)
     await assertStayed()

@@ -1,0 +1,71 @@
+import { strict as assert } from 'node:assert'
+import { conflict, StatusError } from '#base/errors.js'
+import { Client } from '#client/client.js'
+import { EngineApi } from '#client/engine.js'
+import type { Control } from '#model/control.js'
+import type { NodeId } from '#model/ids.js'
+import type { VolumeMove } from '#model/volume-move.js'
+import type { MoveStep } from '#model/volume-move-steps.js'
+import { FakeDaemon } from '../../support/fake-backends.js'
+
+const moveOf = (fields: Partial<VolumeMove>): VolumeMove => ({
+  ...{ id: 'm1', meta: { version: 1, createdAtMs: 0, updatedAtMs: 0 }, volumes: ['pgdata'], services: ['db'] },
+  ...{ sourceId: 'n2' as NodeId, sourceName: 'h2', targetId: 'n3' as NodeId, targetName: 'h3', cause: 'user' },
+  ...{ phase: 'queued', error: '', totalBytes: 2e9, copiedBytes: 5e8, uncleanNodeIds: [], triedNodeIds: [] },
+  ...fields,
+})
+
+describe('moves of volumes in the API', () => {
+  let daemon: FakeDaemon
+  let api: EngineApi
+  const answerWith = (methods: Partial<Control>): void => void Object.assign(daemon.deps.swarm.theControl, methods)
+
+  beforeEach(async () => {
+    daemon = await FakeDaemon.start()
+    daemon.deps.swarm.state = 'manager'
+    api = new EngineApi(new Client({ host: `unix://${daemon.socketPath}` }))
+  })
+  afterEach(() => daemon[Symbol.asyncDispose]())
+
+  it('are warnings in the list of volumes while they run, or have failed and were not repeated', async () => {
+    const moves = [
+      moveOf({ phase: 'failed', error: 'an earlier attempt' }),
+      moveOf({ id: 'm2', phase: 'copying' }),
+      moveOf({ id: 'm3', volumes: ['logs'], phase: 'failed', error: 'no room' }),
+      moveOf({ id: 'm4', volumes: ['files'], phase: 'done' }),
+    ]
+    answerWith({ listVolumeMoves: async () => moves })
+    assert.deepEqual((await api.volumes.listWithWarnings()).Warnings, [
+      'the move of pgdata from h2 to h3 is under way: copying 2GB to h3 (25%)',
+      'the move of logs from h2 to h3 has failed, and the data stays on h2: no room',
+    ])
+  })
+
+  it('name the upgrade under an old leader, which still lists volumes without a warning', async () => {
+    const refuse = (): Promise<never> => Promise.reject(new StatusError('unsupported', 'unknown method'))
+    answerWith({ moveVolume: refuse, listVolumeMoves: refuse })
+    await assert.rejects(api.volumes.moves.start('pgdata', 'h3'), /all managers run skep 0.2.0 or later: upgrade/)
+    assert.deepEqual((await api.volumes.listWithWarnings()).Warnings, [])
+  })
+
+  it("are planned with the source's sizes, or with its reason for a refusal", async () => {
+    daemon.deps.swarm.theControl.addNode('h2')
+    let questions = 0
+    answerWith({
+      planDrain: async () => ['pgdata', 'busy'].map((name) => ({ ...moveOf({ volumes: [name] }), problem: '' })),
+      askNode: async (_node, _kind, body) => {
+        const { volumes } = JSON.parse(Buffer.from(body).toString()) as MoveStep
+        if (volumes.includes('busy')) throw conflict('a container uses it')
+        return Buffer.from(JSON.stringify(++questions < 3 ? { isDone: false } : { isDone: true, totalBytes: 2e9 }))
+      },
+    })
+    const { Moves: moves } = await api.volumes.moves.planDrain('h2')
+    assert.deepEqual(
+      moves.map(({ TotalBytes, LikelyPauseSeconds, Problem }) => [TotalBytes, LikelyPauseSeconds, Problem]),
+      [
+        [2e9, 12, ''],
+        [undefined, undefined, 'a container uses it'],
+      ],
+    )
+  })
+})
