@@ -59,7 +59,9 @@ describe('the policies for images, on every way to use one', function () {
   this.timeout(180_000)
   let lab: Lab
   let host: LabHost
-  let registry: ChildProcess
+  const registries: ChildProcess[] = []
+  /** The flags with which `host` has its policies. */
+  let policyFlags: string[] = []
   let buildx: BuildKitClient | undefined
   const digests = new Map<Subject, string>()
   const ids = new Map<Subject, string>()
@@ -117,11 +119,15 @@ describe('the policies for images, on every way to use one', function () {
   }
 
   /** Runs a job of one task. Throws the task's error. */
-  const runTask = async (Name: string, ContainerSpec: object): Promise<void> => {
+  const runTask = async (Name: string, ContainerSpec: object, on = host): Promise<void> => {
     await call('POST', '/services/create', {
       Name,
       Mode: { ReplicatedJob: {} },
-      TaskTemplate: { ContainerSpec: { Command: ['true'], ...ContainerSpec }, RestartPolicy: { Condition: 'none' } },
+      TaskTemplate: {
+        ContainerSpec: { Command: ['true'], ...ContainerSpec },
+        RestartPolicy: { Condition: 'none' },
+        Placement: { Constraints: [`node.hostname==${on.name}`] },
+      },
     })
     const filters = encodeURIComponent(JSON.stringify({ service: [Name] }))
     const { Status } = await eventually(
@@ -204,16 +210,17 @@ describe('the policies for images, on every way to use one', function () {
     const policy = { default: [{ type: 'insecureAcceptAnything' }], transports: { docker } }
     await buildx?.[Symbol.asyncDispose]()
     buildx = undefined
-    await host.stop()
-    await host.startDaemon([
+    policyFlags = [
       ...['--signature-policy', write('policy.json', policy), '--notation-config', join(host.folder, 'notation')],
       ...['--vulnerability-database', write('advisories.json', advisory), '--vulnerability-limit', 'high'],
-    ])
+    ]
+    await host.stop()
+    await host.startDaemon(policyFlags)
     await eventually('the swarm answers', () => call('GET', '/nodes'), { timeoutMs: 60_000 })
   }
 
   before(async () => {
-    lab = await startSwarm({ hosts: 1, managers: 1 })
+    lab = await startSwarm({ hosts: 3, managers: 1 })
     host = lab.host(1)
     const config = write('registry/config.yml', {
       version: '0.1',
@@ -221,7 +228,9 @@ describe('the policies for images, on every way to use one', function () {
       storage: { filesystem: { rootdirectory: join(host.folder, 'registry/data') } },
       http: { addr: registryHost, secret: 'of a test' },
     })
-    registry = host.spawn(registryProgram ?? 'docker-registry', ['serve', config], { stdio: 'ignore' })
+    // Each host has the same registry at its own loopback address.
+    for (const one of lab.hosts)
+      registries.push(one.spawn(registryProgram ?? 'docker-registry', ['serve', config], { stdio: 'ignore' }))
     for (const key of ['team', 'next', 'stranger']) {
       const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
       write(`${key}.pub`, publicKey.export({ type: 'spki', format: 'pem' }).toString())
@@ -245,6 +254,10 @@ describe('the policies for images, on every way to use one', function () {
       await call('POST', `/containers/booting-${name}/stop`)
     }
     await restartWithPolicies('team')
+    // Host 2 has no policies and all images. Host 3 has the policies and no image.
+    await lab.host(3).stop()
+    await lab.host(3).startDaemon(policyFlags)
+    await Promise.all(subjects.map((subject) => lab.host(2).docker('pull', '-q', pinned(subject))))
     // The proof for one tag must not count for another.
     for (const subject of subjects) if (subject.name === 'moved') await pull(imageOf(subject, 'dev'))
   })
@@ -253,7 +266,7 @@ describe('the policies for images, on every way to use one', function () {
   })
   after(async () => {
     await buildx?.[Symbol.asyncDispose]()
-    registry?.kill('SIGKILL')
+    for (const registry of registries) registry.kill('SIGKILL')
     await lab?.close()
   })
 
@@ -261,6 +274,8 @@ describe('the policies for images, on every way to use one', function () {
   const ways: Record<string, (subject: Subject) => Promise<unknown>> = {
     'a task': (subject) => runTask(`task-${subject.name}`, { Image: pinned(subject) }),
     'a mount of a task': (subject) => runTask(`mount-${subject.name}`, { Image: pinned(open), ...mounting(subject) }),
+    'a task whose node gets the image from another': (subject) =>
+      runTask(`shared-${subject.name}`, { Image: pinned(subject) }, lab.host(3)),
     'run by name': (subject) => create(`named-${subject.name}`, imageOf(subject)),
     'run by tag and digest': (subject) => create(`pinned-${subject.name}`, pinned(subject)),
     'run for another platform': async (subject) => {
