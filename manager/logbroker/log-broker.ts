@@ -15,7 +15,7 @@ import type {
 } from '#wire/services/logbroker-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
 import type { Store, StoreEvent } from '../store/store.js'
-import { UnsortedSink } from './sink.js'
+import { silentTicksMax, tickMs, UnsortedSink } from './sink.js'
 import { SortedSink } from './sorted-sink.js'
 import { LogSubscription } from './subscription.js'
 
@@ -108,9 +108,11 @@ export class LogBroker {
     this.checkRequest(options)
     if (signal.aborted) return
     const sink = new UnsortedSink()
-    using _open = this.open(new LogSubscription(this.deps.ids.objectId(), selector, options, sink), signal)
+    const subscription = new LogSubscription(this.deps.ids.objectId(), selector, options, sink)
+    using _open = this.open(subscription, signal)
     // Tells a follower that its request was accepted.
     if (options.follow) yield []
+    else this.awaitFirstMessages(subscription, sink)
     yield* sink.batches()
   }
 
@@ -243,13 +245,26 @@ export class LogBroker {
   private sendSubscription(subscription: LogSubscription, nodeId: string): void {
     const view = this.deps.store.view()
     const listener = this.listeners.get(nodeId)
+    const state = view.get('node', nodeId)?.status.state
     if (listener) {
-      if (!listener.push(subscription.message(view, nodeId))) this.giveUp(subscription, nodeId)
-    } else if (view.get('node', nodeId)?.status.state === 'ready') {
+      // The stream of a node that has lost its power or its network stays open for a long time.
+      if (!listener.push(subscription.message(view, nodeId)) || state === 'down') this.giveUp(subscription, nodeId)
+    } else if (state === 'ready') {
       this.awaitConnection(nodeId, [subscription])
     } else {
       this.giveUp(subscription, nodeId)
     }
+  }
+
+  /** Gives up on nodes that got the subscription and do not begin to answer. They are marked as down only much later. */
+  private awaitFirstMessages(subscription: LogSubscription, sink: UnsortedSink): void {
+    const asked = [...sink.silentNodes].filter((nodeId) => this.listeners.has(nodeId))
+    const countTick = (ticks: number): void => {
+      const silent = asked.filter((nodeId) => sink.silentNodes.has(nodeId) && subscription.connectionOf(nodeId) === 0)
+      if (ticks === 0) for (const nodeId of silent) this.giveUp(subscription, nodeId)
+      else if (silent.length > 0) this.startTimer(tickMs, () => countTick(ticks - 1))
+    }
+    countTick(silentTicksMax)
   }
 
   /** Gives up on a node that does not listen again in time. */
@@ -265,10 +280,17 @@ export class LogBroker {
     const { clock } = this.deps
     const lostMs = this.lostMs.get(nodeId) ?? (reason === undefined ? undefined : clock.monotonicMs())
     const graceMs = lostMs === undefined ? listenGraceMs : Math.max(0, lostMs + reconnectGraceMs - clock.monotonicMs())
-    const timer = clock.setTimer(graceMs, () => {
-      this.timers.delete(timer)
+    this.startTimer(graceMs, () => {
       for (const { subscription, connection } of waiting)
         if (subscription.connectionOf(nodeId) === connection) this.giveUp(subscription, nodeId, reason)
+    })
+  }
+
+  /** A timer that is cancelled when the broker stops. */
+  private startTimer(delayMs: number, run: () => void): void {
+    const timer = this.deps.clock.setTimer(delayMs, () => {
+      this.timers.delete(timer)
+      run()
     })
     this.timers.add(timer)
   }

@@ -16,6 +16,11 @@ export interface LogSink {
   close(failure?: Error): void
 }
 
+/** Silence is counted in ticks, so that a leader that stood still itself does not blame its nodes. */
+export const tickMs = 250
+/** Two seconds, in which a node should have answered, and with sorted lines have sent four messages. */
+export const silentTicksMax = 8
+
 /** The most messages that wait for the caller. */
 const bufferedMessagesMax = 1_000
 
@@ -25,15 +30,22 @@ const headBytes = 1024
 /** Passes lines on as they arrive. */
 export class UnsortedSink implements LogSink {
   readonly isSorted = false
+  /** The nodes that were asked, and have sent nothing yet. An agent begins with an empty message at once. */
+  readonly silentNodes = new Set<string>()
   private readonly channel = new Channel<LogMessage>(bufferedMessagesMax, ({ data }) => data.length + headBytes)
 
-  expect(): void {}
+  expect(nodeId: string): void {
+    this.silentNodes.add(nodeId)
+  }
 
-  send(_nodeId: string, lines: readonly LogMessage[]): Promise<boolean> {
+  send(nodeId: string, lines: readonly LogMessage[]): Promise<boolean> {
+    this.silentNodes.delete(nodeId)
     return this.channel.send(lines)
   }
 
-  finish(): void {}
+  finish(nodeId: string): void {
+    this.silentNodes.delete(nodeId)
+  }
 
   close(failure?: Error): void {
     this.channel.close(failure)

@@ -2,14 +2,10 @@ import type { Clock, Timer } from '#base/clock.js'
 import type { LogMessage, MergedLogBatch } from '#model/control.js'
 import { LogMerge } from '#model/log-merge.js'
 import type { PublishLogsMessage } from '#wire/services/logbroker-service.js'
-import type { LogSink } from './sink.js'
+import { silentTicksMax, tickMs, type LogSink } from './sink.js'
 
 /** How long a new line waits for earlier lines of other nodes. */
 const holdMs = 200
-/** Silence is counted in ticks, so that a leader that stood still itself does not blame its nodes. */
-const tickMs = 250
-/** Two seconds, in which a node should have sent four messages. */
-const silentTicksMax = 8
 
 interface SortedSinkDeps {
   clock: Clock

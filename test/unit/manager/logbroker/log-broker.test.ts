@@ -171,6 +171,38 @@ describe('the log broker', () => {
     assert.match(String(logs.failure), /node n1 is not available/)
   })
 
+  it('does not wait for a node that is down, though its stream is still open', async () => {
+    await broker.addTask('t1', 'n1')
+    await broker.listen('n1').takeAll()
+    await broker.store.update((tx) => {
+      const n1 = tx.get('node', 'n1')!
+      tx.update('node', { ...n1, status: { ...n1.status, state: 'down' } })
+    })
+    await settle()
+    const logs = broker.logs(web, once)
+    await settle()
+    assert.match(String(logs.failure), /node n1 is not available/)
+  })
+
+  it('names a node that does not begin to answer in 2 s, and waits for one that has begun', async () => {
+    await broker.addTask('t1', 'n1')
+    await broker.addTask('t2', 'n2')
+    const [n1] = [broker.listen('n1'), broker.listen('n2')]
+    const logs = broker.logs(web, once)
+    const id = (await n1.takeAll())[0]?.id ?? ''
+    await broker.clock.advance(1_500)
+    const ended = new AbortController()
+    const publishing = broker.publishUntil('n1', id, ended.signal)
+    await settle()
+    await broker.clock.advance(1_000)
+    assert.equal(logs.done, false)
+    await broker.publish('n1', id, [])
+    await settle()
+    assert.match(String(logs.failure), /reasons: node n2 is not available$/)
+    ended.abort()
+    await publishing
+  })
+
   it('follows tasks that start later, until the caller stops', async () => {
     await broker.addTask('t1', 'n1')
     const [n1, n2] = [broker.listen('n1'), broker.listen('n2')]
