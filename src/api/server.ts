@@ -13,6 +13,7 @@ import type { Clock } from '#base/clock.js'
 import { StatusError, errnoOf, kindOf, messageOf, notFound } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import type { ApiUser } from '#model/api-user.js'
+import { headErrorHeader } from '#model/engine-api/extensions.js'
 import { usersOfManagers } from './connection-user.js'
 import { Exchange, textHeaders, type Transport } from './exchange.js'
 import { httpStatusOf } from './error-status.js'
@@ -318,7 +319,10 @@ export class ApiServer {
       ? ['text/plain; charset=utf-8', `${messageOf(thrown)}\r\n`]
       : ['application/json', `${JSON.stringify({ message: messageOf(thrown) })}\n`]
     const isEmpty = status === 304
-    const headers = isEmpty ? {} : { 'Content-Type': type, 'Content-Length': Buffer.byteLength(text) }
+    const headers = {
+      ...(!isEmpty && { 'Content-Type': type, 'Content-Length': Buffer.byteLength(text) }),
+      ...(response.req.method === 'HEAD' && { [headErrorHeader]: encodeHeadError(thrown) }),
+    }
     if (review && !review.refused) {
       try {
         await review.answer(status, { ...this.headers, ...headers }, text)
@@ -329,6 +333,11 @@ export class ApiServer {
     response.writeHead(status, { ...this.headers, ...headers })
     response.end(isEmpty ? undefined : text)
   }
+}
+
+/** Clients limit the size of headers. A lone surrogate cannot be encoded, and the detour through bytes replaces it. */
+function encodeHeadError(thrown: unknown): string {
+  return encodeURIComponent(Buffer.from(messageOf(thrown)).toString('utf8', 0, 1_000))
 }
 
 /** Asks the client for the request's body when it is first used. */

@@ -1,9 +1,11 @@
 import { request as httpRequest, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http'
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
+import { unescape } from 'node:querystring'
 import type { Duplex, Readable } from 'node:stream'
 import type { ConnectionOptions } from 'node:tls'
 import { StatusError, errnoOf, messageOf, type ErrorKind } from '#base/errors.js'
 import { readAtMost } from '#base/streams.js'
+import { headErrorHeader } from '#model/engine-api/extensions.js'
 import { hostText, type Host, type SshHost } from './host.js'
 
 /** A client's PEM texts. */
@@ -270,7 +272,7 @@ const kindByStatus: Record<number, ErrorKind> = {
 async function errorOf(response: IncomingMessage): Promise<StatusError> {
   const status = response.statusCode ?? 500
   const text = (await bodyText(response)).trim()
-  let message = text
+  let message = text || unescape(String(response.headers[headErrorHeader] ?? ''))
   try {
     const parsed = JSON.parse(text) as { message?: unknown }
     if (typeof parsed.message === 'string') message = parsed.message

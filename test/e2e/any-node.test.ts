@@ -255,6 +255,7 @@ describe('tasks on other nodes, through a manager', function () {
       (await tasks(leader, 'stuck')).find((one) => one.Status.Err),
     )
     await assertFails(leader.trySkep('logs', 'stuck.1'), /has not started: it is pending \(no suitable node/)
+    await assertFails(leader.trySkep('cp', lab.folder, 'stuck.1:/'), /has not started: it is pending/)
     await assertFails(leader.trySkep('service', 'exec', 'stuck', 'true'), /service stuck has no running task/)
     assert.equal(await leader.docker('inspect', '-f', '{{.Status.State}}', stuck.ID), 'pending')
   })

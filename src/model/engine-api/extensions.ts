@@ -44,3 +44,6 @@ export type SwarmTask = Omit<Task, 'NetworksAttachments'> & {
   NetworksAttachments?: { Network?: SwarmNetwork; Addresses?: string[] }[]
   GenericResources?: Task['AssignedGenericResources']
 }
+
+/** The message of an error, percent-encoded, in an answer to HEAD, which has no body. */
+export const headErrorHeader = 'skep-error'
