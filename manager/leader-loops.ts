@@ -1,4 +1,5 @@
 import { csiQuestion, type CsiAnswer } from '#model/csi.js'
+import { keepImageQuestion } from '#model/fixed-image.js'
 import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { allocatorLoop } from './allocator/allocator.js'
@@ -15,6 +16,7 @@ import { constraintEnforcerLoop } from './orchestrator/constraint-enforcer.js'
 import { cutOffTasksLoop } from './orchestrator/cut-off-tasks.js'
 import { fileVersionReaperLoop } from './orchestrator/file-version-reaper.js'
 import { globalLoop } from './orchestrator/global/loop.js'
+import { imageCopiesLoop } from './orchestrator/image-copies.js'
 import { jobLoops } from './orchestrator/jobs/loop.js'
 import { replicatedLoop } from './orchestrator/replicated/loop.js'
 import { startOrderLoop } from './orchestrator/start-order/loop.js'
@@ -79,6 +81,12 @@ export function leaderLoops({
       askVolumeKinds: (nodeId, names, signal) => askInJson<VolumeKind[]>(nodeId, volumeKindsQuestion, names, signal),
     }),
     moveLoop({ ...orchestration, askNode: askInJson, allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id) }),
+    imageCopiesLoop({
+      ...orchestration,
+      images: dispatcher.images,
+      askToKeep: async (nodeId, request, signal) =>
+        void (await dispatcher.ask(nodeId, keepImageQuestion, Buffer.from(JSON.stringify(request)), signal)),
+    }),
     schedulerLoop(orchestration),
     taskReaperLoop(orchestration),
     fileVersionReaperLoop(orchestration),

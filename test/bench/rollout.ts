@@ -1,15 +1,14 @@
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { converged, tasks } from '../e2e/support.js'
+import type { TaskJson } from '../e2e/support.js'
 import { Lab } from '../lab/lab.js'
-import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { startLabRegistry } from '../support/lab-registry.js'
 import { paired, repetitions, type BenchContext } from './bench.js'
 import { DockerEngine } from './docker-engine.js'
-import type { MeasuredEngine } from './measured-engine.js'
+import { getJson, type MeasuredEngine } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { SkepEngine } from './skep-engine.js'
 import { summarise } from './statistics.js'
@@ -23,7 +22,7 @@ const dockerfile = 'FROM busybox\nSTOPSIGNAL SIGKILL\nCMD ["sleep", "86400"]\nCO
 /** The swarm of one engine, and how an image gets to its nodes. */
 interface Side {
   name: string
-  manager: LabHost
+  engine: MeasuredEngine
   repository: string
   /** Builds the image, and does what else the other nodes need to get it. */
   ship(image: string, folder: string): Promise<unknown>
@@ -59,7 +58,6 @@ export async function benchRollout(context: BenchContext, deps: { daemon: string
         const startMs = performance.now()
         await rollOut(side, round, folder)
         if (round > 0) tookMs.get(side.name)?.push(performance.now() - startMs)
-        await converged(side.manager, 'web', nodeCount)
       }
     for (const { host } of [...skep, ...docker].reverse()) await host.docker('swarm', 'leave', '--force')
     const medians = new Map([...tookMs].map(([name, values]) => [name, summarise(values).median]))
@@ -73,20 +71,22 @@ export async function benchRollout(context: BenchContext, deps: { daemon: string
   }
 }
 
-function skepSide(manager: LabHost, registry: string): Side {
+function skepSide(engine: MeasuredEngine, registry: string): Side {
+  const manager = engine.host
   return {
     name: 'skep',
-    manager,
+    engine,
     repository: `${registry}/unpushed`,
     ship: (image, folder) => manager.skep('build', '-q', '-t', image, folder),
     client: (...args) => manager.skep(...args),
   }
 }
 
-function dockerSide(manager: LabHost, registry: string): Side {
+function dockerSide(engine: MeasuredEngine, registry: string): Side {
+  const manager = engine.host
   return {
     name: 'docker',
-    manager,
+    engine,
     repository: `${registry}/web`,
     async ship(image, folder) {
       await manager.docker('build', '-q', '-t', image, folder)
@@ -103,23 +103,24 @@ async function rollOut(side: Side, round: number, folder: string): Promise<void>
   if (round === 0) await side.client('service', 'create', '-d', '--name', 'web', ...settings, image)
   else await side.client('service', 'update', '-d', '--image', image, 'web')
   const runsEverywhere = async (): Promise<boolean> =>
-    (await tasks(side.manager, 'web', { 'desired-state': ['running'] })).filter(
+    (await getJson<TaskJson[]>(side.engine, '/v1.41/tasks')).filter(
       ({ Spec, Status }) => Status.State === 'running' && Spec.ContainerSpec.Image.split('@')[0] === image,
     ).length === nodeCount
   await eventually(`${side.name}: all nodes run ${image}`, runsEverywhere, { timeoutMs: 120_000, everyMs: 20 })
 }
 
 /** Returns the manager, which alone has the base image. */
-async function startSwarm(lab: Lab, engines: readonly MeasuredEngine[]): Promise<LabHost> {
+async function startSwarm(lab: Lab, engines: readonly MeasuredEngine[]): Promise<MeasuredEngine> {
   for (const engine of engines) await engine.start()
-  const [manager, ...workers] = engines.map(({ host }) => host)
-  if (!manager) throw new Error('a swarm needs a host')
+  const [first, ...workers] = engines
+  if (!first) throw new Error('a swarm needs a host')
+  const manager = first.host
   const archive = join(lab.folder, 'busybox.tar')
   writeFileSync(archive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
   await manager.docker('load', '-q', '-i', archive)
   await manager.docker('swarm', 'init', '--advertise-addr', manager.ipv4)
   const token = await manager.docker('swarm', 'join-token', '-q', 'worker')
-  for (const worker of workers)
+  for (const { host: worker } of workers)
     await worker.docker('swarm', 'join', '--token', token, '--advertise-addr', worker.ipv4, `${manager.ipv4}:2377`)
-  return manager
+  return first
 }
