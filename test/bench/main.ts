@@ -27,6 +27,7 @@ import { benchEncrypted } from './encrypted.js'
 import { timedDocker, type MeasuredEngine } from './measured-engine.js'
 import { benchLogs } from './logs.js'
 import { benchMemory } from './memory.js'
+import { benchMove } from './move.js'
 import { benchNetwork } from './network.js'
 import { PodmanEngine } from './podman-engine.js'
 import { benchPrograms } from './programs.js'
@@ -76,6 +77,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   encrypted: (context) => benchEncrypted(context, resolve(values.daemon)),
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
+  move: (context) => benchMove(context, resolve(values.daemon)),
   raft: benchRaft,
   usage: benchUsage,
   writes: (context) =>
