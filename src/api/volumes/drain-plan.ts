@@ -5,7 +5,7 @@ import type { PlannedMove } from '#model/volume-move.js'
 import type { DrainPlanJson, PlannedMoveJson } from '#model/volume-move-json.js'
 import { volumeMoveQuestion, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
 
-/** The last pass reads the whole volume on both nodes. docs/data.md has the measurement. */
+/** The last pass reads the whole volume on both nodes. rsync takes about 5 s of CPU time for a gigabyte of a database. */
 const lastPassBytesPerSecond = 200e6
 /** What a pause takes whatever the size: the steps of the leader and the start of a container. */
 const pauseSecondsMin = 2
