@@ -53,6 +53,11 @@ export class Container {
   isOomReported = false
   /** The number of ended runs and failed starts since the daemon's start, which identifies a run. */
   endedRuns = 0
+  /** Set while the daemon keeps it frozen for a copy. Resolves when that ends. */
+  thawed: Promise<void> | undefined
+  /** How often, and for how long in all, the daemon has frozen it for a copy. */
+  freezes = 0
+  frozenMs = 0
   private readonly operations = new Sequencer()
   private readonly exitListeners = new Set<(notice: ExitNotice, final: boolean) => void>()
   private readonly removalListeners = new Set<(notice: ExitNotice, error?: string) => void>()

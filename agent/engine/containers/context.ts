@@ -134,6 +134,8 @@ export interface EngineContext {
   logPlugins: LogPlugins
   observer: EngineObserver
   stats: StatsSampler
+  /** Volumes that are being copied. Containers that write to them start after `released`. */
+  volumeHolds: Set<{ names: readonly string[]; released: Promise<void> }>
   /**
    * Set when the host shuts down. After that no container starts: those with a restart policy do so after the next
    * boot.

@@ -73,6 +73,7 @@ import { superviseContainers } from './life/supervision.js'
 import { topContainer } from './view/top.js'
 import type { ListFilters, TerminalSize } from './types.js'
 import { updateContainer } from './life/update.js'
+import { findVolumesBeside, whileWritersFrozen } from './life/volume-writers.js'
 import { waitContainer, waitForEnd } from './life/wait.js'
 
 /** The parts of an engine. */
@@ -179,6 +180,7 @@ export class Engine implements AsyncDisposable {
           if (container?.isUp && !ending.signal.aborted) void handleOutOfMemory(context, container)
         },
       ),
+      volumeHolds: new Set(),
       isHostStopping: false,
       ending: ending.signal,
     }
@@ -352,6 +354,20 @@ export class Engine implements AsyncDisposable {
 
   async unpause(ref: string): Promise<void> {
     await unpauseContainer(this.context, this.find(ref))
+  }
+
+  /** See `findVolumesBeside`. */
+  findVolumesBeside(name: string): string[] {
+    return findVolumesBeside(this.context, name)
+  }
+
+  /** See `whileWritersFrozen`. */
+  whileWritersFrozen<T>(
+    names: readonly string[],
+    signal: AbortSignal,
+    work: (frozenCount: number) => Promise<T>,
+  ): Promise<T> {
+    return whileWritersFrozen(this.context, names, signal, work)
   }
 
   async rename(ref: string, name: string): Promise<void> {

@@ -1,4 +1,4 @@
-import { rm, writeFile } from 'node:fs/promises'
+import { mkdir, rm, writeFile } from 'node:fs/promises'
 import type { Duplex, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { onAbort } from '#base/abort.js'
@@ -46,10 +46,10 @@ const copyArguments = [
   '--inplace',
   // Compares nanoseconds.
   '--modify-window=-1',
-  // The "remote shell" connects rsync to the descriptors 3 and 4.
-  '--blocking-io',
-  `--rsh=sh -c 'exec 5<&0; cat <&5 >&3 & exec cat <&4' sh`,
 ]
+
+/** The "remote shell" connects rsync to the descriptors 3 and 4. */
+const streamArguments = ['--blocking-io', `--rsh=sh -c 'exec 5<&0; cat <&5 >&3 & exec cat <&4' sh`]
 
 /** See rsyncd.conf(5). */
 const receiverConfig = `log file = /dev/null
@@ -70,7 +70,13 @@ export async function sendTree(stream: Duplex, pass: Pass): Promise<void> {
   const { folder, isExact, environment, signal } = pass
   const failed = new AbortController()
   stream.on('error', () => failed.abort())
-  const args = [...copyArguments, ...(isExact ? await chooseExactArguments(pass) : []), `${folder}/`, 'peer::copy/']
+  const args = [
+    ...copyArguments,
+    ...streamArguments,
+    ...(isExact ? await chooseExactArguments(pass) : []),
+    `${folder}/`,
+    'peer::copy/',
+  ]
   const { child, ended } = startRsync(args, {
     descriptors: ['ignore', 'ignore', 'output', 'output', 'input'],
     env: programEnvironment(environment),
@@ -156,6 +162,24 @@ async function runReceiver(
     output.destroy()
     await ended
   }
+}
+
+/** One pass from a directory of this host to `pass.folder`, without waiting for the disk. Throws like `receiveTree`. */
+export async function copyTreeLocally(source: string, pass: Pass): Promise<void> {
+  const { folder, isExact, environment, signal } = pass
+  await mkdir(folder, { recursive: true })
+  await separateHardLinks(pass)
+  const { ended } = startRsync([...copyArguments, ...(isExact ? ['--checksum'] : []), `${source}/`, `${folder}/`], {
+    descriptors: ['ignore', 'ignore', 'output'],
+    env: programEnvironment(environment),
+    signal,
+  })
+  const failure = findFailure(await ended, isExact)
+  signal.throwIfAborted()
+  if (failure === undefined) return
+  throw /no space left|quota exceeded/i.test(failure)
+    ? new NoRoomError('the disk became full during the copy')
+    : internal(failure)
 }
 
 /**

@@ -1,3 +1,4 @@
+import { startThawGuard } from '../../runtime/cgroup/thaw-guard.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
@@ -5,14 +6,55 @@ import { cgroupPath } from './set-up.js'
 
 /** Runs `work` while a running container is frozen. A paused one stays paused. */
 export function whileFrozen<T>(context: EngineContext, container: Container, work: () => Promise<T>): Promise<T> {
-  return container.exclusive(async () => {
-    if (container.status !== ContainerStatus.running) return work()
-    const group = cgroupPath(context, container)
-    await context.cgroups.setFrozen(group, true)
-    try {
-      return await work()
-    } finally {
-      await context.cgroups.setFrozen(group, false)
-    }
-  })
+  return container.exclusive(() => whileAllFrozen(context, [container], work))
+}
+
+/**
+ * Runs `work` while the running ones of these containers are frozen. The caller has locked them. Their state stays
+ * `running`, so that neither clients nor the swarm react.
+ */
+export async function whileAllFrozen<T>(
+  context: EngineContext,
+  containers: readonly Container[],
+  work: () => Promise<T>,
+): Promise<T> {
+  const { cgroups, clock } = context
+  const running = containers.filter(({ status }) => status === ContainerStatus.running)
+  if (running.length === 0) return work()
+  using _guard = await startThawGuard(running.map((one) => cgroups.thawSwitch(cgroupPath(context, one))))
+  const setFrozen = async (isFrozen: boolean): Promise<void> => {
+    // All changes have to end first, or a late freeze could follow the thaw.
+    const results = await Promise.allSettled(
+      running.map((one) => cgroups.setFrozen(cgroupPath(context, one), isFrozen)),
+    )
+    for (const [at, result] of results.entries())
+      if (result.status === 'rejected' && running[at]?.isUp) throw result.reason
+  }
+  let announceThaw = (): void => undefined
+  const thawed = new Promise<void>((resolve) => (announceThaw = resolve))
+  const startMs = clock.monotonicMs()
+  for (const container of running) {
+    container.freezes++
+    container.thawed = thawed
+  }
+  try {
+    await setFrozen(true)
+    return await work()
+  } finally {
+    await setFrozen(false).finally(() => {
+      for (const container of running) {
+        container.frozenMs += clock.monotonicMs() - startMs
+        container.thawed = undefined
+      }
+      announceThaw()
+    })
+  }
+}
+
+/** Thaws a running container that the last daemon may have left frozen. */
+export async function thawAdopted(context: EngineContext, container: Container): Promise<void> {
+  if (container.status !== ContainerStatus.running || context.cgroups.mode.isForbidden) return
+  await context.cgroups
+    .setFrozen(cgroupPath(context, container), false)
+    .catch((err: unknown) => context.log.debug('cannot thaw a container', { container: container.id, err }))
 }

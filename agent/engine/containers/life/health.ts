@@ -90,12 +90,14 @@ class Checks implements HealthChecks {
   /** Kills the current check and stops reading its output. */
   private giveUp: () => void = () => undefined
   private stopped = false
+  private readonly frozenBeforeMs: number
 
   constructor(
     private readonly context: EngineContext,
     private readonly container: Container,
     private readonly plan: HealthPlan,
   ) {
+    this.frozenBeforeMs = container.frozenMs
     this.schedule()
   }
 
@@ -134,17 +136,21 @@ class Checks implements HealthChecks {
   }
 
   private inStartPeriod(): boolean {
-    return this.context.clock.monotonicMs() - this.container.upSinceMs < this.plan.startPeriodMs
+    const { upSinceMs, frozenMs } = this.container
+    return this.context.clock.monotonicMs() - upSinceMs - (frozenMs - this.frozenBeforeMs) < this.plan.startPeriodMs
   }
 
   private async probe(): Promise<void> {
     const { context, container, plan } = this
     const { state } = container.record
-    if (container.status !== 'running' || !state.health) return
+    if (container.status !== 'running' || container.thawed || !state.health) return
+    const { freezes } = container
     const startedMs = context.clock.nowMs()
     const during = this.inStartPeriod()
     const { exitCode, output } = await this.run()
     if (this.stopped || !state.health) return
+    // The check was frozen with the container, so its failure says nothing.
+    if (exitCode !== 0 && container.freezes !== freezes) return
     context.observer.onHealthCheck(exitCode === 0)
     const result = {
       Start: rfc3339(startedMs),

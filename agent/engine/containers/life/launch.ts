@@ -9,12 +9,14 @@ import { removeContainer } from './remove.js'
 import { removeStaged } from './staged-mounts.js'
 import { shouldRestart } from './restart-policy.js'
 import { setUpSteps, tearDown, type StartDraft } from './set-up.js'
+import { findVolumeHold } from './volume-writers.js'
 
 /**
  * Sets up and starts a container that the caller has locked. After a failure, a `restarting` container keeps that state
  * if its policy allows another attempt, or if its record cannot be saved: the caller retries.
  */
 export async function launch(context: EngineContext, container: AdmittedContainer): Promise<void> {
+  for (let hold; (hold = findVolumeHold(context, container)); ) await hold
   const { state } = container.record
   container.restartTimer?.cancel()
   container.restartTimer = undefined

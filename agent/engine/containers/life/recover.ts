@@ -7,6 +7,7 @@ import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'
 import { dropStoppedMark, readStoppedMark, saveWithRetry } from '../late-record.js'
+import { thawAdopted } from './freeze.js'
 import { startHealthChecks } from './health.js'
 import { ranOutOfMemory } from './out-of-memory.js'
 import { isMarkedRemoved, removeContainer } from './remove.js'
@@ -65,6 +66,7 @@ function adopt(context: EngineContext, container: Container): boolean {
 async function settle(context: EngineContext, container: Container, lives: boolean): Promise<void> {
   const { state, hostConfig } = container.record
   if (lives) {
+    await thawAdopted(context, container)
     const ranMs = Math.max(0, context.clock.nowMs() - state.startedMs)
     container.upSinceMs = context.clock.monotonicMs() - ranMs
     startHealthChecks(context, container, true)

@@ -42,7 +42,7 @@ export async function stopContainer(context: EngineContext, container: Container
   publishKill(context, container, signal)
   const graceSeconds =
     options.timeoutSeconds ?? container.record.config.StopTimeout ?? context.settings.stopTimeoutSeconds
-  if (!(await endsWithin(context, container, ended, graceSeconds < 0 ? Infinity : graceSeconds * 1000))) {
+  if (!(await endsInGracePeriod(context, container, ended, graceSeconds < 0 ? Infinity : graceSeconds * 1000))) {
     signalInit(container, signalNumber('KILL'))
     publishKill(context, container, signalNumber('KILL'))
     if (!(await finishesWithin(context, ended, killTimeoutMs))) throw stuck(container)
@@ -141,6 +141,22 @@ function exitOf(container: Container): Promise<void> {
       resolve()
     })
   })
+}
+
+/** Like `endsWithin`, but the time for which a copy keeps the container frozen does not count. */
+async function endsInGracePeriod(
+  context: EngineContext,
+  container: Container,
+  ended: Promise<void>,
+  graceMs: number,
+): Promise<boolean> {
+  for (let leftMs = graceMs; ; ) {
+    const { frozenMs } = container
+    if (await endsWithin(context, container, ended, leftMs)) return true
+    await container.thawed
+    leftMs = Math.min(leftMs, container.frozenMs - frozenMs)
+    if (leftMs <= 0) return false
+  }
 }
 
 /**

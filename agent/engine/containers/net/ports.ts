@@ -62,6 +62,8 @@ export interface VolumeMountPoint {
 
 /** The volume operations that the engine needs. */
 export interface VolumeProvider {
+  /** The directory that has a directory for each local volume. */
+  readonly root: string
   /**
    * Finds or creates the volume of this name. Without a name, creates an anonymous one (`anonymous`). Throws `notFound`
    * for an unknown driver, `conflict` for a name with another driver.

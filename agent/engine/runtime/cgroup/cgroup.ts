@@ -12,6 +12,7 @@ import { readStatsV1 } from './v1.js'
 import { readStatsV2 } from './v2.js'
 import type { CgroupStats } from './stats.js'
 import { readUsage, type CgroupUsage } from './usage.js'
+import type { ThawSwitch } from './thaw-guard.js'
 
 const sigkill = 9
 /** A group is busy until its last process has ended. */
@@ -83,6 +84,13 @@ export class Cgroups {
       writeFileSync(state, wanted)
       return readFileSync(state, 'utf8').trim() === wanted
     })
+  }
+
+  /** For `startThawGuard`. */
+  thawSwitch(path: string): ThawSwitch {
+    return this.mode.version === 2 || this.mode.isForbidden
+      ? { file: join(this.root, path, 'cgroup.freeze'), value: '0' }
+      : { file: join(this.hierarchy('freezer'), path, 'freezer.state'), value: 'THAWED' }
   }
 
   /** The group's current usage. Undefined if it does not exist. */

@@ -1,0 +1,85 @@
+import { unlessAborted } from '#base/abort.js'
+import type { Container } from '../container.js'
+import type { EngineContext } from '../context.js'
+import { whileAllFrozen } from './freeze.js'
+
+/** The volumes that a container can write to, also through a bind mount of a directory in one. */
+function writtenVolumes(context: EngineContext, { record }: Container): string[] {
+  const root = `${context.volumes.root}/`
+  return record.mounts.flatMap(({ type, name, source, readWrite }) => {
+    if (!readWrite) return []
+    if (type === 'volume') return name ?? []
+    return type === 'bind' && source.startsWith(root) ? source.slice(root.length).split('/', 1) : []
+  })
+}
+
+/**
+ * The volume, and then the named volumes that its writers write to beside it. Stopped containers count only if no
+ * writer runs.
+ */
+export function findVolumesBeside(context: EngineContext, name: string): string[] {
+  const writers = context.store.all().filter((one) => writtenVolumes(context, one).includes(name))
+  const running = writers.filter(({ isUp }) => isUp)
+  const names = (running.length > 0 ? running : writers)
+    .flatMap(({ record }) => record.mounts)
+    .flatMap((mount) => (mount.type === 'volume' && mount.readWrite && !mount.anonymous ? (mount.name ?? []) : []))
+  return [...new Set([name, ...names.sort()])]
+}
+
+/**
+ * Runs `work` while no container writes to these volumes: the running writers are frozen together, and others wait
+ * with their start. A stop or any other change of a frozen container waits too. `work` learns how many are frozen.
+ */
+export async function whileWritersFrozen<T>(
+  context: EngineContext,
+  names: readonly string[],
+  signal: AbortSignal,
+  work: (frozenCount: number) => Promise<T>,
+): Promise<T> {
+  const findWriters = (): Container[] =>
+    context.store
+      .all()
+      .filter((one) => one.isUp || one.record.state.starting)
+      .filter((one) => writtenVolumes(context, one).some((name) => names.includes(name)))
+  for (;;) {
+    const writers = findWriters()
+    const { promise: released, release } = createLatch()
+    try {
+      // In one order, so that two callers never wait for each other.
+      for (const writer of writers.toSorted((a, b) => (a.id < b.id ? -1 : 1))) {
+        const locked = createLatch()
+        void writer.exclusive(() => {
+          locked.release()
+          return released
+        })
+        await unlessAborted(locked.promise, signal)
+      }
+      signal.throwIfAborted()
+      // Starts are held back only from here on, because a start that waits keeps its container locked.
+      if (findWriters().some((one) => !writers.includes(one))) continue
+      const hold = { names, released }
+      context.volumeHolds.add(hold)
+      try {
+        const frozenCount = writers.filter(({ status }) => status === 'running').length
+        return await whileAllFrozen(context, writers, () => work(frozenCount))
+      } finally {
+        context.volumeHolds.delete(hold)
+      }
+    } finally {
+      release()
+    }
+  }
+}
+
+/** What the start of a container has to wait for. Undefined if `whileWritersFrozen` holds none of its volumes. */
+export function findVolumeHold(context: EngineContext, container: Container): Promise<void> | undefined {
+  for (const { names, released } of context.volumeHolds)
+    if (writtenVolumes(context, container).some((name) => names.includes(name))) return released
+  return undefined
+}
+
+function createLatch(): { promise: Promise<void>; release: () => void } {
+  let release = (): void => undefined
+  const promise = new Promise<void>((resolve) => (release = resolve))
+  return { promise, release }
+}
