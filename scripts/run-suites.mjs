@@ -161,7 +161,7 @@ const endToEndBesideOthers = [
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
-    ...['build-cache', 'usage'],
+    ...['build-cache', 'usage', 'own-images'],
     ...[
       'network-subnets',
       'rootless',
