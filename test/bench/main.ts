@@ -36,6 +36,7 @@ import { benchLargePull, benchPull } from './pull.js'
 import { benchRaft } from './raft.js'
 import { benchReplicated } from './replicated.js'
 import { formatTable, machineFacts, ratio, type Figure, type Report } from './report.js'
+import { benchRollout } from './rollout.js'
 import { benchRun } from './run.js'
 import { benchScale, sizesOf } from './scale.js'
 import { benchService } from './service.js'
@@ -78,6 +79,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
   move: (context) => benchMove(context, resolve(values.daemon)),
+  rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   raft: benchRaft,
   usage: benchUsage,
   writes: (context) =>
