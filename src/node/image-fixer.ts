@@ -131,8 +131,9 @@ export class ImageFixer implements ServiceImagesBackend {
 
   private take({ image, wasLookedUp }: Write, { builds, taggedAtMs, node }: Found): Choice {
     const fixed = { builds, taggedAtMs }
+    const here = this.deps.findHere(image)
     // Docker's client has just said that each node will run its own image.
-    const isWorthSaying = wasLookedUp || node.id !== this.deps.manager().nodeId
+    const isWorthSaying = wasLookedUp || !here || !isSameBuild(here, fixed)
     const notice = `image ${image} is fixed to build ${shortIdOf(fixed)} of ${nodeName(node)}: nodes get it from each other, and all run the same`
     return { fixed, warnings: isWorthSaying ? [notice] : [] }
   }

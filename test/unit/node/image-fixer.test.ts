@@ -85,6 +85,7 @@ describe('fixing the image of a service', () => {
 
   it('fixes an image that was built here, and leaves its name as it is', async () => {
     await put('n1', a)
+    await put('n2', a)
     assert.deepEqual(await write('n1'), { ids: [a], image: 'web:1', said: '' })
   })
 
