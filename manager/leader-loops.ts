@@ -84,8 +84,8 @@ export function leaderLoops({
     imageCopiesLoop({
       ...orchestration,
       images: dispatcher.images,
-      askToKeep: async (nodeId, request, signal) =>
-        void (await dispatcher.ask(nodeId, keepImageQuestion, Buffer.from(JSON.stringify(request)), signal)),
+      askToKeep: (nodeId, request, signal) =>
+        dispatcher.ask(nodeId, keepImageQuestion, Buffer.from(JSON.stringify(request)), signal),
     }),
     schedulerLoop(orchestration),
     taskReaperLoop(orchestration),

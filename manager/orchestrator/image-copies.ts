@@ -18,7 +18,7 @@ export interface ImageCopiesDeps extends LoopDeps {
     allow(nodeId: string, id: string): Disposable
   }
   /** Resolves when the node has the image, and keeps it from being removed. */
-  askToKeep(nodeId: string, request: KeepImageRequest, signal: AbortSignal): Promise<void>
+  askToKeep(nodeId: string, request: KeepImageRequest, signal: AbortSignal): Promise<unknown>
 }
 
 const copiesMin = 2
