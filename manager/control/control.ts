@@ -8,6 +8,7 @@ import { ConfigControl, SecretControl } from './files.js'
 import { NetworkControl } from './networks.js'
 import { NodeControl } from './nodes.js'
 import { ServiceControl } from './services.js'
+import { recordRestoredVolumes } from './restored-volumes.js'
 import { VolumeMoveControl } from './volume-moves.js'
 import { volumeRisksOf, volumeWaitsFor, volumeWaitsOf } from './volume-warnings.js'
 import { VolumeControl } from './volumes.js'
@@ -84,6 +85,7 @@ export function createControl(deps: ControlDeps): Control {
     moveVolume: (request) => moves.start(request),
     listVolumeMoves: async () => moves.list(),
     cancelVolumeMove: (id) => moves.cancel(id),
+    recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, restored)),
     planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),

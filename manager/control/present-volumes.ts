@@ -28,6 +28,7 @@ const slotsMax = 100
 /** A node that is cut off must not hold up a deployment. */
 const answerWaitMs = 2_000
 
+type AskingDeps = Pick<ControlDeps, 'store' | 'askNode' | 'clock'>
 type NewService = Pick<Service, 'id' | 'spec'>
 type Location = Omit<VolumeLocation, 'meta'>
 
@@ -54,7 +55,7 @@ export async function findPresentVolumes(deps: ControlDeps, service: NewService)
 }
 
 /** The ids of the nodes that say that they have the volume. Empty if there are too many to ask. */
-export async function findNodesWithVolume(deps: ControlDeps, volume: string): Promise<string[]> {
+export async function findNodesWithVolume(deps: AskingDeps, volume: string): Promise<string[]> {
   const nodes = deps.store.view().list('node').filter(canAnswer)
   if (nodes.length > nodesMax) return []
   const answers = await Promise.all(nodes.map((node) => askVolumeKinds(deps, node, [volume])))
@@ -90,7 +91,7 @@ function canAnswer(node: Node): boolean {
 }
 
 /** Empty if the node does not answer. */
-async function askVolumeKinds({ askNode, clock }: ControlDeps, node: Node, names: string[]): Promise<VolumeKind[]> {
+async function askVolumeKinds({ askNode, clock }: AskingDeps, node: Node, names: string[]): Promise<VolumeKind[]> {
   using limit = new TimeLimit(clock, answerWaitMs, () => unavailable('the node did not answer'))
   try {
     const answer = await askNode(node.id, volumeKindsQuestion, Buffer.from(JSON.stringify(names)), limit.signal)

@@ -118,6 +118,15 @@ export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
 
 /** The one transaction after which the target counts. It relies on nothing but a complete copy there. */
 function switchToTarget(tx: WriteTx, move: VolumeMove): void {
+  relocateVolumes(tx, move)
+  tx.update('volumeMove', { ...move, phase: 'switched', copiedBytes: move.totalBytes })
+}
+
+/** Makes all that uses the volumes on the source use them on the target. */
+export function relocateVolumes(
+  tx: WriteTx,
+  move: Pick<VolumeMove, 'volumes' | 'sourceId' | 'targetId' | 'targetName'>,
+): void {
   const place = { nodeId: move.targetId as NodeId, nodeName: move.targetName, kind: 'local' as const }
   const { slots } = groupWith(groupsOn(tx, move.sourceId), move.volumes)
   relocateRecords(tx, move.volumes, move.sourceId, place.nodeId, place.nodeName)
@@ -136,7 +145,6 @@ function switchToTarget(tx: WriteTx, move: VolumeMove): void {
     if (tx.byIdPrefix('volumeLocation', id, 1).length === 0)
       tx.create('volumeLocation', { ...place, id, volume, serviceId: '' as ServiceId, serviceName: '', slot: 0 })
   }
-  tx.update('volumeMove', { ...move, phase: 'switched', copiedBytes: move.totalBytes })
 }
 
 /** No task has started on the target yet, so the source's data is still current if the user gives the target up. */

@@ -11,6 +11,7 @@ import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
 import type { SystemBackend } from './system/backend.js'
 import type { VolumesBackend } from './volumes/backend.js'
+import type { BackupsBackend } from './volumes/backups-backend.js'
 
 /** Everything that the API needs. The daemon adapts its engine and manager to these interfaces. */
 export interface Backends {
@@ -20,6 +21,7 @@ export interface Backends {
   build: BuildBackend
   networks: NetworksBackend
   volumes: VolumesBackend
+  backups: BackupsBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
   serviceImages: ServiceImagesBackend

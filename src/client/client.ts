@@ -45,6 +45,12 @@ export class Client {
     return new Client({ ...this.options, node })
   }
 
+  /** The node of `onNode`, and a client for the daemon that leads to it. */
+  splitNode(): { node: string | undefined; direct: Client } {
+    const { node, ...options } = this.options
+    return { node, direct: node === undefined ? this : new Client(options) }
+  }
+
   async json<T>(method: string, path: string, options: CallOptions = {}): Promise<T> {
     return this.http.json<T>(method, await this.versionedPath(path), options)
   }

@@ -1,14 +1,17 @@
 import type { ClusterVolumeSpec, Volume, VolumeCreateOptions, VolumeListResponse } from '#model/engine-api/volume.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
+import { VolumeBackupsClient } from './volume-backups.js'
 import { VolumeMovesClient } from './volume-moves.js'
 
 /** Volumes, by name. */
 export class VolumesClient {
   readonly moves: VolumeMovesClient
+  readonly backups: VolumeBackupsClient
 
   constructor(private readonly client: Client) {
     this.moves = new VolumeMovesClient(client)
+    this.backups = new VolumeBackupsClient(client)
   }
 
   async list(filters: FilterValues = {}): Promise<Volume[]> {

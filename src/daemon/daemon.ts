@@ -22,6 +22,7 @@ import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
 import { AuthorizationPlugins } from './authorization.js'
+import { backupsBackend, openBackups } from './backends/backups.js'
 import { buildBackend, buildKitBackend } from './backends/build.js'
 import { ClusterView } from './backends/cluster-view.js'
 import { ClusterEventLog } from './backends/cluster-events.js'
@@ -139,6 +140,7 @@ export async function startDaemon(
       ids,
       log: log.child({ part: 'swarm' }),
     })
+    const backups = await openBackups({ parts, swarm, config, engineId: id, ids, clock })
     let withHost = false
     // After the swarm's parts have ended, which would replace stopped containers.
     scope.defer(() => (withHost ? parts.engine.stopWithHost() : undefined))
@@ -192,6 +194,7 @@ export async function startDaemon(
       build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids),
       networks: networksBackend(parts.networks, parts.engine, view),
       volumes: parts.volumes,
+      backups: backupsBackend(backups, { swarm, volumes: parts.volumes, clock }),
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes)),
       serviceImages: new ImageFixer({

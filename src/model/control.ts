@@ -6,6 +6,7 @@ import type { Node, NodeSpec } from './node.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
 import type { Task } from './task.js'
+import type { RestoredVolumes } from './volume-backup.js'
 import type { MoveRequest, PlannedMove, VolumeMove } from './volume-move.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
@@ -99,6 +100,8 @@ export interface Control {
   cancelVolumeMove(id: string): Promise<VolumeMove>
   /** What a drain of the node would move where. Changes nothing. */
   planDrain(nodeRef: string): Promise<PlannedMove[]>
+  /** Leads the tasks that use these volumes to the node. Throws `conflict` if one of them runs, or cannot go there. */
+  recordRestoredVolumes(restored: RestoredVolumes): Promise<void>
 
   /** Changes of the whole cluster from now on, until the signal is aborted. For events and progress. */
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>

@@ -86,3 +86,34 @@ export interface VolumeBackups {
   /** Replaces or creates all the volumes or none. Throws `conflict` while a container runs with one of them. */
   restore(request: RestoreRequest): Promise<RestoreResult>
 }
+
+/** Volumes that are restored on a node of a swarm. */
+export interface RestoredVolumes {
+  volumes: string[]
+  nodeId: string
+  /** The node that has made the backup. */
+  backupNodeId: string
+}
+
+/** Has the credentials in base64. Authorization plugins do not get it. */
+export const credentialsHeader = 'x-skep-credentials'
+
+export type BackupVerb = 'backup' | 'backups' | 'restore'
+
+export function backupPath(volume: string, verb: BackupVerb): string {
+  return `/skep/v1/volumes/${encodeURIComponent(volume)}/${verb}`
+}
+
+/** The query parameters of the routes, which docs/api.md explains. */
+export type BackupQuery = Partial<
+  Record<'repository' | 'secret' | 'node' | 'at' | 'id', string | undefined> &
+    Record<'init' | 'alone' | 'allowForeign' | 'takeOver' | 'dryRun', boolean | undefined>
+>
+
+/** A line of the answer to a backup or restore: progress, the result, or an error. */
+export interface BackupMessage<Result> {
+  status?: BackupProgress['phase']
+  progressDetail?: { current?: number; total?: number }
+  aux?: Result
+  errorDetail?: { message: string; code?: number }
+}

@@ -510,6 +510,7 @@ export interface FakeDeps extends ApiDeps {
 }
 
 export function fakeDeps(): FakeDeps {
+  const noRestic = (): Promise<never> => Promise.reject(new Error('these volumes have no backups'))
   const containers = new FakeContainers()
   return {
     containers,
@@ -518,6 +519,7 @@ export function fakeDeps(): FakeDeps {
     build: new FakeBuild(),
     networks: new FakeNetworks(),
     volumes: new FakeVolumes(),
+    backups: { here: { backUp: noRestic, list: noRestic, restore: noRestic }, cluster: () => undefined },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
     serviceImages: {

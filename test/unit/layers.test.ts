@@ -98,6 +98,7 @@ const layers: Record<string, readonly string[]> = {
   'agent/csi': ['src/wire', ...foundations, 'agent/engine/plugin-protocol', 'agent/engine/kernel'],
   'agent/usage': ['src/wire', ...foundations, 'agent/engine/containers'],
   'agent/logs': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/executor'],
+  'agent/backups': [...foundations, 'agent/engine/volume', 'agent/engine/kernel'],
   'agent/moves': ['src/wire', ...foundations, 'agent/engine/volume'],
   'agent/executor': [
     'src/wire',

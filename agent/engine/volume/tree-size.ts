@@ -16,15 +16,31 @@ export async function measureTree(
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
 ): Promise<TreeSize> {
-  const sum = async (unit: string): Promise<number> => {
-    // du fails if a file vanishes, and still prints the sum.
-    const { stdout, stderr } = await exec('du', ['-s', unit, folder], { env: programEnvironment(environment), signal })
-    const total = Number.parseInt(stdout, 10)
-    if (Number.isNaN(total)) throw internal(`cannot measure ${folder}: ${stderr.trim()}`)
-    return total
-  }
+  const sum = (unit: string): Promise<number> => runDu(folder, unit, environment, signal)
   const [bytes, inodes] = await Promise.all([sum('--block-size=1'), sum('--inodes')])
   return { bytes, inodes }
+}
+
+/** The sizes of the files with their holes. */
+export function measureApparentBytes(
+  folder: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<number> {
+  return runDu(folder, '--bytes', environment, signal)
+}
+
+async function runDu(
+  folder: string,
+  unit: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<number> {
+  // du fails if a file vanishes, and still prints the sum.
+  const { stdout, stderr } = await exec('du', ['-s', unit, folder], { env: programEnvironment(environment), signal })
+  const total = Number.parseInt(stdout, 10)
+  if (Number.isNaN(total)) throw internal(`cannot measure ${folder}: ${stderr.trim()}`)
+  return total
 }
 
 /** The share of the free space and inodes that a copy leaves to containers and the daemon's own state. */

@@ -360,6 +360,16 @@ export class VolumeStore {
     return this.record(name).labels
   }
 
+  /** Throws `notFound`. */
+  setLabel(name: string, key: string, value: string): Promise<void> {
+    return this.changes.run(name, async () => {
+      const record = this.record(name)
+      const changed = { ...record, labels: { ...record.labels, [key]: value } }
+      await this.bucket.put(name, changed)
+      this.records.set(name, changed)
+    })
+  }
+
   /**
    * Turns a directory with a `_data` in it into a volume. `from` is relative to the root. May be repeated. Throws
    * `conflict` if the name is taken.

@@ -7887,6 +7887,83 @@ export namespace skep {
         }
 
         /**
+         * Properties of a RestoredVolumes.
+         * @deprecated Use skep.v1.RestoredVolumes.$Properties instead.
+         */
+        interface IRestoredVolumes extends skep.v1.RestoredVolumes.$Properties {
+        }
+
+        /** Represents a RestoredVolumes. */
+        class RestoredVolumes {
+
+            /**
+             * Constructs a new RestoredVolumes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RestoredVolumes.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RestoredVolumes volumes. */
+            volumes: string[];
+
+            /** RestoredVolumes nodeId. */
+            nodeId: string;
+
+            /** RestoredVolumes backupNodeId. */
+            backupNodeId: string;
+
+            /**
+             * Creates a new RestoredVolumes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RestoredVolumes instance
+             */
+            static create(properties: skep.v1.RestoredVolumes.$Shape): skep.v1.RestoredVolumes & skep.v1.RestoredVolumes.$Shape;
+            static create(properties?: skep.v1.RestoredVolumes.$Properties): skep.v1.RestoredVolumes;
+
+            /**
+             * Encodes the specified RestoredVolumes message. Does not implicitly {@link skep.v1.RestoredVolumes.verify|verify} messages.
+             * @param message RestoredVolumes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RestoredVolumes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoredVolumes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RestoredVolumes & skep.v1.RestoredVolumes.$Shape} RestoredVolumes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RestoredVolumes & skep.v1.RestoredVolumes.$Shape;
+        }
+
+        namespace RestoredVolumes {
+
+            /** Properties of a RestoredVolumes. */
+            interface $Properties {
+
+                /** RestoredVolumes volumes */
+                volumes?: (string[]|null);
+
+                /** RestoredVolumes nodeId */
+                nodeId?: (string|null);
+
+                /** RestoredVolumes backupNodeId */
+                backupNodeId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RestoredVolumes. */
+            type $Shape = skep.v1.RestoredVolumes.$Properties;
+        }
+
+        /**
          * Properties of a VolumeMovesPart.
          * @deprecated Use skep.v1.VolumeMovesPart.$Properties instead.
          */

@@ -66,6 +66,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     moveVolume: (request) => client.moveVolume(request),
     listVolumeMoves: () => all(client.listVolumeMoves({})),
     cancelVolumeMove: (ref) => client.cancelVolumeMove({ ref }),
+    recordRestoredVolumes: (restored) => done(client.recordRestoredVolumes(restored)),
     planDrain: async (ref) => (await client.planDrain({ ref })).moves,
 
     watch: async function* (signal) {

@@ -14,6 +14,7 @@ import type { Node, NodeSpec } from '#model/node.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
+import type { RestoredVolumes } from '#model/volume-backup.js'
 import type { MoveRequest, PlannedMove, VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
@@ -115,6 +116,7 @@ export const controlService = service('Control', {
   moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers, onceOnly),
   listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
+  recordRestoredVolumes: unary(codec<RestoredVolumes>(skep.v1.RestoredVolumes), emptyCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
@@ -203,6 +205,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     moveVolume: (request) => control.moveVolume(request),
     listVolumeMoves: () => parts(control.listVolumeMoves()),
     cancelVolumeMove: ({ ref }) => control.cancelVolumeMove(ref),
+    recordRestoredVolumes: (restored) => done(control.recordRestoredVolumes(restored)),
     planDrain: async ({ ref }) => ({ moves: await control.planDrain(ref) }),
 
     listNetworks: () => parts(control.listNetworks()),

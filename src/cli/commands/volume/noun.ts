@@ -11,6 +11,7 @@ import { naturalOrder } from '../../table.js'
 import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../prune.js'
 import { humanSize } from '#base/byte-size.js'
 import { labelsText } from '../container/ls.js'
+import { backup, backups, restore } from './backup.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
 import { move, moves } from './move.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -188,4 +189,16 @@ const prune = verb({
   },
 })
 
-export const volume = noun('volume', 'Manage volumes', [create, inspect, ls, move, moves, prune, rm, update])
+export const volume = noun('volume', 'Manage volumes', [
+  backup,
+  backups,
+  create,
+  inspect,
+  ls,
+  move,
+  moves,
+  prune,
+  restore,
+  rm,
+  update,
+])

@@ -1,0 +1,85 @@
+import { conflict } from '#base/errors.js'
+import type { NodeId } from '#model/ids.js'
+import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
+import { TaskState } from '#model/task-state.js'
+import { taskName } from '#model/task.js'
+import type { RestoredVolumes } from '#model/volume-backup.js'
+import { volumeLocationId, volumeLocationsSince } from '#model/volume-location.js'
+import { hasEnded } from '#model/volume-move.js'
+import { groupsOn, groupWith } from '../moves/groups.js'
+import { relocateVolumes } from '../moves/transitions.js'
+import { checkManagersHave, useRelease } from '../store/releases.js'
+import { resolve } from '../store/resolve.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { VolumeHomes } from '../store/volume-homes.js'
+
+/** The ids of the nodes on which services use the volume, or else have used it. The nodes may be down or removed. */
+export function findVolumeHomes(tx: ReadTx, volume: string): string[] {
+  const records = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+  const used = records.filter(({ serviceId }) => tx.get('service', serviceId))
+  if (records.length > 0) return [...new Set((used.length > 0 ? used : records).map(({ nodeId }) => nodeId))]
+  const homes = new VolumeHomes(tx)
+  const ofTasks = tx.tasksWithLocalVolume(volume).flatMap((task) => homes.of(task))
+  return [...new Set(ofTasks.filter((home) => home.volume === volume).map(({ nodeId }) => nodeId))]
+}
+
+/** The volumes that a restore takes over from other nodes, by their ids. Throws `conflict` if services rule that out. */
+export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: RestoredVolumes): Map<string, string[]> {
+  const target = resolve(tx, 'node', nodeId)
+  const bySource = new Map<string, string[]>()
+  for (const volume of volumes) {
+    if (!tx.movesOfVolume(volume).every(hasEnded))
+      throw conflict(`volume ${volume} is being moved: wait, or run "skep volume move --cancel ${volume}"`)
+    const homes = findVolumeHomes(tx, volume)
+    if (homes.length === 0 || homes.includes(target.id)) continue
+    const sourceId = homes.length === 1 ? homes[0] : homes.find((id) => id === backupNodeId)
+    if (sourceId === undefined)
+      throw conflict(`services on ${homes.length} nodes each have a volume ${volume}: restore it on one of those nodes`)
+    bySource.set(sourceId, [...(bySource.get(sourceId) ?? []), volume])
+  }
+  if (bySource.size > 0) checkManagersHave(tx, volumeLocationsSince, 'restoring a volume on another node')
+  for (const [sourceId, names] of bySource) {
+    checkStopped(tx, sourceId, names)
+    checkServices(tx, sourceId, names, target)
+  }
+  return bySource
+}
+
+/** Leads the tasks that use the volumes to the node on which they were restored. */
+export function recordRestoredVolumes(tx: WriteTx, restored: RestoredVolumes): void {
+  const target = resolve(tx, 'node', restored.nodeId)
+  for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
+    useRelease(tx, volumeLocationsSince, 'recording where volumes are')
+    relocateVolumes(tx, { volumes, sourceId: sourceId as NodeId, targetId: target.id, targetName: nodeName(target) })
+  }
+}
+
+function checkStopped(tx: ReadTx, sourceId: string, names: readonly string[]): void {
+  const source = tx.get('node', sourceId)
+  if (!source || source.status.state === NodeState.down) return
+  for (const task of tx.tasksByNode(sourceId)) {
+    const volume = localVolumesOf(task).find(({ name }) => names.includes(name))
+    if (volume && task.status.state <= TaskState.running)
+      throw conflict(
+        `volume ${volume.name} is in use by task ${taskName(task)} on ${nodeName(source)}: stop it with "skep service scale ${task.serviceAnnotations.name}=0", and restore again`,
+      )
+  }
+}
+
+function checkServices(tx: ReadTx, sourceId: string, names: string[], target: Node): void {
+  const homes = new VolumeHomes(tx)
+  for (const { service, slot, volumes } of groupWith(groupsOn(tx, sourceId), names).slots) {
+    if (!volumes.some((name) => names.includes(name))) continue
+    const { name } = service.spec
+    if (!homes.allows(volumeUserOf(service, slot), target.id))
+      throw conflict(
+        `the constraints of service ${name} exclude ${nodeName(target)}: change them, or restore on another node`,
+      )
+    const left = volumes.filter((volume) => !names.includes(volume))
+    if (left.length > 0)
+      throw conflict(
+        `service ${name} also needs ${left.join(', ')}, which would stay on the other node: restore a backup with all its volumes, or first remove that mount with "skep service update --mount-rm"`,
+      )
+  }
+}

@@ -1,0 +1,149 @@
+import { readFile } from 'node:fs/promises'
+import { humanSize } from '#base/byte-size.js'
+import { invalid, messageOf } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import type { BackupOptions } from '#client/volume-backups.js'
+import type { BackupMessage, BackupProgress, VolumeBackup } from '#model/volume-backup.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { listFormatHelp, printListing, type Listing } from '../../formatter.js'
+import { timeQuery } from '../../options/formats.js'
+import { ProgressLines } from '../../progress/lines.js'
+import { escapeInLines } from '../../terminal-text.js'
+
+const repositoryHelp = 'The restic repository: /DIRECTORY, s3:https://HOST/BUCKET or sftp:USER@HOST:PATH'
+
+const accessFlags = {
+  'credentials-file': flag.string('A file on this machine with RESTIC_PASSWORD=... and other credentials'),
+  secret: flag.string('The secret with RESTIC_PASSWORD=... and other credentials (on a manager)'),
+}
+const quiet = flag.bool('Suppress progress output', { short: 'q' })
+
+const phaseTexts: Record<BackupProgress['phase'], string> = {
+  opening: 'opening the repository',
+  capturing: 'capturing the volumes',
+  saving: 'saving',
+  restoring: 'restoring and verifying',
+  replacing: 'replacing the volumes',
+}
+
+/** As restic shows it. */
+const shortBackupId = ({ ID }: VolumeBackup): string => ID.slice(0, 8)
+const volumeNames = ({ Volumes }: VolumeBackup): string[] => Volumes.map(({ Name }) => Name)
+
+export const backup = verb({
+  name: 'backup',
+  summary: 'Back up a local volume with restic',
+  details: [
+    'Saves one moment of the volume, and of all that its containers use beside it.',
+    'Creates the repository if there is none. Ctrl-C cancels the backup.',
+  ].join('\n'),
+  usage: 'VOLUME',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: {
+    ...accessFlags,
+    init: flag.bool('Create the repository even if one was there before, or its disk seems not to be mounted'),
+    node: flag.string('The node with the volume, if several have one of that name'),
+    quiet,
+    to: flag.string(repositoryHelp),
+  },
+  async run({ context, args: [volume = ''], flags }) {
+    const options = { ...(await readAccess(flags.to, flags)), init: flags.init }
+    const made = await context.api.volumes.backups.create(volume, options, progressOf(context, volume, flags.quiet))
+    const what = `${volumeNames(made).join(', ')} on ${made.Hostname} (${humanSize(made.Bytes, 3)})`
+    context.stdout.write(escapeInLines(`Backed up ${what} as ${shortBackupId(made)}, as of ${made.Time}.\n`))
+  },
+})
+
+const backupListing: Listing<VolumeBackup> = {
+  columns: {
+    ID: { header: 'ID', value: ({ ID }) => ID, cell: shortBackupId },
+    Time: { header: 'TIME', value: ({ Time }) => Time },
+    Volumes: { header: 'VOLUMES', value: (one) => volumeNames(one).join(',') },
+    Size: { header: 'SIZE', value: ({ Bytes }) => humanSize(Bytes, 3) },
+    Host: { header: 'HOST', value: ({ Hostname }) => Hostname },
+    Kind: { header: 'KIND', value: ({ Scheduled }) => (Scheduled ? 'scheduled' : 'manual') },
+    Origin: { header: 'ORIGIN', value: ({ Foreign, Origin }) => (Foreign ? Origin : 'own') },
+  },
+  table: ['ID', 'Time', 'Volumes', 'Size', 'Host', 'Kind', 'Origin'],
+  quiet: 'ID',
+}
+
+export const backups = verb({
+  name: 'backups',
+  summary: 'List the complete backups of a volume, the oldest first',
+  usage: 'VOLUME',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: {
+    ...accessFlags,
+    format: flag.string(listFormatHelp),
+    from: flag.string(repositoryHelp),
+    node: flag.string("The node that reads the repository, instead of the volume's"),
+    quiet: flag.bool('Only display IDs', { short: 'q' }),
+  },
+  async run({ context, args: [volume = ''], flags }) {
+    const found = await context.api.volumes.backups.list(volume, await readAccess(flags.from, flags))
+    printListing(context, found, backupListing, flags)
+  },
+})
+
+export const restore = verb({
+  name: 'restore',
+  summary: 'Restore a local volume from its last backup, or an earlier one',
+  details: [
+    'Restores all volumes of the backup, or none. No container may run with them.',
+    'Their present data is kept aside. The tasks that use them follow to --node.',
+  ].join('\n'),
+  usage: 'VOLUME',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: {
+    ...accessFlags,
+    'allow-foreign': flag.bool('Allow a backup of another swarm or host'),
+    alone: flag.bool("Leave the backup's other volumes as they are"),
+    at: flag.string('Take the last backup up to this time, such as 2026-03-01T14:00:00Z, or 2h for two hours ago'),
+    from: flag.string(repositoryHelp),
+    id: flag.string('Take this backup'),
+    node: flag.string("Restore on this node, instead of the volume's"),
+    quiet,
+  },
+  async run({ context, args: [volume = ''], flags }) {
+    const at = flags.at === undefined ? undefined : timeQuery(flags.at, context.clock.nowMs())
+    const choice = { at, id: flags.id, alone: flags.alone, allowForeign: flags['allow-foreign'] }
+    const options = { ...(await readAccess(flags.from, flags)), ...choice }
+    const onProgress = progressOf(context, volume, flags.quiet)
+    const { Backup: used, Volumes: restored } = await context.api.volumes.backups.restore(volume, options, onProgress)
+    const names = restored.map(({ Name }) => Name)
+    const left = volumeNames(used).filter((name) => !names.includes(name))
+    const lines = [
+      `Restored ${names.join(', ')} from backup ${shortBackupId(used)}, made on ${used.Hostname}, as of ${used.Time}.`,
+      ...left.map((name) => `${name} is in that backup too, and was left as it is.`),
+      ...restored.flatMap(({ Name, KeptAs }) =>
+        KeptAs === undefined ? [] : `The former data of ${Name} is kept as volume ${KeptAs}, until you remove it.`,
+      ),
+    ]
+    context.stdout.write(escapeInLines(`${lines.join('\n')}\n`))
+  },
+})
+
+async function readAccess(
+  repository: string | undefined,
+  flags: Record<'secret' | 'credentials-file' | 'node', string | undefined>,
+): Promise<BackupOptions> {
+  const { secret, node, 'credentials-file': path } = flags
+  try {
+    return { repository, secret, node, credentials: path === undefined ? undefined : await readFile(path, 'utf8') }
+  } catch (thrown) {
+    throw invalid(`cannot read the file of --credentials-file: ${messageOf(thrown)}`, thrown)
+  }
+}
+
+function progressOf({ stdout }: Context, id: string, isQuiet: boolean): (message: BackupMessage<unknown>) => void {
+  const lines = new ProgressLines(isQuiet ? undefined : stdout)
+  return ({ status, progressDetail: { current = 0, total = 0 } = {} }) => {
+    const counts = `${humanSize(current, 3)}/${humanSize(total, 3)}`
+    if (status) lines.show({ id, text: phaseTexts[status], ...(total > 0 && { bar: { current, total, counts } }) })
+  }
+}

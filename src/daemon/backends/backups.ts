@@ -1,0 +1,106 @@
+import { hostname } from 'node:os'
+import { join } from 'node:path'
+import { HostBackups } from '#agent/backups/host-backups.js'
+import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js'
+import type { Clock } from '#base/clock.js'
+import { invalid, notFound, unavailable } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import { findNodesWithVolume } from '#manager/control/present-volumes.js'
+import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
+import { resolve } from '#manager/store/resolve.js'
+import type { ReadTx } from '#manager/store/store.js'
+import { NodeState, nodeName } from '#model/node.js'
+import type { AgentHost, AgentSettings } from '#node/agent-host.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+import { findRunningUsers } from '#node/volume-users.js'
+
+interface BackupsDeps {
+  parts: AgentHost
+  swarm: SwarmNode
+  config: AgentSettings
+  engineId: string
+  ids: IdSource
+  clock: Clock
+}
+
+/** The backups of this host's volumes, after it has recovered from a restore that was interrupted. */
+export async function openBackups({ parts, swarm, config, engineId, ids, clock }: BackupsDeps): Promise<HostBackups> {
+  const { volumes, db } = parts
+  const backups = new HostBackups({
+    volumes,
+    restores: db.bucket('volume-restores'),
+    usedRepositories: db.bucket('backup-repositories'),
+    runningUsers: (volume) => findRunningUsers(parts, volume, () => false).map(({ name }) => name),
+    capture: async (name) => ({
+      timeMs: clock.nowMs(),
+      volumes: [{ name, folder: volumes.folder(name) }],
+      [Symbol.asyncDispose]: async () => undefined,
+    }),
+    async identity() {
+      const identity = swarm.membership?.identity
+      if (!identity && (await swarm.isInSwarm()))
+        throw unavailable('this node is locked or has not rejoined its swarm yet: unlock it, or wait')
+      return {
+        engineId,
+        hostname: hostname(),
+        ...(identity && { swarm: { id: identity.clusterId, nodeId: identity.nodeId } }),
+      }
+    },
+    workFolder: join(config['exec-root'], 'backup'),
+    cacheFolder: join(config['data-root'], 'backup-cache'),
+    environment: process.env,
+    ids,
+    clock,
+  })
+  await backups.recover()
+  return backups
+}
+
+export function backupsBackend(
+  here: BackupsBackend['here'],
+  { swarm, volumes, clock }: { swarm: SwarmNode; volumes: AgentHost['volumes']; clock: Clock },
+): BackupsBackend {
+  return {
+    here,
+    cluster() {
+      const { manager, identity } = swarm.membership ?? {}
+      if (!manager || !identity) return undefined
+      const { store } = manager
+      return {
+        ownNodeId: identity.nodeId,
+        readSecret: (ref) => readSecretText(store.view(), ref),
+        findNode: (ref) =>
+          describeNode(store.view(), ref === 'self' ? identity.nodeId : resolve(store.view(), 'node', ref).id),
+        async locateVolume(volume) {
+          let ids = findVolumeHomes(store.view(), volume)
+          if (ids.length === 0 && volumes.has(volume)) ids = [identity.nodeId]
+          if (ids.length === 0)
+            ids = await findNodesWithVolume(
+              { store, clock, askNode: (...question) => swarm.control().askNode(...question) },
+              volume,
+            )
+          return ids.map((id) => describeNode(store.view(), id))
+        },
+        isOfService: (volume) => findVolumeHomes(store.view(), volume).length > 0,
+        checkTakeOver: (restored) => planTakeOver(store.view(), restored).size > 0,
+      }
+    },
+  }
+}
+
+function readSecretText(tx: ReadTx, ref: string): string {
+  const { spec, internal } = resolve(tx, 'secret', ref)
+  if (internal) throw notFound(`secret ${ref} not found`)
+  if (spec.driver || spec.templating)
+    throw invalid(`secret ${ref} comes from a driver or is a template, which only tasks can use: create a plain one`)
+  return Buffer.from(spec.data).toString()
+}
+
+function describeNode(tx: ReadTx, id: string): VolumeNode {
+  const node = tx.get('node', id)
+  return {
+    id,
+    name: node ? nodeName(node) : `the removed node ${id}`,
+    isDown: !node || node.status.state === NodeState.down,
+  }
+}
