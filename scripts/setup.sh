@@ -8,7 +8,7 @@
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
-# tests also get five programs from conda-forge, in .cache. It changes no
+# tests also get seven programs from conda-forge, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
 # install, and stops if a program is missing.
 set -euo pipefail
@@ -55,6 +55,8 @@ need libnftables1 '/usr/lib/*/libnftables.so.1' '/usr/lib64/libnftables.so.1' '/
 need procps ps
 # For moving volumes between nodes.
 need rsync rsync
+# For backups of volumes.
+need restic restic
 # For encrypted overlay networks on kernels without WireGuard. Other kernels do not need it.
 if command -v apt-get >/dev/null 2>&1; then need wireguard-go wireguard-go; fi
 if [ $with_demo = 1 ]; then
@@ -114,10 +116,10 @@ if [ ${#missing[@]} -gt 0 ]; then
   else
     fail "missing: ${missing[*]} (Debian's names). Install them and run this again.
 What skepd needs, with busybox and util-linux for the demo:
-  Fedora, RHEL:  dnf install crun conmon iproute nftables nftables-libs procps-ng rsync busybox util-linux
-  openSUSE:      zypper install crun conmon iproute2 nftables libnftables1 procps rsync busybox util-linux
-  Arch:          pacman -S crun conmon iproute2 nftables procps-ng rsync busybox util-linux
-  Alpine:        apk add crun conmon iproute2 nftables procps rsync busybox util-linux bash coreutils findutils gcompat
+  Fedora, RHEL:  dnf install crun conmon iproute nftables nftables-libs procps-ng rsync restic busybox util-linux
+  openSUSE:      zypper install crun conmon iproute2 nftables libnftables1 procps rsync restic busybox util-linux
+  Arch:          pacman -S crun conmon iproute2 nftables procps-ng rsync restic busybox util-linux
+  Alpine:        apk add crun conmon iproute2 nftables procps rsync restic busybox util-linux bash coreutils findutils gcompat
 What the tests need too: curl, git, the OpenSSH client, openssl, nginx, PostgreSQL's and redis' servers, the registry of
 the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
 ethtool, runc, catatonit, pasta (passt), fuse-overlayfs, and mkfs for ext4, xfs and btrfs.
@@ -143,6 +145,13 @@ fi
 if [ $with_test = 1 ] && [ ! -x .cache/tools/bin/grype ] && command -v micromamba >/dev/null 2>&1; then
   say "installing grype, trivy and cosign from conda-forge into .cache/tools"
   micromamba create -y -q -p "$PWD/.cache/tools" -c conda-forge grype=0.110.0 trivy=0.70.0 cosign=3.0.4 >/dev/null ||
+    say "they could not be installed"
+fi
+
+# An S3 and sftp server for the tests of backups, and a current restic beside Debian's. Those tests are skipped without them.
+if [ $with_test = 1 ] && [ ! -x .cache/backup-tools/bin/rclone ] && command -v micromamba >/dev/null 2>&1; then
+  say "installing rclone and restic from conda-forge into .cache/backup-tools"
+  micromamba create -y -q -p "$PWD/.cache/backup-tools" -c conda-forge rclone=1.73.3 restic=0.18.1 >/dev/null ||
     say "they could not be installed"
 fi
 

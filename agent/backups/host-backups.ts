@@ -4,7 +4,8 @@ import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { measureApparentBytes, measureTree } from '#engine/volume/tree-size.js'
-import { checkVolumeName } from '#engine/volume/.js'
+import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
+import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
 import {
   backupSeriesLabel,
@@ -33,17 +34,10 @@ import {
   type StoredBackup,
 } from './snapshots.js'
 
-/** One moment of volumes. Their directories do not change until it is disposed. */
-interface CapturedVolumes extends AsyncDisposable {
-  timeMs: number
-  volumes: readonly { name: string; folder: string }[]
-}
-
 export interface HostBackupsDeps extends ResticDeps, RestorerDeps {
   /** The repositories that this host has backed up to. One that is missing later is not created again unasked. */
   usedRepositories: Bucket<true>
-  /** Captures the volume with all that its containers use beside it. */
-  capture(volume: string, signal: AbortSignal): Promise<CapturedVolumes>
+  moments: Pick<VolumeMoments, 'capture'>
   identity(): Promise<BackupIdentity>
   ids: IdSource
 }
@@ -88,7 +82,7 @@ export class HostBackups implements VolumeBackups {
     return this.writes.run(repository.name, async () => {
       await this.ensureExists(repository, request.forceInit === true)
       request.onProgress?.({ phase: 'capturing' })
-      await using moment = await this.deps.capture(volume, request.signal)
+      await using moment = await this.deps.moments.capture(volume, request.signal)
       return await this.save(repository, moment, request)
     })
   }
@@ -174,15 +168,10 @@ export class HostBackups implements VolumeBackups {
     if (!wasUsed) await usedRepositories.put(repository.name, true)
   }
 
-  private async save(
-    repository: ResticRepository,
-    moment: CapturedVolumes,
-    request: BackupRequest,
-  ): Promise<VolumeBackup> {
-    const isFirst = ({ name }: { name: string }): number => Number(name === request.volume)
-    const sources = moment.volumes.toSorted((a, b) => isFirst(b) - isFirst(a))
+  private async save(repository: ResticRepository, moment: Moment, request: BackupRequest): Promise<VolumeBackup> {
+    const { volumes: sources, signal } = moment
     const manifest: Manifest = { volumes: [] }
-    for (const source of sources) manifest.volumes.push(await this.describe(source, request.signal))
+    for (const source of sources) manifest.volumes.push(await this.describe(source, signal))
     const identity = await this.deps.identity()
     const backup: VolumeBackup = {
       ID: '',
@@ -199,6 +188,7 @@ export class HostBackups implements VolumeBackups {
       [...command, '--force', '--cleanup-cache', ...sources.map(({ name }) => name)],
       {
         sources,
+        signal,
         onJson(value) {
           const { snapshot_id: id, bytes_done: doneBytes } = value as { snapshot_id?: string; bytes_done?: number }
           if (id !== undefined) backup.ID = id

@@ -1,9 +1,9 @@
-import { spawn } from 'node:child_process'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { internal, StatusError } from '#base/errors.js'
+import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { programEnvironment } from '#engine/volume/rsync.js'
 import type { Credentials, Repository } from '#model/backup-repository.js'
 import { exec } from '#sys/exec.js'
@@ -94,7 +94,7 @@ export async function runRestic(
   for (const folder of [deps.workFolder, temporary]) await mkdir(folder, { recursive: true, mode: 0o700 })
   signal.throwIfAborted()
   const env = {
-    ...Object.fromEntries(inheritedVariables.map((name) => [name, deps.environment[name]])),
+    ...Object.fromEntries(inheritedVariables.map((name) => [name, deps.environment[name] ?? ''])),
     ...programEnvironment(deps.environment),
     ...credentials,
     RESTIC_REPOSITORY: repository.text,
@@ -103,33 +103,43 @@ export async function runRestic(
     TMPDIR: temporary,
   }
   const script = ['sh', '-c', setUpScript, 'sh', deps.workFolder, ...sources.flatMap((one) => [one.name, one.folder])]
-  const child = spawn('/usr/bin/env', [...launcher, ...script, '--', ...sshOptions(repository), ...args], { env })
+  const child = spawnWithFds('/usr/bin/env', [...launcher, ...script, '--', ...sshOptions(repository), ...args], {
+    env,
+    cwd: '/',
+    descriptors: ['input', 'output', 'output'],
+  })
   let killer: Timer | undefined
   const stop = (): void => {
     child.kill('SIGINT')
     killer ??= deps.clock.setTimer(stopTimeoutMs, () => child.kill('SIGKILL'))
   }
   using _aborted = onAbort(signal, stop)
-  child.stdin.on('error', () => undefined).end(input)
+  child.writer(0).end(input)
   let [line, messages] = ['', '']
   let failure: Error | undefined
-  child.stderr.setEncoding('utf8').on('data', (text: string) => {
-    messages = hideCredentials(`${messages}${text}`, credentials).slice(-messageCharactersMax)
-  })
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    if (failure || !onJson) return
-    const lines = text.split('\n')
-    lines[0] = `${line}${lines[0]}`
-    line = lines.pop() ?? ''
-    try {
-      if (line.length > lineCharactersMax) throw internal('restic has printed too much: forget old snapshots')
-      for (const whole of lines) if (/^(\{|\[[{\]])/.test(whole)) onJson(JSON.parse(whole))
-    } catch (thrown) {
-      failure = thrown as Error
-      stop()
-    }
-  })
-  const code = await new Promise<number | null>((resolve, reject) => child.on('error', reject).on('close', resolve))
+  child
+    .reader(2)
+    .setEncoding('utf8')
+    .on('data', (text: string) => {
+      messages = hideCredentials(`${messages}${text}`, credentials).slice(-messageCharactersMax)
+    })
+  child
+    .reader(1)
+    .setEncoding('utf8')
+    .on('data', (text: string) => {
+      if (failure || !onJson) return
+      const lines = text.split('\n')
+      lines[0] = `${line}${lines[0]}`
+      line = lines.pop() ?? ''
+      try {
+        if (line.length > lineCharactersMax) throw internal('restic has printed too much: forget old snapshots')
+        for (const whole of lines) if (/^(\{|\[[{\]])/.test(whole)) onJson(JSON.parse(whole))
+      } catch (thrown) {
+        failure = thrown as Error
+        stop()
+      }
+    })
+  const { code } = await child.ended
   killer?.cancel()
   if (failure) throw failure
   if (code !== 0 && signal.aborted) throw withMessages(signal.reason, summarize(messages))

@@ -19,6 +19,7 @@ import { returnLargeBuffers } from '#engine/kernel/malloc.js'
 import { generateName } from '#engine/containers/names.js'
 import { EnginePaths } from '#engine/containers/paths.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
+import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
 import { AuthorizationPlugins } from './authorization.js'
@@ -140,7 +141,16 @@ export async function startDaemon(
       ids,
       log: log.child({ part: 'swarm' }),
     })
-    const backups = await openBackups({ parts, swarm, config, engineId: id, ids, clock })
+    const moments = new VolumeMoments({
+      volumes: parts.volumes,
+      engine: parts.engine,
+      environment: process.env,
+      clock,
+      ids,
+      log: log.child({ part: 'volumes' }),
+    })
+    await moments.recover()
+    const backups = await openBackups({ parts, moments, swarm, config, engineId: id, ids, clock })
     let withHost = false
     // After the swarm's parts have ended, which would replace stopped containers.
     scope.defer(() => (withHost ? parts.engine.stopWithHost() : undefined))

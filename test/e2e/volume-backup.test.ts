@@ -32,12 +32,12 @@ describe('backups of volumes, from a manager', function () {
 
   it("finds a volume's node, and leads its service to the node of a restore once the first has died", async () => {
     const archive = join(lab.folder, 'app.tar')
-    writeFileSync(archive, await busyboxArchive([{ name: 'app' }]))
+    writeFileSync(archive, await busyboxArchive([{ name: 'app', command: ['sleep', '1d'] }]))
     await Promise.all(lab.hosts.map((host) => host.docker('load', '-q', '-i', archive)))
     await manager.docker('node', 'update', '--availability', 'pause', 'h1')
     await manager.docker(
       ...['service', 'create', '-d', '--no-resolve-image', '--name', 'db', '--restart-delay', '0s'],
-      ...['--mount', 'src=data,dst=/data,volume-label=team=shop', '--mount', 'src=wal,dst=/wal', 'app', 'sleep', '1d'],
+      ...['--mount', 'src=data,dst=/data,volume-label=team=shop', '--mount', 'src=wal,dst=/wal', 'app'],
     )
     await converged(manager, 'db', 1)
     await manager.docker('node', 'update', '--availability', 'active', 'h1')
@@ -49,7 +49,7 @@ describe('backups of volumes, from a manager', function () {
     assert.match((await manager.trySkep(...restore)).stderr, /on h2: volume data is in use by container db\.1\./)
     assert.match((await manager.trySkep('--node', 'h1', ...restore)).stderr, /"skep service scale db=0"/)
 
-    await powerCut(worker)
+    await powerCut(lab, worker)
     await eventually('h2 is down', async () => (await manager.docker('node', 'ls')).includes('Down'), {
       timeoutMs: 60_000,
     })

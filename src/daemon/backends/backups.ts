@@ -5,6 +5,7 @@ import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js
 import type { Clock } from '#base/clock.js'
 import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
 import { resolve } from '#manager/store/resolve.js'
@@ -16,6 +17,7 @@ import { findRunningUsers } from '#node/volume-users.js'
 
 interface BackupsDeps {
   parts: AgentHost
+  moments: VolumeMoments
   swarm: SwarmNode
   config: AgentSettings
   engineId: string
@@ -24,18 +26,22 @@ interface BackupsDeps {
 }
 
 /** The backups of this host's volumes, after it has recovered from a restore that was interrupted. */
-export async function openBackups({ parts, swarm, config, engineId, ids, clock }: BackupsDeps): Promise<HostBackups> {
+export async function openBackups({
+  parts,
+  moments,
+  swarm,
+  config,
+  engineId,
+  ids,
+  clock,
+}: BackupsDeps): Promise<HostBackups> {
   const { volumes, db } = parts
   const backups = new HostBackups({
     volumes,
     restores: db.bucket('volume-restores'),
     usedRepositories: db.bucket('backup-repositories'),
     runningUsers: (volume) => findRunningUsers(parts, volume, () => false).map(({ name }) => name),
-    capture: async (name) => ({
-      timeMs: clock.nowMs(),
-      volumes: [{ name, folder: volumes.folder(name) }],
-      [Symbol.asyncDispose]: async () => undefined,
-    }),
+    moments,
     async identity() {
       const identity = swarm.membership?.identity
       if (!identity && (await swarm.isInSwarm()))
