@@ -50,6 +50,8 @@ const manifestShape = shape<{ volumes?: Partial<ManifestVolume>[] }>({
     shape<Partial<ManifestVolume>>({
       name: text,
       labels: mapOf(text),
+      driver: text,
+      options: mapOf(text),
       bytes: count,
       apparentBytes: count,
       inodes: count,
@@ -183,7 +185,7 @@ export class HostBackups implements VolumeBackups {
     }
     const command = ['backup', '--json', ...tagFlags(this.deps.ids.hexId().slice(0, 16), backup, identity.engineId)]
     request.onProgress?.({ phase: 'saving', doneBytes: 0, totalBytes: backup.Bytes })
-    // `--force` reads every file, because a write through mmap may change none of its times.
+    // `--force` reads every file: restic would trust the times, which a write through mmap may not change.
     const end = await repository.attemptUnlocked(
       [...command, '--force', '--cleanup-cache', ...sources.map(({ name }) => name)],
       {
@@ -201,6 +203,11 @@ export class HostBackups implements VolumeBackups {
         `some files cannot be read, so the backup does not count: ${end.messages}. Check the volume's disk`,
       )
     if (end.code !== 0 || backup.ID === '') throw repository.explain(`back up volume ${request.volume}`, end)
+    // restic 0.14 prints only the start of the id.
+    if (backup.ID.length < 64)
+      await repository.run('find the new snapshot', ['snapshots', '--json', '--no-lock', backup.ID], {
+        onJson: (value) => (backup.ID = (value as { id: string }[])[0]?.id ?? backup.ID),
+      })
     const manifestFlags = ['--tag', manifestTag, '--stdin', '--stdin-filename', manifestFile]
     await repository.run('complete the backup', [...command, ...manifestFlags], {
       input: `${JSON.stringify(manifest)}\n`,
@@ -217,7 +224,8 @@ export class HostBackups implements VolumeBackups {
       await volumes.setLabel(name, backupSeriesLabel, this.newSeries())
     const size = await measureTree(folder, environment, signal)
     const apparentBytes = await measureApparentBytes(folder, environment, signal)
-    return { name, labels: volumes.labelsOf(name), ...size, apparentBytes }
+    const { Driver: driver = 'local', Options: options = {} } = await volumes.inspect(name)
+    return { name, labels: volumes.labelsOf(name), driver, options, ...size, apparentBytes }
   }
 
   private async listStored(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
@@ -252,6 +260,6 @@ async function readManifest(
   return names.map((name) => {
     const found = volumes.find((volume) => volume.name === name)
     if (!found) throw internal(`backup ${id} does not describe volume ${name}: restore an earlier one with --at`)
-    return { labels: {}, bytes: 0, apparentBytes: 0, inodes: 0, ...found, name }
+    return { labels: {}, driver: 'local', options: {}, bytes: 0, apparentBytes: 0, inodes: 0, ...found, name }
   })
 }

@@ -80,8 +80,10 @@ export class Restorer {
     await restores.put(id, { ...record, isVerified: true })
     await this.replace(id, record)
     await this.cleanUp(id, record)
-    return record.volumes.map(({ name }) => ({
+    return source.volumes.map(({ name, driver, options }) => ({
       Name: name,
+      // A rename cannot replace the content of a share, and the original may still be in use there.
+      ...((driver !== 'local' || 'device' in options) && { FormerDriver: options['type'] ?? driver }),
       ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }),
     }))
   }

@@ -20,6 +20,8 @@ export interface Manifest {
 export interface ManifestVolume extends TreeSize {
   name: string
   labels: Record<string, string>
+  driver: string
+  options: Record<string, string>
   /** With the holes of sparse files. */
   apparentBytes: number
 }

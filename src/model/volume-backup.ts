@@ -68,8 +68,13 @@ export interface RestoreRequest extends BackupCall {
 
 export interface RestoreResult {
   Backup: VolumeBackup
-  /** `KeptAs` is the volume that now has the former data. */
-  Volumes: { Name: string; KeptAs?: string }[]
+  Volumes: {
+    Name: string
+    /** The volume that now has the former data. */
+    KeptAs?: string
+    /** The plugin or type of mount that it had when it was backed up. It is a plain directory now. */
+    FormerDriver?: string
+  }[]
 }
 
 /** The backups of one host's volumes. Errors name their remedy, and never contain credentials. */

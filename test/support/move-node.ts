@@ -35,7 +35,7 @@ export function connectedStreams(): [Duplex, Duplex] {
 }
 
 /** A store whose daemon can be made to die just before or after a write. */
-class MortalStore implements KeyValueStore {
+export class MortalStore implements KeyValueStore {
   /** Each write has two moments at which it can die. */
   momentsLeft = Infinity
   private readonly store = new MemoryKeyValue()

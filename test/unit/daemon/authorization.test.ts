@@ -67,6 +67,14 @@ describe('authorization plugins', () => {
     assert.equal((answer?.['ResponseHeaders'] as Record<string, string> | undefined)?.['Api-Version'], '1.55')
   })
 
+  it('see the repository of a backup, but not its credentials', async () => {
+    refuse('AuthZPlugin.AuthZReq')
+    const options = { repository: '/backups', credentials: 'RESTIC_PASSWORD=a' }
+    await assert.rejects(api.volumes.backups.restore('data', options), { kind: 'forbidden' })
+    assert.match(asked()[0] ?? '', /\/skep\/v1\/volumes\/data\/restore\?repository=%2Fbackups$/)
+    assert.doesNotMatch(JSON.stringify(plugin.calls), /credentials/i)
+  })
+
   it('decide about pings too', async () => {
     refuse('AuthZPlugin.AuthZReq')
     const socket = connect(daemon.socketPath)

@@ -110,6 +110,7 @@ export const restore = verb({
     quiet,
   },
   async run({ context, args: [volume = ''], flags }) {
+    if (flags.id === '') throw invalid('--id is empty: name a backup, or leave it out for the last one')
     const at = flags.at === undefined ? undefined : timeQuery(flags.at, context.clock.nowMs())
     const choice = { at, id: flags.id, alone: flags.alone, allowForeign: flags['allow-foreign'] }
     const options = { ...(await readAccess(flags.from, flags)), ...choice }
@@ -120,6 +121,9 @@ export const restore = verb({
     const lines = [
       `Restored ${names.join(', ')} from backup ${shortBackupId(used)}, made on ${used.Hostname}, as of ${used.Time}.`,
       ...left.map((name) => `${name} is in that backup too, and was left as it is.`),
+      ...restored.flatMap(({ Name, FormerDriver }) =>
+        FormerDriver === undefined ? [] : `${Name} was a mount (${FormerDriver}), and is now a plain local volume.`,
+      ),
       ...restored.flatMap(({ Name, KeptAs }) =>
         KeptAs === undefined ? [] : `The former data of ${Name} is kept as volume ${KeptAs}, until you remove it.`,
       ),

@@ -1,0 +1,68 @@
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { HostBackups } from '#agent/backups/host-backups.js'
+import type { BackupIdentity } from '#agent/backups/snapshots.js'
+import type { Clock } from '#base/clock.js'
+import { idSource } from '#base/id.js'
+import { nullLogger } from '#base/log.js'
+import { VolumeMoments } from '#engine/volume/volume-moments.js'
+import { VolumeStore } from '#engine/volume/volume-store.js'
+import { systemClock } from '#sys/system-clock.js'
+import { systemRng } from '#sys/system-rng.js'
+import { MortalStore } from './move-node.js'
+
+/** The parts of a host that back up and restore, with real volumes and the real restic. One task uses all its volumes. */
+export class BackupHost {
+  readonly store = new MortalStore()
+  readonly running = new Map<string, string[]>()
+  volumes!: VolumeStore
+  backups!: HostBackups
+
+  constructor(
+    readonly folder: string,
+    private readonly identity: BackupIdentity,
+    readonly environment: NodeJS.ProcessEnv,
+  ) {}
+
+  /** Starts its daemon, or the next one. */
+  async start(clock: Clock = systemClock): Promise<this> {
+    const { store, environment } = this
+    const ids = idSource(systemRng)
+    store.momentsLeft = Infinity
+    const volumes = new VolumeStore(join(this.folder, 'volumes'), store, ids, clock, { users: () => new Map() })
+    await volumes.recover()
+    const engine: ConstructorParameters<typeof VolumeMoments>[0]['engine'] = {
+      findVolumesBeside: (name) => [name, ...['data', 'wal'].filter((other) => other !== name && volumes.has(other))],
+      whileWritersFrozen: (_names, _signal, work) => work(0),
+    }
+    this.volumes = volumes
+    this.backups = new HostBackups({
+      ...{ volumes, environment, ids, clock },
+      moments: new VolumeMoments({ volumes, engine, environment, clock, ids, log: nullLogger }),
+      restores: store.bucket('volume-restores'),
+      usedRepositories: store.bucket('backup-repositories'),
+      runningUsers: (volume) => this.running.get(volume) ?? [],
+      identity: async () => this.identity,
+      workFolder: join(this.folder, 'work'),
+      cacheFolder: join(this.folder, 'cache'),
+    })
+    await this.backups.recover()
+    return this
+  }
+
+  async write(volume: string, content: string | Buffer): Promise<void> {
+    await this.volumes.ensure({ name: volume, labels: { of: volume } })
+    writeFileSync(join(this.volumes.folder(volume), 'file'), content)
+  }
+
+  read(volume: string): string {
+    return readFileSync(join(this.volumes.folder(volume), 'file'), 'utf8')
+  }
+
+  /** What a restore has left behind: directories and locks. */
+  leftovers(): string[] {
+    const incoming = join(this.volumes.root, '.incoming')
+    const locks = ['data', 'wal'].filter((name) => this.volumes.lockOf(name))
+    return [...(existsSync(incoming) ? readdirSync(incoming) : []), ...locks]
+  }
+}
