@@ -8,7 +8,7 @@
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
-# tests also get seven programs from conda-forge, in .cache. It changes no
+# tests also get eight programs from conda-forge, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
 # install, and stops if a program is missing.
 set -euo pipefail
@@ -148,10 +148,10 @@ if [ $with_test = 1 ] && [ ! -x .cache/tools/bin/grype ] && command -v micromamb
     say "they could not be installed"
 fi
 
-# An S3 and sftp server for the tests of backups, and a current restic beside Debian's. Those tests are skipped without them.
+# Servers for S3 and sftp for the tests of backups, and a current restic beside Debian's. Those tests are skipped without them.
 if [ $with_test = 1 ] && [ ! -x .cache/backup-tools/bin/rclone ] && command -v micromamba >/dev/null 2>&1; then
-  say "installing rclone and restic from conda-forge into .cache/backup-tools"
-  micromamba create -y -q -p "$PWD/.cache/backup-tools" -c conda-forge rclone=1.73.3 restic=0.18.1 >/dev/null ||
+  say "installing rclone, sshd and restic from conda-forge into .cache/backup-tools"
+  micromamba create -y -q -p "$PWD/.cache/backup-tools" -c conda-forge rclone=1.73.3 restic=0.18.1 openssh=10.5p1 >/dev/null ||
     say "they could not be installed"
 fi
 

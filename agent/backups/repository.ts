@@ -16,7 +16,10 @@ const lockRetryMs = 5_000
 
 /** What a backend says if the server has answered, and has no such file. Before 0.17, every error has the exit code 1. */
 const absentPattern =
-  /unable to open config file: .*(no such file or directory|file does not exist|The specified (key|bucket) does not exist)/
+  /(unable to open config file|Stat\(<config\/\w*>\) returned error)[^;]*(no such file or directory|file does not exist|The specified (key|bucket) does not exist)/
+
+/** Answers of S3 after which restic 0.18 tries again, though they will not change. */
+const finalAnswerPattern = /retrying after .*(bucket does not exist|signature|access denied|access key).*\n/i
 
 type RunOptions = Partial<ResticOptions>
 
@@ -47,12 +50,14 @@ export class ResticRepository {
     using limit = new TimeLimit(this.deps.clock, openTimeoutMs, tooSlow)
     const end = await this.attempt(['cat', 'config', '--no-lock'], {
       signal: AbortSignal.any([this.signal, limit.signal]),
+      stopAt: finalAnswerPattern,
     })
     if (end.code === 0) return true
     if (absentPattern.test(end.messages)) return false
     if (/wrong password or no key found/.test(end.messages))
       throw invalid(`wrong password for the repository ${this.name}: correct RESTIC_PASSWORD in the credentials`)
-    throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. Check its address and the credentials`)
+    const suspects = this.access.repository.kind === 'sftp' ? 'SSH_KNOWN_HOSTS and SSH_PRIVATE_KEY' : 'the credentials'
+    throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. Check its address, and ${suspects}`)
   }
 
   async checkExists(): Promise<void> {

@@ -54,6 +54,8 @@ export interface ResticOptions {
   /** Directories that restic finds in its working directory, under their names. */
   sources?: readonly { name: string; folder: string }[]
   input?: string
+  /** Ends restic once its standard error matches. */
+  stopAt?: RegExp
   /** Gets each line of standard output that is JSON. */
   onJson?(value: unknown): void
 }
@@ -88,7 +90,7 @@ export async function runRestic(
   deps: ResticDeps,
   { repository, credentials }: { repository: Repository; credentials: Credentials },
   args: readonly string[],
-  { signal, sources = [], input = '', onJson }: ResticOptions,
+  { signal, sources = [], input = '', stopAt, onJson }: ResticOptions,
 ): Promise<ResticEnd> {
   const temporary = join(deps.cacheFolder, 'tmp')
   for (const folder of [deps.workFolder, temporary]) await mkdir(folder, { recursive: true, mode: 0o700 })
@@ -122,6 +124,7 @@ export async function runRestic(
     .setEncoding('utf8')
     .on('data', (text: string) => {
       messages = hideCredentials(`${messages}${text}`, credentials).slice(-messageCharactersMax)
+      if (!killer && stopAt?.test(messages)) stop()
     })
   child
     .reader(1)

@@ -13,6 +13,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
+import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { backupSeriesLabel, type BackupCall } from '#model/volume-backup.js'
@@ -276,19 +277,39 @@ for (const version of ["the machine's", 'a current'])
     })
 
     it('uses sftp with a key that never reaches the disk, and only with a known host', async function () {
-      const rclone = backupToolOrSkip(this, 'rclone')
-      shell('mkdir sftp; for name in client server; do ssh-keygen -q -t ed25519 -N "" -f $name; done', root)
-      const port = await serve(rclone, [
-        ...['serve', 'sftp', join(root, 'sftp'), '--config', '/dev/null', '--addr', '127.0.0.1:0'],
-        ...['--key', join(root, 'server'), '--authorized-keys', join(root, 'client.pub')],
-      ])
+      const sshd = backupToolOrSkip(this, 'sshd')
+      shell(
+        'for name in client server; do ssh-keygen -q -t ed25519 -N "" -f $name; done; chmod 755 .; chown nobody .',
+        root,
+      )
+      const settings = [
+        `HostKey ${root}/server`,
+        `AuthorizedKeysFile ${root}/client.pub`,
+        'StrictModes no',
+        'Subsystem sftp internal-sftp',
+      ]
+      writeFileSync(join(root, 'sshd_config'), `${settings.join('\n')}\n`)
+      // As root, sshd needs a user and a directory of its own. The capability lets it reach this checkout.
+      const asNobody = ['--reuid', 'nobody', '--inh-caps', '+dac_override', '--ambient-caps', '+dac_override']
+      const listener = createServer({ pauseOnConnect: true }, (socket) => {
+        spawn('setpriv', [...asNobody, sshd, '-i', '-f', join(root, 'sshd_config')], {
+          stdio: [socket, socket, 'ignore'],
+        })
+        socket.destroy()
+      })
+      using _listener = { [Symbol.dispose]: () => void listener.close() }
+      await once(listener.listen(0, '127.0.0.1'), 'listening')
+      const { port } = listener.address() as AddressInfo
       const read = (name: string): string => readFileSync(join(root, name), 'utf8')
       const withHostKey = (name: string): BackupCall => ({
         ...call,
-        repository: `sftp://backup@127.0.0.1:${port}//db`,
+        repository: `sftp://nobody@127.0.0.1:${port}/${root}/sftp`,
         credentials: `${call.credentials}\nSSH_PRIVATE_KEY="${read('client')}"\nSSH_KNOWN_HOSTS=[127.0.0.1]:${port} ${read(name)}`,
       })
-      await assert.rejects(host.backups.backUp(withHostKey('client.pub')), /Host key verification failed/)
+      await assert.rejects(
+        host.backups.backUp(withHostKey('client.pub')),
+        /cannot open the repository .* SSH_KNOWN_HOSTS/,
+      )
       await host.backups.backUp(withHostKey('server.pub'))
       await host.write('data', 'present')
       await host.backups.restore(withHostKey('server.pub'))

@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** Has rclone and a current restic: `scripts/setup.sh --test` installs them where micromamba exists. */
+/** Has rclone, sshd and a current restic: `scripts/setup.sh --test` installs them where micromamba exists. */
 export const backupToolsFolder = join(import.meta.dirname, '../../.cache/backup-tools/bin')
 
 /** The path of such a program. Skips the tests if it is missing. */
-export function backupToolOrSkip(context: Mocha.Context, name: 'rclone' | 'restic'): string {
+export function backupToolOrSkip(context: Mocha.Context, name: 'rclone' | 'restic' | 'sshd'): string {
   const path = join(backupToolsFolder, name)
   if (existsSync(path)) return path
   console.warn(`SKIPPED: ${path} is missing; install micromamba and run scripts/setup.sh --test`)
