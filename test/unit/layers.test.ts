@@ -162,7 +162,10 @@ const layers: Record<string, readonly string[]> = {
 
 /** Directories without I/O. They import no modules of Node.js, and only the packages in `externalInPure`. */
 const pure = ['src/base', 'src/model', 'manager/raft/core', 'agent/engine/runtime/bundle']
-const externalInPure: Record<string, readonly string[]> = { 'src/base': ['nanoid', 'yaml'], 'src/model': ['ipaddr.js'] }
+const externalInPure: Record<string, readonly string[]> = {
+  'src/base': ['nanoid', 'yaml'],
+  'src/model': ['croner', 'ipaddr.js'],
+}
 
 /** Packages that only one directory may use. */
 const owners: Record<string, string> = { koffi: 'agent/engine/kernel', 'node-unix-socket': 'agent/engine/kernel' }
