@@ -1,3 +1,4 @@
+import { backupSchedulesQuestion } from '#model/backup-record.js'
 import { csiQuestion, type CsiAnswer } from '#model/csi.js'
 import { keepImageQuestion } from '#model/fixed-image.js'
 import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
@@ -24,6 +25,7 @@ import { taskReaperLoop } from './orchestrator/task-reaper.js'
 import { roleManagerLoop, type RaftMembership } from './role-manager.js'
 import { schedulerLoop } from './scheduler/scheduler.js'
 import type { LoopDeps } from './store/store-loop.js'
+import { backupLoop } from './volumes/backup-loop.js'
 import { locationCheckerLoop } from './volumes/location-checker.js'
 import { locationRecorderLoop } from './volumes/location-recorder.js'
 import { volumeLoop } from './volumes/volume-loop.js'
@@ -81,6 +83,10 @@ export function leaderLoops({
       askVolumeKinds: (nodeId, names, signal) => askInJson<VolumeKind[]>(nodeId, volumeKindsQuestion, names, signal),
     }),
     moveLoop({ ...orchestration, askNode: askInJson, allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id) }),
+    backupLoop({
+      ...orchestration,
+      sendOrders: (nodeId, orders, signal) => askInJson(nodeId, backupSchedulesQuestion, orders, signal),
+    }),
     imageCopiesLoop({
       ...orchestration,
       images: dispatcher.images,

@@ -2,6 +2,7 @@ import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { planDrain } from '../moves/plan.js'
 import { resolve } from '../store/resolve.js'
+import { recordBackup } from './backups.js'
 import { ClusterControl } from './clusters.js'
 import type { ControlDeps } from './deps.js'
 import { ConfigControl, SecretControl } from './files.js'
@@ -85,6 +86,7 @@ export function createControl(deps: ControlDeps): Control {
     moveVolume: (request) => moves.start(request),
     listVolumeMoves: async () => moves.list(),
     cancelVolumeMove: (id) => moves.cancel(id),
+    recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup)),
     recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, restored)),
     planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),
 

@@ -1,3 +1,4 @@
+import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
 import type { Control } from '#model/control.js'
 import { fixedIdsOf, fixedImagesSince } from '#model/fixed-image.js'
 import { listsStartingTasks } from '#model/network-table.js'
@@ -22,6 +23,11 @@ const serviceFeatures: readonly ServiceFeature[] = [
   { name: '--stop-on-disconnect', since: '0.2.0', isUsedBy: ({ task }) => stopOnDisconnectMs(task) !== undefined },
   { name: '--dns-starting-tasks', since: '0.2.0', isUsedBy: ({ labels }) => listsStartingTasks(labels) },
   { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
+  {
+    name: 'a schedule for backups',
+    since: backupSchedulesSince,
+    isUsedBy: ({ task }) => mountsWithBackups(task).length > 0,
+  },
   {
     name: 'an image that no registry has',
     since: fixedImagesSince,

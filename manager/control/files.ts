@@ -17,6 +17,7 @@ import { madeFrom, resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 import { volumesWithSecret } from '../store/volume-secrets.js'
 import { validateFileAnnotations } from './annotations-validate.js'
+import { checkUnusedByBackups } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import { changeVersion, isSameFile, usersOf, versionChangeBytesMax, versionsOf } from './file-versions.js'
 import { validateFileTemplate } from './template-validate.js'
@@ -83,6 +84,7 @@ export class SecretControl {
     await this.deps.store.update((tx) => {
       const { id, spec } = resolve(tx, 'secret', ref)
       checkUnused(tx, 'secret', id, spec.name)
+      checkUnusedByBackups(tx, spec.name)
       tx.remove('secret', id)
     })
   }

@@ -7,6 +7,7 @@ import { TaskState } from '#model/task-state.js'
 import { madeFrom, missingReference, resolve } from '../store/resolve.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
+import { checkBackupLabels } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import { useServiceFeatures } from './features.js'
 import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
@@ -39,6 +40,7 @@ export class ServiceControl {
       checkIngress(tx, resolved)
       checkPorts(tx, resolved, id)
       checkFilesExist(tx, resolved)
+      checkBackupLabels(tx, resolved)
       checkStartOrder(tx, resolved)
       useServiceFeatures(tx, resolved)
       tx.create('service', {
@@ -107,6 +109,7 @@ export class ServiceControl {
     const resolved = withNetworks(tx, spec)
     checkPorts(tx, resolved, service.id)
     checkFilesExist(tx, resolved)
+    checkBackupLabels(tx, resolved)
     checkStartOrder(tx, resolved)
     return withNewSpec(tx, service, resolved, this.deps.clock.nowMs())
   }

@@ -1,5 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
+import type { BackupRecord } from '#model/backup-record.js'
+import { backupEventsOf } from '#model/backup-status.js'
 import type { ClusterEvent } from '#model/control.js'
 import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
@@ -8,7 +10,15 @@ import type { Service } from '#model/service.js'
 import type { VolumeMove } from '#model/volume-move.js'
 import type { Store, StoreEvent, TableName } from '../store/store.js'
 
-const tables: readonly string[] = ['node', 'service', 'network', 'secret', 'config', 'volumeMove'] satisfies TableName[]
+const tables: readonly string[] = [
+  'node',
+  'service',
+  'network',
+  'secret',
+  'config',
+  'volumeMove',
+  'volumeBackup',
+] satisfies TableName[]
 
 /** Changes of the cluster's objects as Docker's event stream shows them, from now on until the signal is aborted. */
 export function watchCluster(store: Store, clock: Clock, signal: AbortSignal): AsyncIterable<ClusterEvent> {
@@ -30,6 +40,7 @@ async function* clusterEvents(
       const found = clusterEvent(event, clock.nowMs())
       if (found) yield found
       if (event.table === 'volumeMove' && event.action !== 'remove') yield* moveEvents(event.old, event.object)
+      if (event.table === 'volumeBackup' && event.action !== 'remove') yield* backupEvents(event.old, event.object)
     }
   } finally {
     end()
@@ -68,6 +79,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
     case 'volume':
     case 'volumeLocation':
     case 'volumeMove':
+    case 'volumeBackup':
     case 'cluster':
     case 'commit':
     case 'restore':
@@ -87,6 +99,16 @@ function moveEvents(old: VolumeMove | undefined, move: VolumeMove): ClusterEvent
     name,
     timeMs: meta.updatedAtMs,
     attributes,
+  }))
+}
+
+function backupEvents(old: BackupRecord | undefined, record: BackupRecord): ClusterEvent[] {
+  const { volume: name, nodeName: node, problem, meta } = record
+  const ofProblem = problem !== '' && problem !== old?.problem ? [{ result: 'failed', error: problem }] : []
+  return [...backupEventsOf(old, record), ...ofProblem].map((attributes) => ({
+    ...{ table: 'volume', action: 'backup', id: name, name },
+    timeMs: meta.updatedAtMs,
+    attributes: { ...attributes, node },
   }))
 }
 

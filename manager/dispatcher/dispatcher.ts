@@ -496,6 +496,7 @@ export class Dispatcher {
         case 'network':
         case 'volumeLocation':
         case 'volumeMove':
+        case 'volumeBackup':
         case 'commit':
         case 'restore':
       }

@@ -11,6 +11,7 @@ import {
   secretTable,
   serviceTable,
   taskTable,
+  volumeBackupTable,
   volumeLocationTable,
   volumeMoveTable,
   volumeTable,
@@ -28,6 +29,7 @@ export const tableNames = [
   'task',
   'volumeLocation',
   'volumeMove',
+  'volumeBackup',
 ] as const satisfies TableName[]
 
 export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[K]> } = {
@@ -40,6 +42,7 @@ export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[
   volume: volumeTable,
   volumeLocation: volumeLocationTable,
   volumeMove: volumeMoveTable,
+  volumeBackup: volumeBackupTable,
   cluster: clusterTable,
 }
 
@@ -70,6 +73,7 @@ export const emptyState: State = {
   volume: emptyTable('volume'),
   volumeLocation: emptyTable('volumeLocation'),
   volumeMove: emptyTable('volumeMove'),
+  volumeBackup: emptyTable('volumeBackup'),
   cluster: emptyTable('cluster'),
 }
 

@@ -158,6 +158,8 @@ export const volumeTable = table('volume', { name: (volume) => volume.spec.name,
 
 export const volumeLocationTable = table('volumeLocation')
 
+export const volumeBackupTable = table('volumeBackup')
+
 export const volumeMoveTable = table('volumeMove', {
   indexes: {
     volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },

@@ -36,6 +36,7 @@ function toWire(action: StoreAction): wire.StoreAction {
     cluster: objectIf('cluster'),
     volumeLocation: objectIf('volumeLocation'),
     volumeMove: objectIf('volumeMove'),
+    volumeBackup: objectIf('volumeBackup'),
   } satisfies Record<typeof table | 'action' | 'table' | 'id', unknown> as wire.StoreAction
 }
 

@@ -23,6 +23,7 @@ import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
 import { AuthorizationPlugins } from './authorization.js'
+import { DaemonBackupSchedules } from './backends/backup-schedules.js'
 import { backupsBackend, openBackups } from './backends/backups.js'
 import { buildBackend, buildKitBackend } from './backends/build.js'
 import { ClusterView } from './backends/cluster-view.js'
@@ -47,6 +48,7 @@ import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { reload } from './reload.js'
 import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
+import { backupSchedulesQuestion } from '#model/backup-record.js'
 import { keepImageQuestion } from '#model/fixed-image.js'
 import { volumeDriverQuestion } from '#model/volume-driver.js'
 import { volumeKindsQuestion } from '#model/volume-location.js'
@@ -157,8 +159,12 @@ export async function startDaemon(
     scope.use(swarm)
     await swarm.start()
     scope.defer(() => (withHost ? undefined : announceShutdown(swarm, agent, log)))
+    const schedules = scope.use(
+      new DaemonBackupSchedules({ parts, swarm, backups, clock, log: log.child({ part: 'backups' }) }),
+    )
+    agent.questions.set(backupSchedulesQuestion, (body) => schedules.answer(body))
 
-    const metrics = new DaemonMetrics({ parts, swarm, engineId: id, dataRoot })
+    const metrics = new DaemonMetrics({ parts, swarm, schedules, engineId: id, dataRoot })
     opened.metrics = metrics
     const dumper = scope.use(new StateDumper({ parts, swarm, folder: config['exec-root'], clock }))
     const view = new ClusterView({
@@ -185,7 +191,7 @@ export async function startDaemon(
         if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
       }),
     )
-    const doctor = new Doctor({ config, parts, tools, swarm, clock })
+    const doctor = new Doctor({ config, parts, tools, swarm, schedules, clock })
     for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))
@@ -204,7 +210,7 @@ export async function startDaemon(
       build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids),
       networks: networksBackend(parts.networks, parts.engine, view),
       volumes: parts.volumes,
-      backups: backupsBackend(backups, { swarm, volumes: parts.volumes, clock }),
+      backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes)),
       serviceImages: new ImageFixer({

@@ -1,3 +1,4 @@
+import type { ManualBackup } from './backup-record.js'
 import type { LogPosition } from './log-positions.js'
 import type { ChangePlan, ChangeRequest } from './change-plan.js'
 import type { Cluster, ClusterSpec } from './cluster.js'
@@ -102,6 +103,8 @@ export interface Control {
   planDrain(nodeRef: string): Promise<PlannedMove[]>
   /** Leads the tasks that use these volumes to the node. Throws `conflict` if one of them runs, or cannot go there. */
   recordRestoredVolumes(restored: RestoredVolumes): Promise<void>
+  /** Notes where the volume's last good backup is. */
+  recordBackup(backup: ManualBackup): Promise<void>
 
   /** Changes of the whole cluster from now on, until the signal is aborted. For events and progress. */
   watch(signal: AbortSignal): AsyncIterable<ClusterEvent>
@@ -140,8 +143,8 @@ export interface ServiceTaskCounts {
 /** A change of one object. Tasks are included only if `listTasks` asks for them. */
 export interface ClusterEvent {
   table: 'node' | 'service' | 'network' | 'secret' | 'config' | 'volume'
-  /** `move`: a move of a local volume has reached another phase. */
-  action: 'create' | 'update' | 'remove' | 'move'
+  /** `move`: a move of a local volume has reached another phase. `backup`: one is done, has failed or is overdue. */
+  action: 'create' | 'update' | 'remove' | 'move' | 'backup'
   id: string
   name: string
   timeMs: number

@@ -1,3 +1,4 @@
+import { withoutBackupLabels } from './backup-labels.js'
 import { withoutTagTime } from './fixed-image.js'
 import type { TaskSpec } from './service.js'
 import type { Task, TaskStatus } from './task.js'
@@ -36,7 +37,10 @@ function fieldsEqual(a: Record<string, unknown>, b: Record<string, unknown>): bo
  * that still meets it need not be replaced. So are credentials: they are for the next pull.
  */
 export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
-  const toComparable = (spec: TaskSpec) => ({ ...withoutTagTime(withoutCredentials(spec)), placement: undefined })
+  const toComparable = (spec: TaskSpec) => ({
+    ...withoutBackups(withoutTagTime(withoutCredentials(spec))),
+    placement: undefined,
+  })
   if (a === b) return true
   if (lastCompared?.a !== a || lastCompared.b !== b)
     lastCompared = { a, b, areEqual: deepEqual(toComparable(a), toComparable(b)) }
@@ -45,6 +49,16 @@ export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
 
 /** The thousands of tasks of a service share their spec, and are compared one after the other. */
 let lastCompared: { a: TaskSpec; b: TaskSpec; areEqual: boolean } | undefined
+
+/** Backups follow the service's spec and not the task's, so their labels are no reason to replace a task. */
+function withoutBackups(spec: TaskSpec): TaskSpec {
+  if (!spec.container?.mounts.length) return spec
+  const mounts = spec.container.mounts.map((mount) => ({
+    ...mount,
+    volume: { noCopy: false, subpath: '', ...mount.volume, labels: withoutBackupLabels(mount.volume?.labels) },
+  }))
+  return { ...spec, container: { ...spec.container, mounts } }
+}
 
 /** The spec without the credentials for pulling its image. */
 export function withoutCredentials(spec: TaskSpec): TaskSpec {

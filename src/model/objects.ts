@@ -1,3 +1,4 @@
+import type { BackupRecord } from './backup-record.js'
 import type { Cluster } from './cluster.js'
 import type { Network } from './network.js'
 import type { Node } from './node.js'
@@ -19,6 +20,7 @@ export interface ObjectsByKind {
   volume: Volume
   volumeLocation: VolumeLocation
   volumeMove: VolumeMove
+  volumeBackup: BackupRecord
   cluster: Cluster
 }
 /** The name of a table. */

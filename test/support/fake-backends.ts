@@ -519,7 +519,17 @@ export function fakeDeps(): FakeDeps {
     build: new FakeBuild(),
     networks: new FakeNetworks(),
     volumes: new FakeVolumes(),
-    backups: { here: { backUp: noRestic, list: noRestic, restore: noRestic }, cluster: () => undefined },
+    backups: {
+      here: { backUp: noRestic, list: noRestic, restore: noRestic },
+      schedules: {
+        statusOf: () => undefined,
+        list: () => [],
+        checkLabels: noRestic,
+        applyLabels: noRestic,
+        findAccess: async () => undefined,
+      },
+      cluster: () => undefined,
+    },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
     serviceImages: {

@@ -247,6 +247,7 @@ export class FakeControl implements Control {
   async cancelVolumeMove(id: string): Promise<VolumeMove> {
     throw notFound(`move ${id} not found`)
   }
+  async recordBackup(): Promise<void> {}
   async recordRestoredVolumes(): Promise<void> {}
   async planDrain(): Promise<PlannedMove[]> {
     return []

@@ -4,6 +4,7 @@ import { conflict, internal, invalid, kindOf, messageOf, notFound, StatusError, 
 import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { parseBackupLabels } from '#model/backup-settings.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { isMounted, MountFlag } from '../kernel/mount.js'
 import { parseMountOptions } from './mount-options.js'
@@ -121,6 +122,7 @@ export class VolumeStore {
     if (asked?.type === 'none' && (asked.flags & MountFlag.bind) === 0)
       throw invalid('a volume of type "none" needs the option o=bind')
     const labels = { ...(anonymous && { [anonymousLabel]: '' }), ...request.labels }
+    parseBackupLabels(name, labels, 'host')
     // A plugin may have a volume of that name from another host.
     if (!anonymous) await this.lookUp(name).catch(() => undefined)
     return this.changes.run(name, async () => {
@@ -362,9 +364,19 @@ export class VolumeStore {
 
   /** Throws `notFound`. */
   setLabel(name: string, key: string, value: string): Promise<void> {
+    return this.changeLabels(name, (labels) => ({ ...labels, [key]: value }))
+  }
+
+  /** The labels of all volumes, by their names. */
+  listLabels(): Map<string, Record<string, string>> {
+    return new Map([...this.records].map(([name, { labels }]) => [name, labels]))
+  }
+
+  /** Throws `notFound`. */
+  changeLabels(name: string, change: (labels: Record<string, string>) => Record<string, string>): Promise<void> {
     return this.changes.run(name, async () => {
       const record = this.record(name)
-      const changed = { ...record, labels: { ...record.labels, [key]: value } }
+      const changed = { ...record, labels: change(record.labels) }
       await this.bucket.put(name, changed)
       this.records.set(name, changed)
     })

@@ -1,3 +1,4 @@
+import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
 import { newestFieldOf } from '#model/container-spec.js'
 import { listsStartingTasks } from '#model/network-table.js'
 import { runsAtLeast } from '#model/release.js'
@@ -15,6 +16,7 @@ export const knownFieldsFilter: Filter = {
     if (stopOnDisconnectMs(spec) !== undefined) return needs('0.2.0', '--stop-on-disconnect')
     if (listsStartingTasks(serviceAnnotations.labels)) return needs('0.2.0', '--dns-starting-tasks')
     if (spec.logDriver?.name === '') return needs('0.2.0', '--log-opt without --log-driver')
+    if (mountsWithBackups(spec).length > 0) return needs(backupSchedulesSince, 'scheduled backups')
     const newest = newestFieldOf(spec.container)
     const hasFixed = spec.networks.some(({ macAddress, addresses }) => macAddress !== undefined || addresses.length > 0)
     const name = newest?.name ?? (hasFixed ? 'fixed addresses' : undefined)

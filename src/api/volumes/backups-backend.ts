@@ -1,10 +1,16 @@
-import type { RestoredVolumes, VolumeBackups } from '#model/volume-backup.js'
+import type { Labels } from '#model/backup-labels.js'
+import type { BackupStatus, VolumeBackupStatus } from '#model/backup-status.js'
+import type { RepositoryAccess, RestoredVolumes, VolumeBackups } from '#model/volume-backup.js'
 
 /** What a manager adds to backups. It reads its own copy of the store, so most of it works without a leader. */
 export interface ClusterBackups {
   ownNodeId: string
   /** The content of a secret, by its name or id. */
   readSecret(ref: string): string
+  /** The name of a secret, by its name or id. */
+  nameSecret(ref: string): string
+  /** The repositories and secrets of the schedules of volumes of this name, or else of their last backups. */
+  findRepositories(volume: string): { nodeId: string; repository: string; secret: string }[]
   /** Throws `notFound`. */
   findNode(ref: string): VolumeNode
   /** The nodes on which services use the volume, else this one if it has the volume, else those that have it. */
@@ -21,9 +27,24 @@ export interface VolumeNode {
   isDown: boolean
 }
 
+/** The backups that labels ask for. */
+export interface BackupSchedules {
+  /** Undefined unless this host has a schedule for the volume. */
+  statusOf(volume: string): BackupStatus | undefined
+  /** The schedules of this host, and on a manager those of all services. */
+  list(): VolumeBackupStatus[]
+  /** Throws `invalid` unless these labels of a volume of this host, and the credentials that they name, can be used. */
+  checkLabels(volume: string, labels: Labels): Promise<void>
+  /** Replaces the labels of the volume that are about backups. */
+  applyLabels(volume: string, labels: Labels): Promise<void>
+  /** What the labels of this host's volume name. */
+  findAccess(volume: string): Promise<RepositoryAccess | undefined>
+}
+
 /** Needs of the endpoints for backups of volumes. */
 export interface BackupsBackend {
   here: Omit<VolumeBackups, 'forget'>
+  schedules: BackupSchedules
   /** Undefined unless this host is a manager. */
   cluster(): ClusterBackups | undefined
 }

@@ -1,12 +1,12 @@
-import { conflict, invalid, messageOf, unavailable } from '#base/errors.js'
+import { conflict, invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { parseCredentials, parseRepository } from '#model/backup-repository.js'
 import {
   credentialsHeader,
   type BackupCall,
   type BackupProgress,
-  type RepositoryAccess,
   type RestoreRequest,
   type RestoreResult,
+  type VolumeBackup,
 } from '#model/volume-backup.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
@@ -31,35 +31,58 @@ export function volumeBackupRoutes(deps: Deps): Route[] {
 class BackupExchange {
   /** Undefined if the request is for this host alone. */
   private readonly cluster: ClusterBackups | undefined
-  private readonly call: BackupCall
+  private readonly volume: string
 
   constructor(
     private readonly deps: Deps,
     private readonly exchange: Exchange,
   ) {
     this.cluster = exchange.isFromManager ? undefined : deps.backups.cluster()
-    this.call = { volume: exchange.param('name'), ...this.findAccess(), signal: exchange.signal }
+    this.volume = exchange.param('name')
   }
 
   async backUp(): Promise<void> {
+    const { call, secret } = await this.prepareCall()
     const node = await this.chooseNode()
     const forceInit = this.exchange.query.flag('init')
-    await this.stream((onProgress) => this.backupsOn(node).backUp({ ...this.call, forceInit, onProgress }))
+    await this.stream(async (onProgress) => {
+      const made = await this.backupsOn(node).backUp({ ...call, forceInit, onProgress })
+      if (this.cluster && secret !== undefined)
+        await this.record(made, node?.id ?? this.cluster.ownNodeId, call.repository, this.cluster.nameSecret(secret))
+      return made
+    })
+  }
+
+  private async record(made: VolumeBackup, nodeId: string, repository: string, secret: string): Promise<void> {
+    const backup = { repository: parseRepository(repository).text, secret, id: made.ID, timeMs: Date.parse(made.Time) }
+    try {
+      for (const { Name: volume, Series: series } of made.Volumes)
+        await this.deps.swarm.control().recordBackup({ nodeId, volume, last: { ...backup, series } })
+    } catch (thrown) {
+      // A leader of 0.1.0 keeps no records.
+      if (kindOf(thrown) === 'unsupported') return
+      throw unavailable(
+        `backup ${made.ID.slice(0, 8)} was made, but the swarm has no record of it: ${messageOf(thrown)}`,
+        thrown,
+      )
+    }
   }
 
   /** Any node can read a repository on a server, so this works without the volume's node. */
   async list(): Promise<void> {
+    const { call } = await this.prepareCall()
     const named = this.namedNode()
-    const [home] = named ? [named] : ((await this.cluster?.locateVolume(this.call.volume)) ?? [])
-    this.exchange.json(200, await this.backupsOn(named ?? (home?.isDown ? undefined : home)).list(this.call))
+    const [home] = named ? [named] : ((await this.cluster?.locateVolume(this.volume)) ?? [])
+    this.exchange.json(200, await this.backupsOn(named ?? (home?.isDown ? undefined : home)).list(call))
   }
 
   async restore(): Promise<void> {
+    const { call } = await this.prepareCall()
     const { query } = this.exchange
     const [atMs, id] = [query.timeMs('at'), query.text('id')]
     const node = await this.chooseNode('restore it on another node with --node')
     const request: RestoreRequest = {
-      ...this.call,
+      ...call,
       ...(atMs !== undefined && { atMs }),
       ...(id !== undefined && { id }),
       ...{ isAlone: query.flag('alone'), allowForeign: query.flag('allowForeign'), isDryRun: query.flag('dryRun') },
@@ -98,21 +121,41 @@ class BackupExchange {
     return result
   }
 
-  private findAccess(): RepositoryAccess {
-    const { query, headers } = this.exchange
-    const [repository, secret, sent] = [query.text('repository'), query.text('secret'), headers[credentialsHeader]]
-    if (repository === undefined) throw invalid('name the repository')
-    if ((secret === undefined) === (sent === undefined))
+  /** What the request leaves out comes from the swarm's record, or from the labels of this host's volume. */
+  private async prepareCall(): Promise<{ call: BackupCall; secret: string | undefined }> {
+    const { query, headers, signal } = this.exchange
+    const sent = headers[credentialsHeader]
+    let [repository, secret] = [query.text('repository'), query.text('secret')]
+    let credentials = sent === undefined ? undefined : Buffer.from(String(sent), 'base64').toString()
+    const hasCredentials = secret !== undefined || credentials !== undefined
+    if (repository === undefined || !hasCredentials) {
+      const known = this.findRecorded() ?? (await this.deps.backups.schedules.findAccess(this.volume))
+      repository ??= known?.repository
+      // Credentials go to no other repository than the one that they are for.
+      if (known && !hasCredentials && parseRepository(repository ?? '').text === known.repository) {
+        if ('secret' in known) secret = known.secret
+        else credentials = known.credentials
+      }
+    }
+    if (repository === undefined)
+      throw invalid(
+        `name the repository: none is known for volume ${this.volume}${this.cluster ? '' : ' on this host'}`,
+      )
+    if ((secret === undefined) === (credentials === undefined))
       throw invalid("give the repository's credentials either with --secret or with --credentials-file")
-    const credentials =
-      secret === undefined
-        ? Buffer.from(String(sent), 'base64').toString()
-        : this.needCluster(
-            'secrets are read on a manager: run the command there, or use --credentials-file',
-          ).readSecret(secret)
+    const onManager = 'secrets are read on a manager: run the command there, or use --credentials-file'
+    credentials ??= this.needCluster(onManager).readSecret(secret ?? '')
     // A secret that is not meant for restic goes to no node.
     parseCredentials(credentials, parseRepository(repository).kind)
-    return { repository, credentials }
+    return { call: { volume: this.volume, repository, credentials, signal }, secret }
+  }
+
+  /** Undefined if volumes of this name have different ones, and the request names none of their nodes. */
+  private findRecorded(): { repository: string; secret: string } | undefined {
+    const all = this.cluster?.findRepositories(this.volume) ?? []
+    const [first] = all
+    const areSame = all.every(({ repository, secret }) => repository === first?.repository && secret === first.secret)
+    return areSame ? first : all.find(({ nodeId }) => nodeId === this.namedNode()?.id)
   }
 
   private namedNode(): VolumeNode | undefined {
@@ -126,7 +169,7 @@ class BackupExchange {
   private async chooseNode(remedyIfDown = 'bring it back'): Promise<VolumeNode | undefined> {
     const named = this.namedNode()
     if (named) return named
-    const { volume } = this.call
+    const { volume } = this
     const nodes = (await this.cluster?.locateVolume(volume)) ?? []
     if (nodes.length > 1)
       throw conflict(`${nodes.map(({ name }) => name).join(', ')} each have a volume ${volume}: choose one with --node`)

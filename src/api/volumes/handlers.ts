@@ -1,4 +1,6 @@
 import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
+import { asksForBackups, isBackupLabel } from '#model/backup-labels.js'
+import { describeBackupFault } from '#model/backup-status.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { keptAsideLabel } from '#model/kept-volume.js'
 import type { Filters } from '../filters.js'
@@ -8,11 +10,12 @@ import { atLeast } from '../versions.js'
 import type { ApiDeps } from '../backends.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 import type { VolumesBackend } from './backend.js'
+import type { BackupSchedules } from './backups-backend.js'
 import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './cluster-volume.js'
 import { moveWarnings, volumeMoveRoutes } from './moves.js'
 
-export function volumeRoutes({ volumes, swarm }: Pick<ApiDeps, 'volumes' | 'swarm'>): Route[] {
-  const handlers = volumeHandlers(volumes, swarm)
+export function volumeRoutes({ volumes, swarm, backups }: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups'>): Route[] {
+  const handlers = volumeHandlers(volumes, swarm, backups.schedules)
   return [
     { method: 'GET', path: '/volumes', handle: handlers.list },
     { method: 'POST', path: '/volumes/create', handle: handlers.create },
@@ -39,7 +42,11 @@ const createBody = shape<VolumeCreateOptions>({
 /** Older clients do not know cluster volumes. */
 const clusterVolumesSince = '1.42'
 
-function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
+function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend, schedules: BackupSchedules) {
+  const withBackups = (volume: Volume): Volume => {
+    const status = schedules.statusOf(volume.Name ?? '')
+    return status ? { ...volume, Status: { ...volume.Status, Backup: status } } : volume
+  }
   const knowsCluster = (exchange: Parameters<Handler>[0]): boolean =>
     atLeast(exchange.version, clusterVolumesSince) && swarm.localInfo().ControlAvailable === true
 
@@ -53,7 +60,7 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
       knowsCluster(exchange) ? moveWarnings(() => swarm.control()) : [],
       dangling === undefined ? new Map<string, readonly string[]>() : volumes.users(),
     ])
-    const kept = [...found, ...ofCluster].filter((volume) => {
+    const kept = [...found.map(withBackups), ...ofCluster].filter((volume) => {
       const used = volume.ClusterVolume
         ? volume.ClusterVolume.PublishStatus !== undefined
         : (users.get(volume.Name ?? '')?.length ?? 0) > 0
@@ -64,13 +71,14 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
         filters.labels('label', volume.Labels)
       )
     })
-    exchange.json(200, { Volumes: kept, Warnings: [...warnings, ...moves] })
+    const backupFaults = schedules.list().flatMap((one) => describeBackupFault(one) ?? [])
+    exchange.json(200, { Volumes: kept, Warnings: [...warnings, ...moves, ...backupFaults] })
   }
 
   const inspect: Handler = async (exchange) => {
     const name = exchange.param('name')
     try {
-      exchange.json(200, await volumes.inspect(name))
+      exchange.json(200, withBackups(await volumes.inspect(name)))
     } catch (thrown) {
       // As in Docker, this host's volumes come first.
       if (kindOf(thrown) !== 'notFound' || !knowsCluster(exchange)) throw thrown
@@ -81,6 +89,8 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
   const create: Handler = async (exchange) => {
     const body = await exchange.readJson(createBody, {})
     if (body.ClusterVolumeSpec && atLeast(exchange.version, clusterVolumesSince)) {
+      if (asksForBackups(body.Labels))
+        throw invalid('only local volumes can have backups: use the snapshots of the storage')
       exchange.json(201, encodeVolume(await swarm.control().createVolume(decodeVolume(body))))
       return
     }
@@ -90,7 +100,13 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend) {
         `"${Name}" includes invalid characters for a local volume name, only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed`,
       )
     }
-    exchange.json(201, await volumes.create({ Name, Driver: Driver === '' ? 'local' : Driver, DriverOpts, Labels }))
+    const hasBackupLabels = Object.keys(Labels).some(isBackupLabel)
+    if (hasBackupLabels) await schedules.checkLabels(Name, Labels)
+    const volume = await volumes.create({ Name, Driver: Driver === '' ? 'local' : Driver, DriverOpts, Labels })
+    if (!hasBackupLabels) return exchange.json(201, volume)
+    // An existing volume keeps its other labels, as in Docker.
+    await schedules.applyLabels(volume.Name ?? '', Labels)
+    exchange.json(201, withBackups(await volumes.inspect(volume.Name ?? '')))
   }
 
   const remove: Handler = async (exchange) => {

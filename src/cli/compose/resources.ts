@@ -2,6 +2,8 @@ import { kindOf, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import type { Project } from '#compose/project.js'
 import type { Network as NetworkSpec, Volume as VolumeSpec } from '#compose/specification.js'
+import { asksForBackups, BackupLabel, backupLabelsOf, scheduleOff, withoutBackupLabels } from '#model/backup-labels.js'
+import { deepEqual } from '#model/equality.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
 import type { Context } from '../context.js'
 import { ExitError } from '../errors.js'
@@ -62,7 +64,9 @@ export class Resources {
       const found = volumesByName.get(name)
       if (volume.external === true) continue
       if (!found) await this.createVolume(key, volume)
-      else if (this.isChanged(found.Labels, volumeHash(volume))) left = await this.replaceVolume(key, volume, left)
+      else if ([volume, withoutBackups(volume)].every((one) => this.isChanged(found.Labels, volumeHash(one))))
+        left = await this.replaceVolume(key, volume, left)
+      else await this.updateBackups(name, found.Labels, volume)
     }
     return left
   }
@@ -177,12 +181,21 @@ export class Resources {
         ...volume.labels,
         ...projectLabels(project),
         [labelOf.volume]: key,
-        [labelOf.configHash]: volumeHash(volume),
+        [labelOf.configHash]: volumeHash(withoutBackups(volume)),
       },
       ...(volume.driver !== undefined && { Driver: volume.driver }),
       ...(volume.driver_opts && { DriverOpts: volume.driver_opts }),
     })
     report.show(what, 'Created')
+  }
+
+  /** The daemon changes the labels for backups on the existing volume. Those of another project's volume stay. */
+  private async updateBackups(name: string, present: Labels, { labels, driver = 'local' }: VolumeSpec): Promise<void> {
+    const wanted = asksForBackups(labels) ? backupLabelsOf(labels) : {}
+    if (deepEqual(wanted, backupLabelsOf(present)) || !(asksForBackups(wanted) || this.owns(present))) return
+    const Labels = asksForBackups(wanted) ? wanted : { [BackupLabel.schedule]: scheduleOff }
+    await this.context.api.volumes.create({ Name: name, Driver: driver, Labels })
+    this.report.show(`Volume ${name}`, asksForBackups(wanted) ? 'Backups scheduled' : 'Backups ended')
   }
 
   /** Asks before the data is lost. The containers of the services that use the volume are removed with it. */
@@ -206,6 +219,13 @@ export class Resources {
     await this.createVolume(key, volume)
     return containers.filter((one) => !users.includes(one))
   }
+}
+
+/** A change of the labels for backups must not lead to replacing the volume, so its hash leaves them out. */
+function withoutBackups(volume: VolumeSpec): VolumeSpec {
+  const { labels: all, ...rest } = volume
+  const labels = withoutBackupLabels(all)
+  return { ...rest, ...(Object.keys(labels).length > 0 && { labels }) }
 }
 
 /** Whether an active service mounts a volume, itself or through `volumes_from`. */

@@ -6,10 +6,12 @@ import type { Clock } from '#base/clock.js'
 import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
+import { findRepositories } from '#manager/control/backups.js'
 import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
+import { currentNameOf } from '#model/file-version.js'
 import { NodeState, nodeName } from '#model/node.js'
 import type { AgentHost, AgentSettings } from '#node/agent-host.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -64,10 +66,12 @@ export async function openBackups({
 
 export function backupsBackend(
   here: BackupsBackend['here'],
+  schedules: BackupsBackend['schedules'],
   { swarm, volumes, clock }: { swarm: SwarmNode; volumes: AgentHost['volumes']; clock: Clock },
 ): BackupsBackend {
   return {
     here,
+    schedules,
     cluster() {
       const { manager, identity } = swarm.membership ?? {}
       if (!manager || !identity) return undefined
@@ -75,6 +79,8 @@ export function backupsBackend(
       return {
         ownNodeId: identity.nodeId,
         readSecret: (ref) => readSecretText(store.view(), ref),
+        nameSecret: (ref) => currentNameOf(resolve(store.view(), 'secret', ref).spec.name),
+        findRepositories: (volume) => findRepositories(store.view(), volume),
         findNode: (ref) =>
           describeNode(store.view(), ref === 'self' ? identity.nodeId : resolve(store.view(), 'node', ref).id),
         async locateVolume(volume) {

@@ -8,9 +8,11 @@ import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { containerMark } from '#engine/network/firewall/host-ruleset.js'
 import type { SwarmNode } from '#node/swarm-node.js'
+import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
+import { backupFindings } from './backup-findings.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
@@ -22,6 +24,7 @@ interface DoctorDeps {
   parts: Pick<HostParts, 'networks' | 'engine' | 'managedPlugins'>
   tools: HostTools
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
+  schedules: Pick<DaemonBackupSchedules, 'listHere' | 'listOfSwarm'>
   clock: Clock
 }
 
@@ -36,7 +39,7 @@ export class Doctor {
   /** Asks every other node and looks at the services too, if this one is a manager. */
   async examineAll(signal: AbortSignal): Promise<DoctorReport> {
     const { swarm } = this.deps
-    const own = await this.examine()
+    const own = await this.examine(swarm.membership?.manager ? 'services' : undefined)
     if (!swarm.membership?.manager) return { Hosts: [own], Between: [] }
     let nodes: Node[]
     try {
@@ -75,13 +78,14 @@ export class Doctor {
     }
     const found = (await Promise.all(services.map((service) => turns.run(() => examine(service), signal)))).flat()
     found.push(...(await unfinishedMoves(swarm.control())).map(moveFinding))
+    found.push(...backupFindings(this.deps.schedules.listOfSwarm()))
     if (found.length > 0 || services.length === 0) return found
     return [{ Check: 'tasks', Level: 'ok', Message: 'every service runs as it should' }]
   }
 
   /** Answers for questions of other nodes, by their kind. */
   readonly answers: Readonly<Record<string, () => Promise<Uint8Array>>> = {
-    doctor: async () => Buffer.from(JSON.stringify(await this.examine())),
+    doctor: async () => Buffer.from(JSON.stringify(await this.examine('services'))),
     clock: () => Promise.resolve(Buffer.from(String(this.deps.clock.nowMs()))),
   }
 
@@ -97,7 +101,8 @@ export class Doctor {
     return { report, aheadMs: time + errorMs - clock.nowMs(), errorMs }
   }
 
-  private async examine(): Promise<HostReport> {
+  /** `except` leaves out the backups of services' volumes, which a manager reports with the services. */
+  private async examine(except?: 'services'): Promise<HostReport> {
     const { config, parts, tools, swarm, clock } = this.deps
     const report = await hostReport(config, clock, tools)
     const { firewall, kernel } = parts.networks
@@ -112,6 +117,7 @@ export class Doctor {
       ...firewallFindings(names, droppingChains, containerMark),
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...startFindings('container', unstarted),
+      ...backupFindings(this.deps.schedules.listHere(except)),
     ]
     const { membership } = swarm
     if (swarm.locked) findings.push(problem('this manager is locked after its restart', 'skep swarm unlock'))

@@ -3,6 +3,8 @@ import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom
 import { TimeSlice } from '#sys/time-slice.js'
 import { taskStateName, type TaskState } from '#model/task-state.js'
 import { Role } from '#manager/raft/core/ready.js'
+import type { BackupSchedules } from '#api/volumes/backups-backend.js'
+import { backupMetrics } from './backup-metrics.js'
 import { containerMetrics } from './container-metrics.js'
 import { LayerSizes } from './layer-sizes.js'
 import { usageMetrics } from './usage-metrics.js'
@@ -14,6 +16,7 @@ import { commit, version } from '#sys/version.js'
 export interface MetricsDeps {
   parts: Pick<HostParts, 'engine' | 'events'>
   swarm: Pick<SwarmNode, 'membership'>
+  schedules: Pick<BackupSchedules, 'list'>
   engineId: string
   dataRoot: string
 }
@@ -53,7 +56,10 @@ export class DaemonMetrics {
     ]
     const manager = this.deps.swarm.membership?.manager
     const usage = manager ? await usageMetrics(manager.usage) : ''
-    return { contentType: this.registry.contentType, text: own + containers + usage }
+    return {
+      contentType: this.registry.contentType,
+      text: own + containers + usage + backupMetrics(this.deps.schedules.list()),
+    }
   }
 
   private engine(): void {

@@ -37,6 +37,7 @@ export const objectCodecs: { readonly [K in ObjectKind]: Codec<ObjectsByKind[K]>
   volume: volumeCodec,
   volumeLocation: codec(skep.v1.VolumeLocation),
   volumeMove: volumeMoveCodec,
+  volumeBackup: codec(skep.v1.BackupRecord),
   cluster: clusterCodec,
 }
 

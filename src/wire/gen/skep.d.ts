@@ -7887,6 +7887,83 @@ export namespace skep {
         }
 
         /**
+         * Properties of a ManualBackup.
+         * @deprecated Use skep.v1.ManualBackup.$Properties instead.
+         */
+        interface IManualBackup extends skep.v1.ManualBackup.$Properties {
+        }
+
+        /** Represents a ManualBackup. */
+        class ManualBackup {
+
+            /**
+             * Constructs a new ManualBackup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ManualBackup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ManualBackup nodeId. */
+            nodeId: string;
+
+            /** ManualBackup volume. */
+            volume: string;
+
+            /** ManualBackup last. */
+            last?: (skep.v1.LastBackup.$Properties|null);
+
+            /**
+             * Creates a new ManualBackup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ManualBackup instance
+             */
+            static create(properties: skep.v1.ManualBackup.$Shape): skep.v1.ManualBackup & skep.v1.ManualBackup.$Shape;
+            static create(properties?: skep.v1.ManualBackup.$Properties): skep.v1.ManualBackup;
+
+            /**
+             * Encodes the specified ManualBackup message. Does not implicitly {@link skep.v1.ManualBackup.verify|verify} messages.
+             * @param message ManualBackup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ManualBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ManualBackup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ManualBackup & skep.v1.ManualBackup.$Shape} ManualBackup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ManualBackup & skep.v1.ManualBackup.$Shape;
+        }
+
+        namespace ManualBackup {
+
+            /** Properties of a ManualBackup. */
+            interface $Properties {
+
+                /** ManualBackup nodeId */
+                nodeId?: (string|null);
+
+                /** ManualBackup volume */
+                volume?: (string|null);
+
+                /** ManualBackup last */
+                last?: (skep.v1.LastBackup.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ManualBackup. */
+            type $Shape = skep.v1.ManualBackup.$Properties;
+        }
+
+        /**
          * Properties of a RestoredVolumes.
          * @deprecated Use skep.v1.RestoredVolumes.$Properties instead.
          */
@@ -12522,6 +12599,392 @@ export namespace skep {
         }
 
         /**
+         * Properties of a BackupRecord.
+         * @deprecated Use skep.v1.BackupRecord.$Properties instead.
+         */
+        interface IBackupRecord extends skep.v1.BackupRecord.$Properties {
+        }
+
+        /** Represents a BackupRecord. */
+        class BackupRecord {
+
+            /**
+             * Constructs a new BackupRecord.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupRecord.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupRecord id. */
+            id: string;
+
+            /** BackupRecord meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** BackupRecord volume. */
+            volume: string;
+
+            /** BackupRecord nodeId. */
+            nodeId: string;
+
+            /** BackupRecord nodeName. */
+            nodeName: string;
+
+            /** BackupRecord last. */
+            last?: (skep.v1.LastBackup.$Properties|null);
+
+            /** BackupRecord schedule. */
+            schedule?: (skep.v1.ScheduleState.$Properties|null);
+
+            /** BackupRecord problem. */
+            problem: string;
+
+            /**
+             * Creates a new BackupRecord instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupRecord instance
+             */
+            static create(properties: skep.v1.BackupRecord.$Shape): skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape;
+            static create(properties?: skep.v1.BackupRecord.$Properties): skep.v1.BackupRecord;
+
+            /**
+             * Encodes the specified BackupRecord message. Does not implicitly {@link skep.v1.BackupRecord.verify|verify} messages.
+             * @param message BackupRecord message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupRecord.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupRecord message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape} BackupRecord
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRecord & skep.v1.BackupRecord.$Shape;
+        }
+
+        namespace BackupRecord {
+
+            /** Properties of a BackupRecord. */
+            interface $Properties {
+
+                /** BackupRecord id */
+                id?: (string|null);
+
+                /** BackupRecord meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** BackupRecord volume */
+                volume?: (string|null);
+
+                /** BackupRecord nodeId */
+                nodeId?: (string|null);
+
+                /** BackupRecord nodeName */
+                nodeName?: (string|null);
+
+                /** BackupRecord last */
+                last?: (skep.v1.LastBackup.$Properties|null);
+
+                /** BackupRecord schedule */
+                schedule?: (skep.v1.ScheduleState.$Properties|null);
+
+                /** BackupRecord problem */
+                problem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupRecord. */
+            type $Shape = skep.v1.BackupRecord.$Properties;
+        }
+
+        /**
+         * Properties of a LastBackup.
+         * @deprecated Use skep.v1.LastBackup.$Properties instead.
+         */
+        interface ILastBackup extends skep.v1.LastBackup.$Properties {
+        }
+
+        /** Represents a LastBackup. */
+        class LastBackup {
+
+            /**
+             * Constructs a new LastBackup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.LastBackup.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** LastBackup repository. */
+            repository: string;
+
+            /** LastBackup secret. */
+            secret: string;
+
+            /** LastBackup series. */
+            series: string;
+
+            /** LastBackup id. */
+            id: string;
+
+            /** LastBackup timeMs. */
+            timeMs: number;
+
+            /**
+             * Creates a new LastBackup instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns LastBackup instance
+             */
+            static create(properties: skep.v1.LastBackup.$Shape): skep.v1.LastBackup & skep.v1.LastBackup.$Shape;
+            static create(properties?: skep.v1.LastBackup.$Properties): skep.v1.LastBackup;
+
+            /**
+             * Encodes the specified LastBackup message. Does not implicitly {@link skep.v1.LastBackup.verify|verify} messages.
+             * @param message LastBackup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.LastBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a LastBackup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.LastBackup & skep.v1.LastBackup.$Shape} LastBackup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.LastBackup & skep.v1.LastBackup.$Shape;
+        }
+
+        namespace LastBackup {
+
+            /** Properties of a LastBackup. */
+            interface $Properties {
+
+                /** LastBackup repository */
+                repository?: (string|null);
+
+                /** LastBackup secret */
+                secret?: (string|null);
+
+                /** LastBackup series */
+                series?: (string|null);
+
+                /** LastBackup id */
+                id?: (string|null);
+
+                /** LastBackup timeMs */
+                timeMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a LastBackup. */
+            type $Shape = skep.v1.LastBackup.$Properties;
+        }
+
+        /**
+         * Properties of a ScheduleState.
+         * @deprecated Use skep.v1.ScheduleState.$Properties instead.
+         */
+        interface IScheduleState extends skep.v1.ScheduleState.$Properties {
+        }
+
+        /** Represents a ScheduleState. */
+        class ScheduleState {
+
+            /**
+             * Constructs a new ScheduleState.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ScheduleState.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ScheduleState settings. */
+            settings?: (skep.v1.BackupSettings.$Properties|null);
+
+            /** ScheduleState secretId. */
+            secretId: string;
+
+            /** ScheduleState endedMs. */
+            endedMs: number;
+
+            /** ScheduleState goodMs. */
+            goodMs: number;
+
+            /** ScheduleState tookMs. */
+            tookMs: number;
+
+            /** ScheduleState tries. */
+            tries: number;
+
+            /** ScheduleState error. */
+            error: string;
+
+            /** ScheduleState isOverdue. */
+            isOverdue: boolean;
+
+            /**
+             * Creates a new ScheduleState instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ScheduleState instance
+             */
+            static create(properties: skep.v1.ScheduleState.$Shape): skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape;
+            static create(properties?: skep.v1.ScheduleState.$Properties): skep.v1.ScheduleState;
+
+            /**
+             * Encodes the specified ScheduleState message. Does not implicitly {@link skep.v1.ScheduleState.verify|verify} messages.
+             * @param message ScheduleState message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ScheduleState.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ScheduleState message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape} ScheduleState
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleState & skep.v1.ScheduleState.$Shape;
+        }
+
+        namespace ScheduleState {
+
+            /** Properties of a ScheduleState. */
+            interface $Properties {
+
+                /** ScheduleState settings */
+                settings?: (skep.v1.BackupSettings.$Properties|null);
+
+                /** ScheduleState secretId */
+                secretId?: (string|null);
+
+                /** ScheduleState endedMs */
+                endedMs?: (number|null);
+
+                /** ScheduleState goodMs */
+                goodMs?: (number|null);
+
+                /** ScheduleState tookMs */
+                tookMs?: (number|null);
+
+                /** ScheduleState tries */
+                tries?: (number|null);
+
+                /** ScheduleState error */
+                error?: (string|null);
+
+                /** ScheduleState isOverdue */
+                isOverdue?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ScheduleState. */
+            type $Shape = skep.v1.ScheduleState.$Properties;
+        }
+
+        /**
+         * Properties of a BackupSettings.
+         * @deprecated Use skep.v1.BackupSettings.$Properties instead.
+         */
+        interface IBackupSettings extends skep.v1.BackupSettings.$Properties {
+        }
+
+        /** Represents a BackupSettings. */
+        class BackupSettings {
+
+            /**
+             * Constructs a new BackupSettings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.BackupSettings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** BackupSettings schedule. */
+            schedule: string;
+
+            /** BackupSettings repository. */
+            repository: string;
+
+            /** BackupSettings keep. */
+            keep: number;
+
+            /** BackupSettings credentialsFrom. */
+            credentialsFrom: string;
+
+            /**
+             * Creates a new BackupSettings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns BackupSettings instance
+             */
+            static create(properties: skep.v1.BackupSettings.$Shape): skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape;
+            static create(properties?: skep.v1.BackupSettings.$Properties): skep.v1.BackupSettings;
+
+            /**
+             * Encodes the specified BackupSettings message. Does not implicitly {@link skep.v1.BackupSettings.verify|verify} messages.
+             * @param message BackupSettings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.BackupSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupSettings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape} BackupSettings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupSettings & skep.v1.BackupSettings.$Shape;
+        }
+
+        namespace BackupSettings {
+
+            /** Properties of a BackupSettings. */
+            interface $Properties {
+
+                /** BackupSettings schedule */
+                schedule?: (string|null);
+
+                /** BackupSettings repository */
+                repository?: (string|null);
+
+                /** BackupSettings keep */
+                keep?: (number|null);
+
+                /** BackupSettings credentialsFrom */
+                credentialsFrom?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a BackupSettings. */
+            type $Shape = skep.v1.BackupSettings.$Properties;
+        }
+
+        /**
          * Properties of a VolumeMove.
          * @deprecated Use skep.v1.VolumeMove.$Properties instead.
          */
@@ -12740,8 +13203,11 @@ export namespace skep {
             /** StoreAction volumeMove. */
             volumeMove?: (skep.v1.VolumeMove.$Properties|null);
 
+            /** StoreAction volumeBackup. */
+            volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -12814,8 +13280,11 @@ export namespace skep {
                 /** StoreAction volumeMove */
                 volumeMove?: (skep.v1.VolumeMove.$Properties|null);
 
+                /** StoreAction volumeBackup */
+                volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -12836,9 +13305,10 @@ export namespace skep {
               cluster?: skep.v1.Cluster.$Shape|null;
               volumeLocation?: skep.v1.VolumeLocation.$Shape|null;
               volumeMove?: skep.v1.VolumeMove.$Shape|null;
+              volumeBackup?: skep.v1.BackupRecord.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape })
             );
         }
 

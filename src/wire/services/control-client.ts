@@ -66,6 +66,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     moveVolume: (request) => client.moveVolume(request),
     listVolumeMoves: () => all(client.listVolumeMoves({})),
     cancelVolumeMove: (ref) => client.cancelVolumeMove({ ref }),
+    recordBackup: (backup) => done(client.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(client.recordRestoredVolumes(restored)),
     planDrain: async (ref) => (await client.planDrain({ ref })).moves,
 

@@ -1,3 +1,4 @@
+import type { ManualBackup } from '#model/backup-record.js'
 import type { ChangePlan, ChangeRequest } from '#model/change-plan.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type {
@@ -116,6 +117,7 @@ export const controlService = service('Control', {
   moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers, onceOnly),
   listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
+  recordBackup: unary(codec<ManualBackup>(skep.v1.ManualBackup), emptyCodec, managers),
   recordRestoredVolumes: unary(codec<RestoredVolumes>(skep.v1.RestoredVolumes), emptyCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
@@ -205,6 +207,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     moveVolume: (request) => control.moveVolume(request),
     listVolumeMoves: () => parts(control.listVolumeMoves()),
     cancelVolumeMove: ({ ref }) => control.cancelVolumeMove(ref),
+    recordBackup: (backup) => done(control.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(control.recordRestoredVolumes(restored)),
     planDrain: async ({ ref }) => ({ moves: await control.planDrain(ref) }),
 

@@ -1,0 +1,73 @@
+import { invalid, messageOf } from '#base/errors.js'
+import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
+import type { ManualBackup } from '#model/backup-record.js'
+import { newerBackup } from '#model/backup-schedule.js'
+import type { ServiceId } from '#model/ids.js'
+import { slotCountOf } from '#model/local-volumes.js'
+import { nodeName } from '#model/node.js'
+import type { ServiceSpec } from '#model/service.js'
+import { volumeLocationId } from '#model/volume-location.js'
+import { backupSettingsOf, findBackupSecret, scheduledMountsOf, volumeOfMount } from '../store/backup-plans.js'
+import { managersBefore, useRelease } from '../store/releases.js'
+import { resolve } from '../store/resolve.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+
+/** Throws `invalid` unless the backups that the labels of the spec's volumes ask for can be made. */
+export function checkBackupLabels(tx: ReadTx, spec: ServiceSpec): void {
+  for (const mount of mountsWithBackups(spec.task)) {
+    const settings = backupSettingsOf(tx, mount)
+    const refuse = (reason: string): Error => invalid(`volume ${mount.source || `at ${mount.target}`}: ${reason}`)
+    const volume = volumeOfMount({ id: 'new' as ServiceId, spec }, mount, 1)
+    const slots = slotCountOf(spec)
+    if (!volume) throw refuse('only a local volume whose name stays the same from task to task can have backups')
+    if (slots === undefined)
+      throw refuse('a global service has one on each node: label each with "skep volume create" on its node instead')
+    if (slots > 1 && !volume.isPerSlot)
+      throw refuse(
+        `${slots} replicas have no single volume to back up: use one replica, or put {{.Task.Slot}} into its name`,
+      )
+    try {
+      if (settings) findBackupSecret(tx, settings)
+    } catch (thrown) {
+      throw refuse(messageOf(thrown))
+    }
+  }
+}
+
+/** Throws `invalid` if the backups of a service's volume need the secret. */
+export function checkUnusedByBackups(tx: ReadTx, name: string): void {
+  for (const service of tx.list('service'))
+    for (const { mount, settings } of scheduledMountsOf(tx, service))
+      if (settings.credentialsFrom.toLowerCase() === name.toLowerCase())
+        throw invalid(
+          `secret '${name}' is in use by the backups of volume ${mount.source} of service ${service.spec.name}`,
+        )
+}
+
+/** Notes the backup for each service that uses the volume on that node. Does nothing while a manager is too old. */
+export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup): void {
+  if (managersBefore(tx, backupSchedulesSince).length > 0) return
+  useRelease(tx, backupSchedulesSince, 'recording backups')
+  const place = { volume, nodeId, nodeName: nodeName(resolve(tx, 'node', nodeId)) }
+  const locations = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+  const ids = locations.filter((location) => location.nodeId === nodeId).map(({ id }) => id)
+  for (const id of locations.length > 0 ? ids : [volumeLocationId(volume)]) {
+    const old = tx.get('volumeBackup', id)
+    if (!old) tx.create('volumeBackup', { id, ...place, last, problem: '' })
+    else if (newerBackup(last, old.last) === last) tx.update('volumeBackup', { ...old, ...place, last })
+  }
+}
+
+/** For each node with a volume of this name, the repository and secret of its schedule, or else of its last backup. */
+export function findRepositories(tx: ReadTx, volume: string): { nodeId: string; repository: string; secret: string }[] {
+  const records = tx.byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity)
+  // A later record of a node replaces an earlier one.
+  const ranked = records.toSorted(
+    (a, b) => Number(!!a.schedule) - Number(!!b.schedule) || (a.last?.timeMs ?? 0) - (b.last?.timeMs ?? 0),
+  )
+  const byNode = new Map(ranked.map((record) => [tx.get('volumeLocation', record.id)?.nodeId ?? record.nodeId, record]))
+  return [...byNode].flatMap(([nodeId, { schedule, last }]) => {
+    if (schedule) return { nodeId, repository: schedule.settings.repository, secret: schedule.settings.credentialsFrom }
+    return last ? { nodeId, repository: last.repository, secret: last.secret } : []
+  })
+}

@@ -1,0 +1,123 @@
+import { readFile, stat } from 'node:fs/promises'
+import { hostname } from 'node:os'
+import { BackupScheduler, type SchedulerDeps } from '#agent/backups/scheduler.js'
+import type { BackupSchedules } from '#api/volumes/backups-backend.js'
+import { invalid, messageOf } from '#base/errors.js'
+import type { ReadTx } from '#manager/store/store.js'
+import { BackupLabel, backupLabelsOf, asksForBackups, withoutBackupLabels, type Labels } from '#model/backup-labels.js'
+import type { BackupOrder } from '#model/backup-record.js'
+import { credentialsBytesMax, parseCredentials, parseRepository } from '#model/backup-repository.js'
+import { parseBackupLabels } from '#model/backup-settings.js'
+import { backupStatusOf, type BackupStatus, type VolumeBackupStatus } from '#model/backup-status.js'
+import { NodeState } from '#model/node.js'
+import type { RepositoryAccess } from '#model/volume-backup.js'
+import type { AgentHost } from '#node/agent-host.js'
+import type { SwarmNode } from '#node/swarm-node.js'
+
+interface SchedulesDeps extends Pick<SchedulerDeps, 'backups' | 'clock' | 'log'> {
+  parts: Pick<AgentHost, 'volumes' | 'events' | 'db'>
+  swarm: Pick<SwarmNode, 'membership' | 'isInSwarm'>
+}
+
+/** The scheduled backups of this host, and on a manager those of the swarm. */
+export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
+  private readonly scheduler: BackupScheduler
+  private readonly creations: ReturnType<AgentHost['events']['subscribe']>
+
+  constructor(private readonly deps: SchedulesDeps) {
+    const { volumes, events, db } = deps.parts
+    this.scheduler = new BackupScheduler({
+      ...deps,
+      entries: db.bucket('backup-schedules'),
+      listLabels: () => volumes.listLabels(),
+      isInSwarm: () => deps.swarm.isInSwarm(),
+      readCredentials: readCredentialsFile,
+      publishEvent: (volume, attributes) => events.publish('volume', 'backup', volume, attributes),
+    })
+    this.creations = events.subscribe(({ Type, Action, Actor: { ID: name = '' } = {} }) => {
+      if (Type !== 'volume') return false
+      if (Action === 'destroy') return this.scheduler.statusOf(name) !== undefined
+      return Action === 'create' && volumes.has(name) && asksForBackups(volumes.labelsOf(name))
+    })
+    this.followVolumes().catch((err: unknown) => deps.log.error('new volumes may get no backups', { err }))
+  }
+
+  /** Answers `backupSchedulesQuestion`. */
+  async answer(body: Uint8Array): Promise<Uint8Array> {
+    const orders = JSON.parse(Buffer.from(body).toString()) as BackupOrder[]
+    return Buffer.from(JSON.stringify(await this.scheduler.follow(orders)))
+  }
+
+  statusOf(volume: string): BackupStatus | undefined {
+    return this.scheduler.statusOf(volume)
+  }
+
+  /** The schedules that this host runs. `except` leaves out those of services, which the managers know. */
+  listHere(except?: 'services'): VolumeBackupStatus[] {
+    const node = { name: hostname(), isDown: false }
+    return this.scheduler.listVolumes(except).flatMap((volume) => {
+      const status = this.statusOf(volume)
+      return status ? { volume, node, status } : []
+    })
+  }
+
+  /** The schedules of all services, from this manager's copy of the store. Empty on other hosts. */
+  listOfSwarm(): VolumeBackupStatus[] {
+    const view = this.deps.swarm.membership?.manager?.store.view()
+    return view ? listRecorded(view, this.deps.clock.nowMs()) : []
+  }
+
+  list(): VolumeBackupStatus[] {
+    return this.deps.swarm.membership?.manager ? [...this.listHere('services'), ...this.listOfSwarm()] : this.listHere()
+  }
+
+  async checkLabels(volume: string, labels: Labels): Promise<void> {
+    const settings = parseBackupLabels(volume, labels, 'host')
+    if (settings)
+      parseCredentials(await readCredentialsFile(settings.credentialsFrom), parseRepository(settings.repository).kind)
+  }
+
+  async applyLabels(volume: string, labels: Labels): Promise<void> {
+    const wanted = asksForBackups(labels) ? backupLabelsOf(labels) : {}
+    await this.deps.parts.volumes.changeLabels(volume, (old) => ({ ...withoutBackupLabels(old), ...wanted }))
+    await this.scheduler.check()
+  }
+
+  async findAccess(volume: string): Promise<RepositoryAccess | undefined> {
+    const { volumes } = this.deps.parts
+    const settings = volumes.has(volume) ? parseBackupLabels(volume, volumes.labelsOf(volume), 'host') : undefined
+    return (
+      settings && { repository: settings.repository, credentials: await readCredentialsFile(settings.credentialsFrom) }
+    )
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    this.creations.close()
+    return this.scheduler[Symbol.asyncDispose]()
+  }
+
+  private async followVolumes(): Promise<void> {
+    do await this.scheduler.check()
+    while (await this.creations.takeAll())
+  }
+}
+
+function listRecorded(view: ReadTx, nowMs: number): VolumeBackupStatus[] {
+  return view.list('volumeBackup').flatMap(({ volume, nodeId, nodeName: name, schedule, last, problem }) => {
+    if (!schedule) return []
+    const isDown = (view.get('node', nodeId)?.status.state ?? NodeState.down) === NodeState.down
+    const status = backupStatusOf(schedule, last, nowMs)
+    return { volume, node: { name, isDown }, status: problem ? { ...status, State: 'failed', Error: problem } : status }
+  })
+}
+
+async function readCredentialsFile(path: string): Promise<string> {
+  try {
+    const found = await stat(path)
+    if (!found.isFile() || found.size > credentialsBytesMax)
+      throw invalid(`${path} is not a regular file of at most ${credentialsBytesMax} bytes`)
+    return await readFile(path, 'utf8')
+  } catch (thrown) {
+    throw invalid(`cannot read the file of ${BackupLabel.credentialsFile}: ${messageOf(thrown)}`, thrown)
+  }
+}

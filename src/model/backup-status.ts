@@ -1,0 +1,70 @@
+import type { LastBackup, ScheduleState } from './backup-record.js'
+import { missedSinceMs, nextRunMs, overdueAtMs } from './backup-schedule.js'
+
+/** How the scheduled backups of a volume fare. The API shows it as `Status.Backup` of the volume. */
+export interface BackupStatus {
+  /** `failed` comes before `overdue`. `waiting` is before the first backup. */
+  State: 'waiting' | 'ok' | 'failed' | 'overdue'
+  /** Absent if the labels are invalid. */
+  Schedule?: string
+  Repository?: string
+  /** Absent if all are kept. */
+  Keep?: number
+  NextTime?: string
+  LastID?: string
+  LastTime?: string
+  /** When the first backup was due that is missing, once it is overdue. */
+  OverdueSince?: string
+  Error?: string
+}
+
+export interface VolumeBackupStatus {
+  volume: string
+
+  node: { name: string; isDown: boolean }
+  status: BackupStatus
+}
+
+const timeText = (ms: number): string => new Date(ms).toISOString()
+
+export function backupStatusOf(state: ScheduleState, last: LastBackup | undefined, nowMs: number): BackupStatus {
+  const { settings, error } = state
+  const isOverdue = nowMs >= overdueAtMs(state)
+  const withoutError = isOverdue ? 'overdue' : last ? 'ok' : 'waiting'
+  return {
+    State: error === '' ? withoutError : 'failed',
+    Schedule: settings.schedule,
+    Repository: settings.repository,
+    ...(settings.keep > 0 && { Keep: settings.keep }),
+    NextTime: timeText(nextRunMs(state)),
+    ...(last && { LastID: last.id, LastTime: timeText(last.timeMs) }),
+    ...(isOverdue && { OverdueSince: timeText(missedSinceMs(state)) }),
+    ...(error !== '' && { Error: error }),
+  }
+}
+
+/** A sentence about a backup that has failed or is overdue. Undefined if all is well. */
+export function describeBackupFault({ volume, node, status }: VolumeBackupStatus): string | undefined {
+  if (status.State !== 'failed' && status.State !== 'overdue') return undefined
+  const subject = `the backup of volume ${volume} on ${node.name}${node.isDown ? ', which is down,' : ''}`
+  const last = status.LastTime === undefined ? 'there is none yet' : `the last good one is of ${status.LastTime}`
+  return status.State === 'failed'
+    ? `${subject} has failed (${last}): ${status.Error}`
+    : `${subject} is overdue since ${status.OverdueSince} (${last})`
+}
+
+/** The attributes of the events `backup` that a change of a schedule's state leads to. */
+export function backupEventsOf(
+  old: { schedule?: ScheduleState; last?: LastBackup } | undefined,
+  { schedule, last }: { schedule?: ScheduleState; last?: LastBackup },
+): Record<string, string>[] {
+  const events: Record<string, string>[] = []
+  if (last && last.id !== old?.last?.id) events.push({ result: 'done', backup: last.id, repository: last.repository })
+  if (!schedule) return events
+  const { error, endedMs, tries, isOverdue, settings } = schedule
+  const { repository } = settings
+  if (error !== '' && tries > 0 && endedMs !== old?.schedule?.endedMs)
+    events.push({ result: 'failed', error, repository })
+  if (isOverdue && !old?.schedule?.isOverdue) events.push({ result: 'overdue', repository })
+  return events
+}
