@@ -172,6 +172,7 @@ const endToEndBesideOthers = [
       'local-volumes',
       'volume-move',
       'volume-backup',
+      'backup-schedule',
     ],
     'transports',
     'peers',
