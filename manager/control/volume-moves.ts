@@ -2,7 +2,7 @@ import { must } from '#base/assert.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import { volumeLocationId } from '#model/volume-location.js'
-import { hasEnded, volumeMovesSince, type MoveRequest, type VolumeMove } from '#model/volume-move.js'
+import { byCreation, hasEnded, volumeMovesSince, type MoveRequest, type VolumeMove } from '#model/volume-move.js'
 import { MovePlanner } from '../moves/plan.js'
 import { createMove, endMove } from '../moves/transitions.js'
 import { checkManagersHave } from '../store/releases.js'
@@ -16,10 +16,7 @@ export class VolumeMoveControl {
   constructor(private readonly deps: ControlDeps) {}
 
   list(): VolumeMove[] {
-    const moves = this.deps.store.view().list('volumeMove')
-    return moves.sort(
-      (a, b) => a.meta.createdAtMs - b.meta.createdAtMs || a.triedNodeIds.length - b.triedNodeIds.length,
-    )
+    return this.deps.store.view().list('volumeMove').sort(byCreation)
   }
 
   async start(request: MoveRequest): Promise<VolumeMove> {

@@ -8,7 +8,14 @@ import { volumePolicyOf } from '#model/volume-policy.js'
 import { movesConcerning } from '../store/moving-volumes.js'
 import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
-import { boundVolumes, homeProblem, ownLocation, VolumeHomes, waitText } from '../store/volume-homes.js'
+import {
+  boundVolumes,
+  homeProblem,
+  ownLocation,
+  VolumeHomes,
+  waitText,
+  type VolumeHome,
+} from '../store/volume-homes.js'
 
 /** Warnings look at the first slots of a service only. */
 const slotsMax = 20
@@ -41,6 +48,7 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
       )
   }
   const homes = new VolumeHomes(tx)
+  warnings.push(...firstTasks(tx, service).flatMap((task) => describeStay(task, homes.of(task))))
   for (const { volume, nodeName } of uniqueVolumes(firstTasks(tx, service).flatMap((task) => homes.leftBehindBy(task))))
     warnings.push(
       `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}: its constraints exclude that node`,
@@ -74,7 +82,7 @@ export function volumeWaitsOf(tx: ReadTx, service: Service): string[] {
   return describeWaits(tx, firstTasks(tx, service))
 }
 
-/** Says which tasks wait for this node because it holds their volumes. The node may have been removed. */
+/** Says which tasks wait for this node or stay on it because it holds their volumes. The node may have been removed. */
 export function volumeWaitsFor(tx: ReadTx, nodeId: string): string[] {
   const records = tx.list('volumeLocation').filter((record) => record.nodeId === nodeId)
   const tasks = tx.tasksByNode(nodeId).filter(({ spec }) => localVolumeMounts(spec).length > 0)
@@ -97,6 +105,7 @@ function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: st
     const moves = movesConcerning(tx, task).filter(({ sourceId }) => sourceId === home.nodeId)
     // The task goes along with its volume.
     if (!moves.every(hasEnded)) return []
+    if (onlyNodeId !== undefined && homes.some((one) => one.outlastsDrain)) return describeStay(task, homes)
     const problem =
       homeProblem(homes, tx.get('node', home.nodeId), task) ??
       (volumeHomes.allows(task, home.nodeId)
@@ -104,6 +113,15 @@ function describeWaits(tx: ReadTx, tasks: readonly VolumeUser[], onlyNodeId?: st
         : waitText(task, home, 'does not meet its constraints', 'Change the service or that node'))
     return problem === undefined ? [] : `new tasks of ${task.serviceAnnotations.name}.${task.slot} wait: ${problem}`
   })
+}
+
+/** Says that a task goes on running on a drained node, because the move of its volume broke off. */
+function describeStay({ serviceAnnotations, slot }: VolumeUser, homes: readonly VolumeHome[]): string[] {
+  const home = homes.find(({ outlastsDrain, moveError }) => outlastsDrain && moveError !== undefined)
+  if (!home) return []
+  return [
+    `${serviceAnnotations.name}.${slot} stays on ${home.nodeName} although that is drained, because its volume ${home.volume} did not move: ${home.moveError}. Run "skep volume move ${home.volume} NODE" before you turn ${home.nodeName} off`,
+  ]
 }
 
 /** The slots that the service has, and those that it is about to fill. */

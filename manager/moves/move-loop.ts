@@ -2,11 +2,12 @@ import { Backoff } from '#base/backoff.js'
 import { delay, type Timer } from '#base/clock.js'
 import { messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/local-volumes.js'
-import { NodeState } from '#model/node.js'
-import { hasEnded, type VolumeMove } from '#model/volume-move.js'
+import { Availability, NodeState } from '#model/node.js'
+import { hasEnded, keepsSourceInUse, type VolumeMove } from '#model/volume-move.js'
 import { batch } from '../store/batch.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
+import { lastMoveFrom } from '../store/volume-homes.js'
 import { MoveSteps, type Progress, type StepDeps } from './steps.js'
 import { completePhase, failMove, reconcileMove } from './transitions.js'
 
@@ -66,7 +67,7 @@ class MoveLoop implements LoopHandler {
       const move = tx.get('volumeMove', id)
       if (!move) return
       const isExpired = move.uncleanNodeIds.length === 0 && clock.nowMs() - (move.endedAtMs ?? Infinity) >= keptMs
-      if (isExpired) tx.remove('volumeMove', id)
+      if (isExpired && !keepsTasksOnDrainedNode(tx, move)) tx.remove('volumeMove', id)
       else reconcileMove(tx, this.deps, move)
     })
     this.keepJobs(wantedJobs(store.view()))
@@ -135,6 +136,12 @@ class MoveLoop implements LoopHandler {
     }
     await change((tx, current) => completePhase(tx, deps, current))
   }
+}
+
+/** Without such a record, the drain would stop the tasks. */
+function keepsTasksOnDrainedNode(tx: ReadTx, move: VolumeMove): boolean {
+  if (!keepsSourceInUse(move) || tx.get('node', move.sourceId)?.spec.availability !== Availability.drain) return false
+  return move.volumes.some((name) => lastMoveFrom(tx, move.sourceId, name)?.id === move.id)
 }
 
 /** By a key that changes with the phase. */

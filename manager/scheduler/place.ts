@@ -7,6 +7,7 @@ import type { Task } from '#model/task.js'
 import type { VolumeAttachment } from '#model/volume.js'
 import { homeProblem, waitText, type VolumeHome, type VolumeHomes } from '../store/volume-homes.js'
 import type { Filter } from './filters/filter.js'
+import { readyFilter } from './filters/ready.js'
 import type { LoadIndex } from './load-index.js'
 import { NodeHeap } from './node-heap.js'
 import { failuresMax, type NodeInfo } from './node-info.js'
@@ -78,7 +79,9 @@ function placeAtHome(
   const node = nodes.get(home.nodeId)
   const why = homeProblem(homes, node?.node, task)
   if (why !== undefined || !node) return { task, nodeId: undefined, why: why ?? '' }
-  const refusal = new Pipeline(task, filters).refusal(node)
+  // `homeProblem` has judged the node's state, and knows when a drain does not count.
+  const others = filters.filter((filter) => filter !== readyFilter)
+  const refusal = new Pipeline(task, others).refusal(node)
   if (!refusal) return settle(task, node, volumes)
   const problem = `cannot take it: ${refusal(1)}`
   return { task, nodeId: undefined, why: waitText(task, home, problem, 'Change the service or that node') }

@@ -1,7 +1,7 @@
 import { localVolumesOf, type VolumeUser } from '#model/local-volumes.js'
-import { Availability, NodeState } from '#model/node.js'
+import { NodeState } from '#model/node.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { hasEnded, isBeforeSwitch, type VolumeMove } from '#model/volume-move.js'
+import { hasEnded, type VolumeMove } from '#model/volume-move.js'
 import type { ReadTx } from './store.js'
 import { VolumeHomes } from './volume-homes.js'
 
@@ -23,9 +23,10 @@ export function stopsForMove(tx: ReadTx, task: Task): boolean {
   return movesFromNodeOf(tx, task).some(isPausing)
 }
 
-/** Whether the task stays on its node even if that is drained, because a move will take it along. */
+/** Whether the task stays on its drained node, because a move will take it along or has broken off. */
 export function staysForMove(tx: ReadTx, task: Task): boolean {
-  return movesFromNodeOf(tx, task).some(isBeforeSwitch) && new VolumeHomes(tx).of(task).length > 0
+  if (movesFromNodeOf(tx, task).length === 0) return false
+  return new VolumeHomes(tx).of(task).some(({ nodeId, outlastsDrain }) => outlastsDrain && nodeId === task.nodeId)
 }
 
 function movesFromNodeOf(tx: ReadTx, task: Task): VolumeMove[] {
@@ -52,7 +53,6 @@ export function waitForMove(tx: ReadTx, task: VolumeUser): string | undefined {
 function holdsBackTasks(tx: ReadTx, move: VolumeMove): boolean {
   if (isPausing(move)) return true
   const source = tx.get('node', move.sourceId)
-  if (!hasEnded(move)) return source?.spec.availability === Availability.drain
   // A source that is not ready gets no task anyway, and the usual reason for that has the better remedy.
   const mayHold = move.phase !== 'done' && move.pausedAtMs !== undefined && move.uncleanNodeIds.includes(move.sourceId)
   return mayHold && source?.status.state === NodeState.ready

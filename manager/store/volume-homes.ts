@@ -12,7 +12,7 @@ import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { volumeLocationId, type VolumeLocation } from '#model/volume-location.js'
-import { volumeMovesSince } from '#model/volume-move.js'
+import { byCreation, keepsSourceInUse, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
 import { listWithReleases, managersBefore } from './releases.js'
 import type { ReadTx } from './store.js'
@@ -26,6 +26,8 @@ export interface VolumeHome {
   rejoinedHostname?: string
   /** Set if the node is drained, and the volume could not move away from it. */
   moveError?: string
+  /** Set if the node is drained, and still runs the volume's tasks: see `keepsSourceInUse`. */
+  outlastsDrain?: boolean
 }
 
 /** A node on which some service has or had a volume. */
@@ -161,17 +163,19 @@ export class VolumeHomes {
     const name = node ? nodeName(node) : recorded
     const namesakes = this.view.allByName('node', name).filter(({ id }) => id !== nodeId)
     const home = { volume, nodeId, nodeName: node && namesakes.length > 0 ? nodeId : name }
-    if (node && node.status.state !== NodeState.down) return { ...home, ...this.failedMove(volume, node) }
+    if (node && node.status.state !== NodeState.down) return { ...home, ...this.describeDrain(volume, node) }
     const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
     const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
     return isNewer && only.description ? { ...home, rejoinedHostname: only.description.hostname } : home
   }
 
-  private failedMove(volume: string, { id, spec }: Node): Pick<VolumeHome, 'moveError'> {
+  private describeDrain(volume: string, { id, spec }: Node): Pick<VolumeHome, 'moveError' | 'outlastsDrain'> {
     if (spec.availability !== Availability.drain) return {}
-    const moves = this.view.movesOfVolume(volume).filter(({ sourceId }) => sourceId === id)
-    const [last] = moves.sort((a, b) => b.meta.createdAtMs - a.meta.createdAtMs)
-    if (last) return last.phase === 'failed' ? { moveError: last.error } : {}
+    const last = lastMoveFrom(this.view, id, volume)
+    if (last) {
+      const brokeOff = last.phase === 'failed' || last.phase === 'cancelled'
+      return { outlastsDrain: keepsSourceInUse(last), ...(brokeOff && { moveError: last.error }) }
+    }
     const older = managersBefore(this.view, volumeMovesSince)
     return older.length > 0 ? { moveError: `first upgrade the managers ${listWithReleases(older)}` } : {}
   }
@@ -179,6 +183,12 @@ export class VolumeHomes {
   private holder(volume: string, { serviceId, serviceAnnotations }: VolumeUser, nodeId: NodeId): Holder {
     return { volume, nodeId, nodeName: nodeId, serviceId, serviceName: serviceAnnotations.name }
   }
+}
+
+/** The newest move of the volume away from the node. */
+export function lastMoveFrom(tx: ReadTx, nodeId: string, volume: string): VolumeMove | undefined {
+  const moves = tx.movesOfVolume(volume).filter(({ sourceId }) => sourceId === nodeId)
+  return moves.sort(byCreation).at(-1)
 }
 
 /** False for a job, and for a service that was removed. */
@@ -242,7 +252,7 @@ export function homeProblem(
   if (!node) return explain('was removed from the swarm', rejoined ?? `Restore the data on a node, ${moveTo('NODE')}`)
   if (node.status.state === NodeState.down) return explain('is down', rejoined ?? `Bring ${name} back`)
   if (node.status.state !== NodeState.ready) return explain('is not connected', `Wait until skepd runs on ${name}`)
-  if (node.spec.availability === Availability.active) return undefined
+  if (node.spec.availability === Availability.active || homes.some((one) => one.outlastsDrain)) return undefined
   const state = node.spec.availability === Availability.drain ? 'is drained' : 'is paused'
   const activate = `"skep node update --availability active ${name}"`
   if (home.moveError === undefined) return explain(state, `Run ${activate}`)

@@ -73,3 +73,16 @@ export function hasEnded({ phase }: Pick<VolumeMove, 'phase'>): boolean {
 export function isBeforeSwitch(move: Pick<VolumeMove, 'phase'>): boolean {
   return !hasEnded(move) && move.phase !== 'switched'
 }
+
+/**
+ * Whether the volumes' tasks run on the source even if that is drained: until the switch, and after the move has broken
+ * off. If no node could take them, they stop like other tasks.
+ */
+export function keepsSourceInUse({ phase, targetId }: VolumeMove): boolean {
+  return targetId !== '' && phase !== 'switched' && phase !== 'done'
+}
+
+/** Sorts the oldest first. A drain may make its next attempt in the same millisecond. */
+export function byCreation(a: VolumeMove, b: VolumeMove): number {
+  return a.meta.createdAtMs - b.meta.createdAtMs || a.triedNodeIds.length - b.triedNodeIds.length
+}

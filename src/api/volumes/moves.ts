@@ -4,7 +4,7 @@ import type { Control } from '#model/control.js'
 import { localVolumesOf } from '#model/local-volumes.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
+import { byCreation, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
 import {
   describeMove,
   encodeVolumeMove,
@@ -77,9 +77,7 @@ export async function moveWarnings(control: () => Control): Promise<string[]> {
 
 /** The oldest first. */
 async function listMoves(control: Control): Promise<VolumeMoveJson[]> {
-  return (await control.listVolumeMoves())
-    .toSorted((a, b) => a.meta.createdAtMs - b.meta.createdAtMs || a.triedNodeIds.length - b.triedNodeIds.length)
-    .map(encodeVolumeMove)
+  return (await control.listVolumeMoves()).toSorted(byCreation).map(encodeVolumeMove)
 }
 
 /** The tasks of services that use the moved volumes on the target, or are still to be placed. Jobs are left out. */

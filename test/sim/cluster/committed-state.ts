@@ -1,4 +1,5 @@
 import { takenAttachments } from '#manager/allocator/stranded-addresses.js'
+import { movesConcerning } from '#manager/store/moving-volumes.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
@@ -122,7 +123,10 @@ export class CommittedState {
     const node = view.get('node', task.nodeId)
     const name = nameOf(task)
     if (!node) return this.deps.violation(`${name} got the node ${task.nodeId}, which does not exist`)
-    if (node.status.state !== 'ready' || node.spec.availability !== 'active')
+    // A drain leaves a task with its volume until that has moved.
+    const awaitsMove = movesConcerning(view, task).some((move) => move.sourceId === node.id && move.targetId !== '')
+    const mayTake = node.spec.availability === 'active' || (node.spec.availability === 'drain' && awaitsMove)
+    if (node.status.state !== 'ready' || !mayTake)
       this.deps.violation(
         `${name} got the node ${node.id}, which is ${node.status.state} and ${node.spec.availability}`,
       )

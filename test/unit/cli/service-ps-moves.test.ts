@@ -19,8 +19,16 @@ describe('service ps of a service with a volume', () => {
   }
 
   it('names the move that is under way, and no other', async () => {
-    const { stderr } = await run([move, { ...move, Phase: 'done' }, { ...move, Services: ['other'] }])
+    const { stderr } = await run([{ ...move, Phase: 'failed' }, move, { ...move, Volumes: ['v'], Services: ['other'] }])
     assert.match(stderr, /^the move of pgdata from h2 to h3 is under way: copying 2GB to h3.*\n$/)
+  })
+
+  it('names a move that has failed, and none that is done', async () => {
+    const { stderr } = await run([
+      { ...move, Phase: 'failed', Error: 'no room' },
+      { ...move, Volumes: ['wal'], Phase: 'done' },
+    ])
+    assert.equal(stderr, 'the move of pgdata from h2 to h3 has failed, and the data stays on h2: no room\n')
   })
 
   it('succeeds if the daemon knows no moves', async () => {

@@ -1,6 +1,6 @@
 import { kindOf } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
-import { describeMove, moveHasEnded } from '#model/volume-move-json.js'
+import { describeMove, latestMoves, moveHasEnded } from '#model/volume-move-json.js'
 import { noun, verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { forEachArgument } from '../../each.js'
@@ -39,15 +39,15 @@ const ps = verb({
   },
 })
 
-/** While a volume is being copied, its task runs as ever and shows nothing of it. */
+/** While a volume is being copied, and after that has failed, its task runs as ever and shows nothing of it. */
 async function printMoves({ api, stderr }: Context, services: readonly SwarmService[]): Promise<void> {
   const hasVolume = ({ Spec }: SwarmService): boolean =>
     Spec?.TaskTemplate?.ContainerSpec?.Mounts?.some(({ Type = 'volume' }) => Type === 'volume') === true
   const names = services.filter(hasVolume).map(({ Spec }) => Spec?.Name)
   if (names.length === 0) return
   // A daemon or leader of 0.1.0 has no moves.
-  for (const move of await api.volumes.moves.list().catch(() => []))
-    if (!moveHasEnded(move) && move.Services.some((name) => names.includes(name)))
+  for (const move of latestMoves(await api.volumes.moves.list().catch(() => [])))
+    if ((!moveHasEnded(move) || move.Phase === 'failed') && move.Services.some((name) => names.includes(name)))
       stderr.write(`${describeMove(move)}\n`)
 }
 

@@ -59,26 +59,58 @@ describe('draining a node with volumes', () => {
     assert.deepEqual(swarm.nodesOf('db'), [first === 'n2' ? 'n3' : 'n2'])
   })
 
-  it('gives up if no node has room, and the task says why it waits', async () => {
+  it('leaves the task running if no node has room, and warns of it for as long as the node is drained', async () => {
     await swarm.deploy('db')
     for (const node of swarm.nodes.values()) node.hasRoom = false
     await drain()
-    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['failed', 'failed'], []])
-    assert.match(
-      swarm.waitOf('db'),
-      /is drained\). The volume cannot move: n\d: there is no room.*--availability active n1/,
-    )
+    assert.deepEqual(swarm.phases, ['failed', 'failed'])
+    await swarm.settle(4_000_000)
+    await swarm.replaceLeader()
+    await swarm.settle()
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db'), swarm.tasksOf('db').length], [['failed'], ['n1'], 1])
+    for (const about of [{ nodeId: 'n1' }, { serviceId: 'db' }])
+      assert.match(String(await swarm.control.volumeWarnings(about)), /^db.1 stays on n1 .*no room.*volume move data/)
     await swarm.setAvailability('n1', 'active')
     await swarm.settle()
-    assert.deepEqual(swarm.nodesOf('db'), ['n1'])
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [[], ['n1']])
   })
 
-  it('gives up after three attempts that break off', async () => {
+  for (const broken of ['copy first', 'copy last'])
+    it(`goes on at the old place after three attempts that break off at ${broken}, until a user moves it`, async () => {
+      await swarm.deploy('db')
+      swarm.onStep = (step) => assert.notEqual(step, broken, 'the disk is broken')
+      await drain()
+      assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['failed', 'failed', 'failed'], ['n1']])
+      swarm.onStep = () => undefined
+      await swarm.move()
+      assert.deepEqual([swarm.nodesOf('db'), await swarm.control.volumeWarnings({ nodeId: 'n1' })], [['n2'], []])
+    })
+
+  it('runs the task again during the first pass of the next attempt', async () => {
     await swarm.deploy('db')
-    swarm.onStep = (step) => assert.notEqual(step, 'copy first', 'the disk is broken')
+    await drain('copy last')
+    swarm.stalled.add('copy first')
+    await swarm.setState(swarm.moves[0]?.targetId ?? '', 'down')
+    await swarm.settle()
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['failed', 'copying'], ['n1']])
+  })
+
+  it('goes on at the old place if a user cancels the move', async () => {
+    await swarm.deploy('db')
+    await drain('copy last')
+    await swarm.control.cancelVolumeMove(swarm.moves[0]?.id ?? '')
+    await swarm.settle()
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['cancelled'], ['n1']])
+  })
+
+  it('stops a task that no node can take, also after an earlier move that failed', async () => {
+    await swarm.deploy('db')
+    swarm.node('n2').hasRoom = false
+    await swarm.move()
+    for (const id of ['n2', 'n3']) await swarm.setAvailability(id, 'pause')
     await drain()
-    assert.deepEqual(swarm.phases, ['failed', 'failed', 'failed'])
-    assert.match(swarm.waitOf('db'), /the disk is broken/)
+    assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['failed', 'failed'], []])
+    assert.match(swarm.waitOf('db'), /is drained\). The volume cannot move: .*--availability active n1/)
   })
 
   it('warns of a volume whose service may run nowhere else', async () => {
@@ -98,7 +130,7 @@ describe('draining a node with volumes', () => {
       assert.deepEqual([swarm.phases, swarm.nodesOf('db')], [['cancelled'], ['n1']])
     })
 
-  it('completes an update that begins during the first pass, on the target', async () => {
+  it('completes an update that begins during the first pass', async () => {
     const update = {
       parallelism: 1,
       delayNs: 0,
