@@ -46,6 +46,8 @@ export interface ContainerDeps {
   volumes?: ClusterVolumes
   /** Why this node has no space for a new task. Undefined if it has. */
   spaceProblem?: () => Promise<string | undefined>
+  /** Why the task would lack the data of a local volume on this node. Undefined if nothing says so. */
+  volumeProblem?: (task: Task) => string | undefined
   files: FileKeeper
   fileSource: FileSource
   /** Resolves when no node sends new connections to the task, or waiting is not possible. */
@@ -103,6 +105,8 @@ export class ContainerController implements Controller {
     // The managers may have chosen this node before they heard of it.
     const shortage = await this.deps.spaceProblem?.()
     if (shortage !== undefined) throw new TaskError(`the node is ${shortage}`)
+    const volumeProblem = this.deps.volumeProblem?.(this.task)
+    if (volumeProblem !== undefined) throw new TaskError(volumeProblem)
     const network = await attach(this.task, this.deps.networks)
     await this.ensureImage(spec, signal, (text) => {
       this.pullProgress = text

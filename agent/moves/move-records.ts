@@ -3,6 +3,7 @@ import { conflict } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { Departure } from '#model/volume-move-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
 
 /**
@@ -24,6 +25,8 @@ export interface MoveRecord {
   volumes: string[]
   /** Only on the target. */
   details?: VolumeDetails[]
+  /** Only on the source. It keeps the record until the volumes have come back: see `Departures`. */
+  departure?: Departure
   changedMs: number
 }
 

@@ -5,6 +5,7 @@ import { sendTree } from '#engine/volume/tree-copy.js'
 import { measureTree } from '#engine/volume/tree-size.js'
 import { flag, shape, text } from '#model/json-check.js'
 import { asideName } from '#model/kept-volume.js'
+import type { Departure } from '#model/volume-move-steps.js'
 import type { PeerCall } from '#wire/peer/peers.js'
 import {
   isOver,
@@ -86,12 +87,13 @@ export class MoveSource {
     }
   }
 
-  async setAside(moveId: string, names: string[]): Promise<void> {
+  async setAside(moveId: string, names: string[], departure?: Departure): Promise<void> {
     const { volumes, records } = this.deps
     const record = records.get(moveId)
     if (record?.state === 'setAside') return
     if (record?.state !== 'held') throw outOfOrder(moveId, 'setAside', record)
     this.revoke(moveId)
+    if (departure?.slots.length) await records.put(moveId, { ...record, departure })
     // Without the lock, a volume of that name is a new one that was created after a crash further down.
     for (const name of names.filter((one) => volumes.lockOf(one)?.owner === moveId))
       await volumes.setAside(name, asideName(name, moveId), keptUntilMs(this.deps))
@@ -123,7 +125,8 @@ export class MoveSource {
   }
 
   private save(moveId: string, state: MoveState, volumes: string[]): Promise<void> {
-    return this.deps.records.put(moveId, { state, volumes, changedMs: this.deps.clock.nowMs() })
+    const { records, clock } = this.deps
+    return records.put(moveId, { ...records.get(moveId), state, volumes, changedMs: clock.nowMs() })
   }
 
   private checkMovable(name: string): void {

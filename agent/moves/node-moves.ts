@@ -5,6 +5,7 @@ import type { Logger } from '#base/log.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
 import { stepAnswerWithinMs, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
+import { Departures } from './departures.js'
 import { copyService, isOver, type MoveDeps, type VolumeDetails } from './move-records.js'
 import { MoveSource } from './move-source.js'
 import { MoveTarget } from './move-target.js'
@@ -29,6 +30,7 @@ interface Job {
 
 /** This node's part in moves of volumes: runs the leader's steps, and removes old copies when their time is over. */
 export class NodeMoves {
+  readonly departures: Departures
   private readonly source: MoveSource
   private readonly target: MoveTarget
   private readonly jobs = new Map<string, Job>()
@@ -37,6 +39,7 @@ export class NodeMoves {
   private timer: Timer | undefined
 
   constructor(private readonly deps: MoveDeps & { log: Logger }) {
+    this.departures = new Departures(deps)
     this.source = new MoveSource(deps)
     this.target = new MoveTarget(deps)
     deps.peers.serve(copyService, (call) => this.source.serve(call))
@@ -137,9 +140,10 @@ export class NodeMoves {
       case 'hold':
         return this.source.hold(moveId, volumes, signal)
       case 'adopt':
-        return this.target.adopt(moveId)
+        await this.target.adopt(moveId)
+        return this.departures.forget(volumes)
       case 'setAside':
-        return this.source.setAside(moveId, volumes)
+        return this.source.setAside(moveId, volumes, step.departure)
       case 'release':
         return this.source.release(moveId, volumes)
       case 'discard':
@@ -154,7 +158,7 @@ export class NodeMoves {
     for (const [key, { endedMs = Infinity }] of this.jobs)
       if (clock.monotonicMs() - endedMs > sweepEveryMs) this.jobs.delete(key)
     for (const { key, value } of records.list())
-      if (isOver(value) && clock.nowMs() - value.changedMs > rememberMs) await records.delete(key)
+      if (isOver(value) && !value.departure && clock.nowMs() - value.changedMs > rememberMs) await records.delete(key)
     await volumes.removeExpired()
   }
 }

@@ -116,7 +116,7 @@ export class MovePlanner {
     const { node } = info
     if (node.id === this.source.id || node.spec.availability !== Availability.active) return notActive
     if (!runsAtLeast(node, volumeMovesSince)) return tooOld
-    if (this.isNameTaken(volumes, node.id)) return nameTaken
+    if (this.isNameTaken({ volumes, slots }, node.id)) return nameTaken
     const idle = slots.filter((slot) => !this.hasTask(slot)).map((slot) => this.standIn(slot))
     let refusal: Refusal | undefined
     // A slot without a task takes no room, but has to be able to run there later.
@@ -136,14 +136,15 @@ export class MovePlanner {
     return pipeline
   }
 
-  private isNameTaken(volumes: readonly string[], nodeId: string): boolean {
+  /** A volume that no service uses may go to a service that lacks it. The node refuses if it has data of that name. */
+  private isNameTaken({ volumes, slots }: VolumeGroup, nodeId: string): boolean {
     const { tx } = this
     const isRecorded = (name: string): boolean =>
       tx
         .byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)
         .some((record) => record.nodeId === nodeId && tx.get('service', record.serviceId) !== undefined)
     return (
-      volumes.some(isRecorded) ||
+      (slots.length > 0 && volumes.some(isRecorded)) ||
       this.otherMoves(volumes).some((move) => isBeforeSwitch(move) && involves(move, nodeId))
     )
   }

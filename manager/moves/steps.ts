@@ -1,10 +1,19 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import { fixedIdsOf } from '#model/fixed-image.js'
+import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
 import { NodeState } from '#model/node.js'
-import { moveImageQuestion, volumeMoveQuestion, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
+import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
+import {
+  moveImageQuestion,
+  volumeMoveQuestion,
+  type Departure,
+  type MoveStep,
+  type StepReport,
+} from '#model/volume-move-steps.js'
 import type { VolumeMove } from '#model/volume-move.js'
 import type { Store } from '../store/store.js'
+import { ownLocation } from '../store/volume-homes.js'
 import { groupsOn, groupWith } from './groups.js'
 import { slotHasTask } from './plan.js'
 
@@ -60,7 +69,14 @@ export class MoveSteps {
   async cleanUp(nodeId: string): Promise<void> {
     const { sourceId, phase } = this.move
     if (nodeId !== sourceId) await this.runStep(nodeId, { step: 'discard' })
-    else await this.runStep(nodeId, { step: phase === 'done' ? 'setAside' : 'release' })
+    else if (phase === 'done') await this.runStep(nodeId, { step: 'setAside', departure: this.describeDeparture() })
+    else await this.runStep(nodeId, { step: 'release' })
+  }
+
+  private describeDeparture(): Departure {
+    const { targetId, targetName, volumes } = this.move
+    const { slots } = groupWith(groupsOn(this.deps.store.view(), targetId), volumes)
+    return { targetName, slots: slots.map(({ service, slot }) => ({ serviceId: service.id, slot })) }
   }
 
   private async runPhaseOnce(): Promise<void> {
@@ -70,6 +86,7 @@ export class MoveSteps {
       const totalBytes = byteCount(measured)
       await this.noteProgress({ totalBytes })
       await this.runStep(targetId, { step: 'prepare', sourceId, totalBytes, details })
+      await this.checkShares()
       await this.sendImages()
     } else if (phase === 'switched') {
       await this.runStep(targetId, { step: 'adopt' })
@@ -78,6 +95,25 @@ export class MoveSteps {
       await this.runStep(sourceId, { step: 'offer', targetId })
       await this.runStep(targetId, { step: 'copy', sourceId, pass: phase === 'finishing' ? 'last' : 'first' })
     }
+  }
+
+  /** Of a share that was created on the source and that the service only names, the target would make an empty volume. */
+  private async checkShares(): Promise<void> {
+    const { sourceId, targetId, targetName, volumes } = this.move
+    const view = this.deps.store.view()
+    const names = groupWith(groupsOn(view, sourceId), volumes).slots.flatMap(({ service, slot }) =>
+      localVolumesOf(volumeUserOf(service, slot)).flatMap(({ name }) =>
+        ownLocation(view, service, name)?.kind === 'mounted' ? name : [],
+      ),
+    )
+    if (names.length === 0) return
+    const kinds = await this.ask<VolumeKind[]>(targetId, volumeKindsQuestion, names)
+    const lacking = names.find((_name, at) => kinds[at] !== 'mounted')
+    if (lacking !== undefined)
+      throw new StatusError(
+        'conflict',
+        `its tasks also use the share ${lacking}, which ${targetName} lacks. Create it there with the same options`,
+      )
   }
 
   /** A task that cannot get its image on the target must not be stopped on the source. */
@@ -115,9 +151,9 @@ export class MoveSteps {
   }
 
   /** Errors get the name of the node. */
-  private async ask(nodeId: string, kind: string, question: unknown): Promise<StepReport> {
+  private async ask<T = StepReport>(nodeId: string, kind: string, question: unknown): Promise<T> {
     try {
-      return await this.deps.askNode<StepReport>(nodeId, kind, question, this.signal)
+      return await this.deps.askNode<T>(nodeId, kind, question, this.signal)
     } catch (thrown) {
       const name = nodeId === this.move.sourceId ? this.move.sourceName : this.move.targetName
       throw new StatusError(kindOf(thrown), `${name}: ${messageOf(thrown)}`)

@@ -35,10 +35,19 @@ export type MoveStep = { moveId: string; volumes: string[] } & (
       step: 'hold'
     }
   | /** Target, after the switch: the copies become volumes. */ { step: 'adopt' }
-  | /** Source, after `adopt`: the volumes become copies that are kept aside. */ { step: 'setAside' }
+  | /** Source, after `adopt`: the volumes become copies that are kept aside. */ {
+      step: 'setAside'
+      departure?: Departure
+    }
   | /** Source, if the move broke off: the volumes can be used again. */ { step: 'release' }
   | /** Target, if the move broke off: stops copying and deletes the incoming copies. */ { step: 'discard' }
 )
+
+/** Where the volumes went, and the slots that went with them. The source gives their tasks no empty volume. */
+export interface Departure {
+  targetName: string
+  slots: { serviceId: string; slot: number }[]
+}
 
 export interface StepReport {
   isDone: boolean

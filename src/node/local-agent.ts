@@ -368,6 +368,7 @@ export class LocalAgent implements AgentSide {
         drain: (taskId, signal) => this.drain(taskId, signal),
         volumes: parts.clusterVolumes,
         spaceProblem: () => this.space.check(),
+        volumeProblem: (task) => this.moves.departures.findProblem(task),
         files: this.files,
         fileSource: dependencies,
         limit: new Semaphore(stepsAtOnce),

@@ -5,10 +5,12 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { join } from 'node:path'
 import { copyService } from '#agent/moves/move-records.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
+import type { ServiceId } from '#model/ids.js'
 import type { StepReport } from '#model/volume-move-steps.js'
 import { eventually } from '../support/eventually.js'
 import { ManualClock } from '../support/manual-clock.js'
 import { MoveNode } from '../support/move-node.js'
+import { containerSpec, taskSpec } from '../support/objects.js'
 
 describe('the steps of a move on its nodes', () => {
   let root: string
@@ -91,6 +93,28 @@ describe('the steps of a move on its nodes', () => {
     for (const step of order.slice(1)) for (let round = 0; round < 2; round++) await steps[step]()
     await assertMoved()
     assert.equal(read(target, 'data'), 'later data')
+  })
+
+  it('keep a task that has left with its volume from starting on the source with an empty one', async () => {
+    const serviceId = 'service1' as ServiceId
+    const mounts = [{ type: 'volume' as const, source: 'data', target: '/data', readOnly: false, consistency: '' }]
+    const findProblem = (slot: number, labels = {}): string | undefined =>
+      source.moves.departures.findProblem({
+        ...{ serviceId, slot, serviceAnnotations: { name: 'db', labels } },
+        spec: taskSpec({ container: containerSpec({ mounts }) }),
+      })
+    await run('measure', 'adopt')
+    await source.finish({ ...move, step: 'setAside', departure: { targetName: 'h3', slots: [{ serviceId, slot: 1 }] } })
+    await source.start()
+    assert.match(findProblem(1) ?? '', /data was moved from this node to h3.*volume move --from h3 data/)
+    assert.deepEqual([findProblem(2), findProblem(1, { 'skep.volume-policy': 'fresh' })], [undefined, undefined])
+    await source.moves.departures.forget(['logs'])
+    assert.notEqual(findProblem(1), undefined)
+    await source.volumes.ensure({ name: 'data' })
+    assert.equal(findProblem(1), undefined)
+    await source.volumes.remove('data', false)
+    await source.moves.departures.forget(['data'])
+    assert.equal(findProblem(1), undefined)
   })
 
   for (const step of ['adopt', 'setAside'] as const)

@@ -35,6 +35,10 @@ export class MoveFixture implements AsyncDisposable {
   readonly control: Control
   /** `n2 copy last` for each question. */
   readonly asked: string[] = []
+  /** `n2 archive` for each share that a node has. */
+  readonly shares = new Set<string>()
+  /** What the sources were told when they set volumes aside. */
+  readonly departures: unknown[] = []
   /** Nodes that do not answer. */
   readonly away = new Set<string>()
   /** Called before a node gets a question, and again before its answer arrives. */
@@ -156,7 +160,10 @@ export class MoveFixture implements AsyncDisposable {
 
   private startLoop(): void {
     const askNode = async <T>(nodeId: string, kind: string, question: unknown): Promise<T> => {
+      if (kind === volumeKindsQuestion)
+        return (question as string[]).map((name) => (this.shares.has(`${nodeId} ${name}`) ? 'mounted' : 'missing')) as T
       const step = question as MoveStep
+      if (step.step === 'setAside') this.departures.push(step.departure)
       const name = kind === moveImageQuestion ? 'image' : step.step === 'copy' ? `copy ${step.pass}` : step.step
       if (!this.stalled.has(name)) this.asked.push(`${nodeId} ${name}`)
       await this.onStep(name, 'before')

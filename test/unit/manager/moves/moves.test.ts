@@ -215,6 +215,41 @@ describe('a move of a volume', () => {
     await refused('conflict', 'it is a share', request())
   })
 
+  it('fails before the pause if the target lacks a share that the service only names', async () => {
+    await swarm.deploy('db', { volumes: ['data', 'archive'] })
+    await swarm.manager.store.update((tx) => {
+      const record = must(tx.get('volumeLocation', 'archive/db'), 'it is recorded')
+      tx.update('volumeLocation', { ...record, kind: 'mounted' })
+    })
+    await swarm.move()
+    assert.match(swarm.moves[0]?.error ?? '', /the share archive, which n2 lacks/)
+    assert.equal(swarm.tasksOf('db').length, 1)
+    swarm.shares.add('n2 archive')
+    await swarm.move('copy first')
+    assert.deepEqual(swarm.phases, ['failed', 'copying'])
+  })
+
+  it('brings a volume that no service uses to a service that lacks it, and to none that has it', async () => {
+    await swarm.deploy('db')
+    await swarm.deploy('db', { mode: { kind: 'replicated', replicas: 0 } })
+    swarm.node('n2').volumes.set('data', [7])
+    const moveBack = async (): Promise<void> => {
+      await swarm.control.moveVolume({ volume: 'data', source: 'n2', target: 'n1' })
+      await swarm.settle()
+    }
+    await moveBack()
+    swarm.node('n1').volumes.delete('data')
+    await moveBack()
+    assert.deepEqual([swarm.phases, swarm.node('n1').volumes.get('data')], [['failed', 'done'], [7]])
+  })
+
+  it('tells the source which slots have left with the volume', async () => {
+    await swarm.deploy('db')
+    await swarm.move()
+    const { id: serviceId } = await swarm.control.getService('db')
+    assert.deepEqual(swarm.departures, [{ targetName: 'n2', slots: [{ serviceId, slot: 1 }] }])
+  })
+
   it('refuses a second move, and cancelling after the switch', async () => {
     await swarm.deploy('db')
     const { id } = await swarm.move('copy first')
