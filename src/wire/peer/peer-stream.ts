@@ -14,6 +14,8 @@ const messageBytesMax = 65 * 1024
 
 /** What a slow reader or a slow network leaves in memory, for each direction. */
 const bufferBytes = 128 * 1024
+/** TLS copies buffers that are written together. For a longer body that costs more than a record for the header. */
+const joinedBytesMax = 96 * 1024
 const pingPeriodMs = 2_000
 /** Periods are counted, because this host may freeze too. */
 const silentPeriodsMax = 5
@@ -96,14 +98,15 @@ export class PeerStream extends Duplex {
 
   override _writev(writes: { chunk: Buffer }[], done: (error?: Error) => void): void {
     const finish = (error?: Error | null): void => done(error ? this.lostError() : undefined)
-    this.socket.cork()
+    const isGathered = writes.length > 1
+    if (isGathered) this.socket.cork()
     for (const [index, { chunk }] of writes.entries()) {
       let at = 0
       for (; chunk.length - at > dataBytesMax; at += dataBytesMax)
         this.writeFrame(FrameKind.data, chunk.subarray(at, at + dataBytesMax))
       this.writeFrame(FrameKind.data, chunk.subarray(at), index === writes.length - 1 ? finish : undefined)
     }
-    this.socket.uncork()
+    if (isGathered) this.socket.uncork()
   }
 
   override _final(done: () => void): void {
@@ -134,10 +137,11 @@ export class PeerStream extends Duplex {
     if (!this.socket.writable) return done?.(this.lostError())
     const header = Buffer.allocUnsafe(headerBytes)
     header.writeUInt32BE(kind * 2 ** 24 + (body?.length ?? 0))
-    this.socket.cork()
+    const isJoined = (body?.length ?? 0) <= joinedBytesMax
+    if (isJoined) this.socket.cork()
     this.socket.write(header, body ? undefined : done)
     if (body) this.socket.write(body, done)
-    this.socket.uncork()
+    if (isJoined) this.socket.uncork()
   }
 
   private readFrames(chunk: Buffer): void {
