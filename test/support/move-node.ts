@@ -20,7 +20,8 @@ export function connectedStreams(): [Duplex, Duplex] {
   const createEnd = (input: PassThrough, output: PassThrough, other: () => Duplex): Duplex => {
     const end: Duplex = new Duplex({
       read: () => void input.resume(),
-      write: (chunk: Buffer, _encoding, done) => void output.write(chunk, () => done()),
+      // As with a socket, the writer may use the chunk again after the callback.
+      write: (chunk: Buffer, _encoding, done) => void output.write(Buffer.from(chunk), () => done()),
       final: (done) => void output.end(() => done()),
       destroy: (cause, done) => {
         if (!end.writableFinished || !end.readableEnded) other().destroy(unavailable('the stream was cut'))

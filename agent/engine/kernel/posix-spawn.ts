@@ -37,8 +37,12 @@ const spawnCall = cFunction<[Uint8Array, string, Uint8Array, Uint8Array, Words, 
 )
 const waitCall = cFunction<[number, Uint8Array, number], number>('int waitpid(int pid, void *status, int options)')
 const duplicate = syscall<[number, number, number]>('int fcntl(int fd, int command, int lowest)')
+const resizePipe = cFunction<[number, number, number], number>('int fcntl(int fd, int command, int bytes)')
 const close = syscall<[number]>('int close(int fd)')
 const pipe2 = syscall<[Uint8Array, number]>('int pipe2(void *ends, int flags)')
+
+/** From <fcntl.h>. */
+const F_SETPIPE_SZ = 1031
 
 /** Larger than either structure on any C library. */
 const structureBytes = 1024
@@ -122,10 +126,11 @@ function closeFrom(actions: Uint8Array, lowest: number): void {
   check('posix_spawn_file_actions_addclosefrom_np', added)
 }
 
-/** A pipe, both ends close-on-exec. */
-export function openPipe(): { readEnd: number; writeEnd: number } {
+/** A pipe, both ends close-on-exec. It holds `capacityBytes` if the kernel grants that, and else the usual 64 KiB. */
+export function openPipe(capacityBytes?: number): { readEnd: number; writeEnd: number } {
   const ends = new Uint8Array(8)
   pipe2(ends, closeOnExec)
+  if (capacityBytes !== undefined) resizePipe(readInt32(ends, 0), F_SETPIPE_SZ, capacityBytes)
   return { readEnd: readInt32(ends, 0), writeEnd: readInt32(ends, 4) }
 }
 

@@ -36,7 +36,7 @@ export interface SpawnedProcess {
 export function spawnWithFds(
   program: string,
   args: readonly string[],
-  options: { descriptors: readonly DescriptorUse[]; env: Record<string, string>; cwd?: string },
+  options: { descriptors: readonly DescriptorUse[]; env: Record<string, string>; cwd?: string; pipeBytes?: number },
 ): SpawnedProcess {
   const ours = new Map<number, number>()
   const theirs: (number | undefined)[] = []
@@ -47,7 +47,7 @@ export function spawnWithFds(
         theirs.push(use === 'ignore' ? undefined : use)
         continue
       }
-      const { readEnd, writeEnd } = openPipe()
+      const { readEnd, writeEnd } = openPipe(options.pipeBytes)
       const end = use === 'input' ? readEnd : writeEnd
       made.push(end)
       theirs.push(end)

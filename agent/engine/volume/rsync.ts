@@ -12,10 +12,13 @@ const oldestVersion = '3.2.3'
  */
 const launcher = ['setpriv', '--pdeathsig', 'KILL', 'unshare', '--pid', '--fork', '--kill-child', 'rsync']
 
-/** Finds the launcher on the `PATH`. */
-const envProgram = '/usr/bin/env'
+/** Finds a program on the `PATH`. */
+export const envProgram = '/usr/bin/env'
 
 const messageCharactersMax = 2000
+
+/** With large pipes, rsync and the daemon each work for long before they have to wait for the other. */
+export const pipeBytes = 1024 * 1024
 
 /** Only `PATH` is passed on, because variables such as `RSYNC_OLD_ARGS` change what rsync does. */
 export function programEnvironment(environment: NodeJS.ProcessEnv): Record<string, string> {
@@ -62,7 +65,7 @@ export function startRsync(
   args: readonly string[],
   { descriptors, env, signal }: RsyncOptions,
 ): { child: SpawnedProcess; ended: Promise<RsyncEnd> } {
-  const child = spawnWithFds(envProgram, [...launcher, ...args], { descriptors, env, cwd: '/' })
+  const child = spawnWithFds(envProgram, [...launcher, ...args], { descriptors, env, cwd: '/', pipeBytes })
   let messages = ''
   const stderr = child.reader(2).setEncoding('utf8')
   stderr.on('data', (text: string) => {

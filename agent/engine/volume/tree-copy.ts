@@ -1,20 +1,23 @@
+import { closeSync } from 'node:fs'
 import { mkdir, rm, writeFile } from 'node:fs/promises'
-import type { Duplex, Readable } from 'node:stream'
+import type { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { onAbort } from '#base/abort.js'
-import { internal, unavailable } from '#base/errors.js'
-import { exec, execOk } from '#sys/exec.js'
+import { internal } from '#base/errors.js'
+import { execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
-import { programEnvironment, startRsync, type RsyncEnd } from './rsync.js'
-import { NoRoomError } from './tree-size.js'
+import { openPipe } from '../kernel/posix-spawn.js'
+import { encodeVerdict, readFrames, writeFrames } from './copy-frames.js'
+import { pipeBytes, programEnvironment, startRsync, type RsyncEnd } from './rsync.js'
+import { NoRoomError, surveyFiles } from './tree-size.js'
 
 /**
  * One pass of rsync over any stream. The sender is rsync's client, so it reads with arguments of its own and never
  * writes. The receiver is rsync's daemon ("Using rsync-daemon features via a remote-shell connection" in rsync(1)),
  * which changes its root to the copy, so nothing that arrives can reach another file.
  *
- * The receiver writes rsync's bytes as they are. The sender writes frames of a 32-bit length and rsync's bytes, then a
- * length of 0, and then why it failed, or `ok`: only the sender knows whether it could read everything.
+ * The receiver writes rsync's bytes as they are. The sender writes them in frames, and then why it failed, or `ok`:
+ * only the sender knows whether it could read everything.
  */
 export interface Pass {
   /** An absolute path. */
@@ -28,9 +31,7 @@ export interface Pass {
   signal: AbortSignal
 }
 
-const lengthBytes = 4
 const success = 'ok'
-const verdictBytesMax = 16 * 1024
 
 const copyArguments = [
   '--archive',
@@ -40,7 +41,6 @@ const copyArguments = [
   '--atimes',
   '--open-noatime',
   '--numeric-ids',
-  '--sparse',
   '--delete',
   // Only the changed blocks are written, and a large file needs no room for a second one.
   '--inplace',
@@ -70,42 +70,51 @@ export async function sendTree(stream: Duplex, pass: Pass): Promise<void> {
   const { folder, isExact, environment, signal } = pass
   const failed = new AbortController()
   stream.on('error', () => failed.abort())
+  using _cut = onAbort(signal, () => stream.destroy(signal.reason as Error))
   const args = [
     ...copyArguments,
     ...streamArguments,
-    ...(isExact ? await chooseExactArguments(pass) : []),
+    ...(isExact ? await chooseExactArguments(pass) : ['--sparse']),
     `${folder}/`,
     'peer::copy/',
   ]
-  const { child, ended } = startRsync(args, {
-    descriptors: ['ignore', 'ignore', 'output', 'output', 'input'],
-    env: programEnvironment(environment),
-    signal: AbortSignal.any([signal, failed.signal]),
-  })
-  const [output, input] = [child.reader(3), child.writer(4)]
-  async function* frames(): AsyncGenerator<Buffer> {
-    for await (const chunk of output as AsyncIterable<Buffer>) yield frame(chunk)
-    const end = await ended
-    yield Buffer.concat([frame(Buffer.alloc(0)), Buffer.from(findFailure(end, isExact) ?? success)])
+  const output = openPipe(pipeBytes)
+  const framesWritten = writeFrames(output.readEnd, stream)
+  // If rsync cannot be started, nothing waits for the frames.
+  framesWritten.catch(() => undefined)
+  let rsync: ReturnType<typeof startRsync>
+  try {
+    rsync = startRsync(args, {
+      descriptors: ['ignore', 'ignore', 'output', output.writeEnd, 'input'],
+      env: programEnvironment(environment),
+      signal: AbortSignal.any([signal, failed.signal]),
+    })
+  } finally {
+    closeSync(output.writeEnd)
   }
+  const input = rsync.child.writer(4)
   stream.pipe(input)
   input.once('close', () => stream.unpipe(input).resume())
   try {
-    await pipeline(frames, stream, { signal })
+    await framesWritten
+    await pipeline([encodeVerdict(findFailure(await rsync.ended, isExact) ?? success)], stream)
   } finally {
     failed.abort()
-    output.destroy()
     input.destroy()
-    await ended
+    await rsync.ended
   }
 }
 
 async function chooseExactArguments({ folder, environment, signal }: Pass): Promise<string[]> {
-  // Blocks of the size of a database's pages save a fifth of the time, but the sender keeps a sum of each in memory.
-  const search = [folder, '-size', '+4G', '-print', '-quit']
-  const { stdout: hugeFile } = await exec('find', search, { env: programEnvironment(environment), signal })
-  // A write through mmap may change neither the size nor any time of a file.
-  return ['--checksum', ...(hugeFile === '' ? ['--block-size=8192'] : [])]
+  const { largestBytes, hasHoles } = await surveyFiles(folder, environment, signal)
+  return [
+    // A write through mmap may change neither the size nor any time of a file.
+    '--checksum',
+    // Blocks of the size of a database's pages save a fifth of the time, but the sender keeps a sum of each in memory.
+    ...(largestBytes <= 4 * 1024 ** 3 ? ['--block-size=8192'] : []),
+    // The search for zeros takes a third of the time, because it also covers the blocks that have not changed.
+    ...(hasHoles ? ['--sparse'] : []),
+  ]
 }
 
 /**
@@ -149,10 +158,7 @@ async function runReceiver(
   output.pipe(stream)
   stream.once('close', () => output.destroy())
   try {
-    const verdict = await readFrames(stream, (chunk) => {
-      onBytes(chunk.length)
-      return new Promise((resolve) => input.write(chunk, () => resolve()))
-    })
+    const verdict = await readFrames(stream, input, onBytes)
     input.end()
     // The receiver's failure comes first: the sender may only know that its peer has gone.
     const failures = [findFailure(await ended, isExact) ?? [], verdict === success ? [] : verdict].flat()
@@ -169,11 +175,14 @@ export async function copyTreeLocally(source: string, pass: Pass): Promise<void>
   const { folder, isExact, environment, signal } = pass
   await mkdir(folder, { recursive: true })
   await separateHardLinks(pass)
-  const { ended } = startRsync([...copyArguments, ...(isExact ? ['--checksum'] : []), `${source}/`, `${folder}/`], {
-    descriptors: ['ignore', 'ignore', 'output'],
-    env: programEnvironment(environment),
-    signal,
-  })
+  const { ended } = startRsync(
+    [...copyArguments, '--sparse', ...(isExact ? ['--checksum'] : []), `${source}/`, `${folder}/`],
+    {
+      descriptors: ['ignore', 'ignore', 'output'],
+      env: programEnvironment(environment),
+      signal,
+    },
+  )
   const failure = findFailure(await ended, isExact)
   signal.throwIfAborted()
   if (failure === undefined) return
@@ -199,35 +208,4 @@ function findFailure({ code, messages }: RsyncEnd, isExact: boolean): string | u
   if (!isExact && (code === 24 || (code === 23 && !isLasting))) return undefined
   const how = code === null ? 'was killed' : `failed with exit code ${code}`
   return `rsync ${how}${messages && `: ${messages.split('\n').slice(0, 5).join('; ')}`}`
-}
-
-function frame(chunk: Buffer): Buffer {
-  const length = Buffer.alloc(lengthBytes)
-  length.writeUInt32BE(chunk.length)
-  return Buffer.concat([length, chunk])
-}
-
-/** Passes on the content of the frames as it arrives, and returns the text after them. */
-async function readFrames(stream: Readable, write: (chunk: Buffer) => Promise<void>): Promise<string> {
-  let unread: Buffer = Buffer.alloc(0)
-  let leftInFrame = 0
-  let areFramesOver = false
-  for await (const chunk of stream.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
-    unread = unread.length === 0 ? chunk : Buffer.concat([unread, chunk])
-    while (!areFramesOver && unread.length >= (leftInFrame > 0 ? 1 : lengthBytes)) {
-      if (leftInFrame === 0) {
-        leftInFrame = unread.readUInt32BE()
-        areFramesOver = leftInFrame === 0
-        unread = unread.subarray(lengthBytes)
-        continue
-      }
-      const content = unread.subarray(0, leftInFrame)
-      leftInFrame -= content.length
-      unread = unread.subarray(content.length)
-      await write(content)
-    }
-    if (unread.length > verdictBytesMax) throw internal('the sender of the copy wrote too much after its end')
-  }
-  if (!areFramesOver || unread.length === 0) throw unavailable('the connection ended before the copy was complete')
-  return unread.toString('utf8')
 }

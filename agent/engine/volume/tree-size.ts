@@ -1,8 +1,11 @@
 import { statfs } from 'node:fs/promises'
+import { createInterface } from 'node:readline'
+import { onAbort } from '#base/abort.js'
 import { humanSize } from '#base/byte-size.js'
 import { internal, StatusError } from '#base/errors.js'
 import { exec } from '#sys/exec.js'
-import { programEnvironment } from './rsync.js'
+import { spawnWithFds } from '../kernel/spawn.js'
+import { envProgram, programEnvironment } from './rsync.js'
 
 /** What a directory with its content takes on its disk. */
 export interface TreeSize {
@@ -41,6 +44,30 @@ async function runDu(
   const total = Number.parseInt(stdout, 10)
   if (Number.isNaN(total)) throw internal(`cannot measure ${folder}: ${stderr.trim()}`)
   return total
+}
+
+/** The size of the largest file in a tree, and whether any file takes less room on its disk than its size. */
+export async function surveyFiles(
+  folder: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<{ largestBytes: number; hasHoles: boolean }> {
+  // %b counts blocks of 512 bytes.
+  const find = spawnWithFds(envProgram, ['find', folder, '-type', 'f', '-printf', '%s %b\\n'], {
+    descriptors: ['ignore', 'output', 'ignore'],
+    env: programEnvironment(environment),
+  })
+  using _killer = onAbort(signal, () => find.kill('SIGKILL'))
+  const survey = { largestBytes: 0, hasHoles: false }
+  createInterface(find.reader(1)).on('line', (line) => {
+    const [bytes = 0, blocks = 0] = line.split(' ').map(Number)
+    survey.largestBytes = Math.max(survey.largestBytes, bytes)
+    survey.hasHoles ||= blocks * 512 < bytes
+  })
+  const { code } = await find.ended
+  signal.throwIfAborted()
+  // A file that was not listed may be of any kind.
+  return code === 0 ? survey : { largestBytes: Infinity, hasHoles: true }
 }
 
 /** The share of the free space and inodes that a copy leaves to containers and the daemon's own state. */
