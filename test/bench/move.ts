@@ -10,11 +10,15 @@ import type { BenchContext } from './bench.js'
 import { beginPeak, cpuMs, emptyWriteCache, peakMemory } from './measured-engine.js'
 import type { Figure } from './report.js'
 import { rounded } from './statistics.js'
+import { startTlsPipe } from './tls-pipe.js'
 
 const usualLargeMegabytes = 960
 const usualSmallFiles = 10_240
 const smallFileBytes = 4096
 const pageBytes = 8192
+const rsyncPort = 873
+/** What it takes for rsync to keep all that a move keeps. */
+const rsyncFlags = ['-aHAXS', '--atimes', '--open-noatime', '--numeric-ids', '--delete', '--inplace']
 const patiently = { timeoutMs: 600_000, everyMs: 10 }
 
 /** Reports when it has started and when it is told to stop, and stops only once the bench has changed the data. */
@@ -27,7 +31,10 @@ interface Times {
   lastMs: number
 }
 
-/** A move of 1 GB of which 1 % changes after the first pass, beside rsync's own daemon between the same two hosts. */
+/**
+ * A move of 1 GB of which 1 % changes after the first pass, beside rsync's own daemon between the same two hosts: over
+ * plain TCP, and through a TLS pipe that does nothing else.
+ */
 export async function benchMove(context: BenchContext, daemon: string): Promise<Figure[]> {
   const figures: Figure[] = []
   for (const fileSystem of ['ext4', 'btrfs'] as const) {
@@ -39,15 +46,19 @@ export async function benchMove(context: BenchContext, daemon: string): Promise<
       await lab.host(1).docker('volume', 'create', 'data')
       const folder = join(lab.host(1).dataRoot, 'volumes/data/_data')
       const { megabytes, change } = writeData(folder, context.scale)
-      const rsync = await timeRsync(lab, folder, change)
+      const plain = await timeRsync(lab, folder, change, `${lab.host(2).ipv4}:${rsyncPort}`)
+      await using pipe = await startTlsPipe(lab.host(1), lab.host(2), rsyncPort)
+      const encrypted = await timeRsync(lab, folder, change, pipe.address)
       const { growthMb, usedMs, ...skep } = await timeMove(lab, change)
       const about = { bench: 'move', subject: `move of ${megabytes} MB on ${fileSystem}` }
-      figures.push(
-        { ...about, figure: 'first pass', unit: 'ms', skep: rounded(skep.firstMs), peer: rounded(rsync.firstMs) },
-        { ...about, figure: 'pause', unit: 'ms', skep: rounded(skep.lastMs), peer: rounded(rsync.lastMs) },
-        { ...about, figure: 'CPU of the daemons', unit: 'ms', skep: rounded(usedMs) },
-        { ...about, figure: 'growth of the daemons', unit: 'MB', skep: rounded(growthMb) },
-      )
+      const addTime = (figure: string, skepMs: number, peerMs: number): void =>
+        void figures.push({ ...about, figure, unit: 'ms', skep: rounded(skepMs), peer: rounded(peerMs) })
+      addTime('first pass, beside TCP', skep.firstMs, plain.firstMs)
+      addTime('first pass, beside TLS', skep.firstMs, encrypted.firstMs)
+      addTime('pause, beside TCP', skep.lastMs, plain.lastMs)
+      addTime('pause, beside TLS', skep.lastMs, encrypted.lastMs)
+      addTime('CPU of the daemons, beside the TLS pipe', usedMs, pipe.usedMs())
+      figures.push({ ...about, figure: 'growth of the daemons', unit: 'MB', skep: rounded(growthMb) })
     } finally {
       // Other programs on the machine may look like a leak. Tests check for leaks, not benchmarks.
       await lab.close().catch((thrown: unknown) => context.say(String(thrown)))
@@ -77,8 +88,8 @@ function writeData(folder: string, scale: number): { megabytes: number; change: 
   return { megabytes: Math.round(largeMegabytes + (smallFiles * smallFileBytes) / 1e6), change }
 }
 
-/** Over plain TCP, until the copy is on disk. */
-async function timeRsync(lab: Lab, folder: string, change: () => void): Promise<Times> {
+/** Until the copy is on disk. The source reaches the target's rsync at `address`. */
+async function timeRsync(lab: Lab, folder: string, change: () => void, address: string): Promise<Times> {
   const [source, target] = [lab.host(1), lab.host(2)]
   const copy = join(target.dataRoot, 'rsync-copy')
   const config = join(lab.folder, 'rsyncd.conf')
@@ -90,12 +101,11 @@ async function timeRsync(lab: Lab, folder: string, change: () => void): Promise<
   const exited = once(server, 'exit')
   const pass = (...flags: string[]): Promise<number> =>
     timed(async () => {
-      const args = ['-aHAXS', '--numeric-ids', '--delete', '--inplace', ...flags, `${folder}/`, `${target.ipv4}::copy/`]
-      await source.runOk('rsync', args, patiently)
+      await source.runOk('rsync', [...rsyncFlags, ...flags, `${folder}/`, `rsync://${address}/copy/`], patiently)
       await target.runOk('sync', ['-f', copy], patiently)
     })
   try {
-    await eventually('rsync listens', () => source.runOk('rsync', [`${target.ipv4}::`]))
+    await eventually('rsync listens', () => source.runOk('rsync', [`rsync://${address}/`]))
     const firstMs = await pass()
     change()
     return { firstMs, lastMs: await pass('--checksum') }
