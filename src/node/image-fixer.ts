@@ -1,8 +1,8 @@
 import { TimeLimit, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { Control } from '#model/control.js'
-import { deepEqual, taskSpecsEqual } from '#model/equality.js'
-import { fixedImagesSince, isSameImageName, withFixedImage, type FixedImage } from '#model/fixed-image.js'
+import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/equality.js'
+import { buildFor, fixedImagesSince, isSameImageName, withFixedImage, type FixedImage } from '#model/fixed-image.js'
 import { splitReference } from '#model/image-reference.js'
 import { nodeName, NodeRole, NodeState, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
@@ -10,6 +10,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ImageIntent, ServiceImagesBackend } from '#api/services/image-backend.js'
 import { isDigest } from '#engine/image/descriptor.js'
+import { withNetworks } from '#manager/control/service-conflicts.js'
 import { listWithReleases, managersBefore } from '#manager/store/releases.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
@@ -64,7 +65,7 @@ export class ImageFixer implements ServiceImagesBackend {
   async fix(
     sent: ServiceSpec,
     stored: Service | undefined,
-    { wasLookedUp, isRollback }: ImageIntent,
+    { wasLookedUp, skipsLookUp = false, isRollback }: ImageIntent,
   ): Promise<{ spec: ServiceSpec; warnings: string[] }> {
     const spec = (isRollback && stored?.previousSpec) || sent
     const { container } = spec.task
@@ -72,7 +73,11 @@ export class ImageFixer implements ServiceImagesBackend {
     const { image, fixedImage: given } = container
     const current = fixedImageOf(stored?.spec, image)
     const previous = fixedImageOf(stored?.previousSpec, image)
-    const write = { spec, image, stored, current, wasLookedUp, isAsked: wasLookedUp || given?.builds.length === 0 }
+    const isForced = current !== undefined && spec.task.forceUpdate !== stored?.spec.task.forceUpdate
+    // An update that changes nothing can only be meant for the image.
+    const isForImage = skipsLookUp && stored !== undefined && isSameButForBuild(stored.spec, spec)
+    const isAsked = wasLookedUp || given?.builds.length === 0 || isForced || isForImage
+    const write = { spec, image, stored, current, wasLookedUp, isAsked }
     // Some clients roll back by sending the previous spec.
     const isRestored = isRollback || (previous && deepEqual(given, previous) && !deepEqual(given, current))
     const { fixed, warnings } = isRestored ? await this.keep(write, previous) : await this.choose(write)
@@ -126,7 +131,20 @@ export class ImageFixer implements ServiceImagesBackend {
       return { warnings: isNeededElsewhere ? [warning] : [] }
     }
     if (stored && isRunningAlready(view, stored, spec, newest)) return { warnings: [] }
-    return this.take(write, newest)
+    return this.takeFirst(write, newest)
+  }
+
+  /** A service whose workers run their own images must not go back to an older one that a manager still has. */
+  private async takeFirst(write: Write, build: Found): Promise<Choice> {
+    const { spec, image, stored } = write
+    const found = await this.askAll(eligibleNodes(this.listReachable().workers, spec), image)
+    const [newer] = found.filter((own) => isNewerBuild(own, build)).sort((a, b) => b.taggedAtMs - a.taggedAtMs)
+    if (!newer) return this.take(write, build)
+    const worker = nodeName(newer.node)
+    const isLeft = hasImageName(stored?.spec, image)
+    const outcome = isLeft ? 'each node runs its own' : `${spec.name} runs the older one`
+    const warning = `${worker} has a newer image ${image} than ${nodeName(build.node)}, and ${outcome}: to run it everywhere, copy it to a manager with "skep --node ${worker} save ${image} | skep load", and update the service with --image`
+    return { fixed: isLeft ? undefined : this.take(write, build).fixed, warnings: [warning] }
   }
 
   private take({ image, wasLookedUp }: Write, { builds, taggedAtMs, node }: Found): Choice {
@@ -243,12 +261,38 @@ function isSameBuild(a: FixedImage, b: FixedImage): boolean {
   return deepEqual(a.builds, b.builds)
 }
 
+/** Whether a node's own image is another one than the build that it would get, and has got its name later. */
+function isNewerBuild(own: Found, other: FixedImage): boolean {
+  const platform = own.node.description?.platform
+  const replacement = buildFor(other, platform)
+  return (
+    replacement !== undefined && replacement.id !== buildFor(own, platform)?.id && own.taggedAtMs > other.taggedAtMs
+  )
+}
+
+function isSameButForBuild(a: ServiceSpec, b: ServiceSpec): boolean {
+  const toComparable = (spec: ServiceSpec): ServiceSpec => ({
+    ...spec,
+    task: withoutCredentials(withFixedImage(spec.task, undefined)),
+  })
+  return deepEqual(toComparable(a), toComparable(b))
+}
+
+/** Stored specs have networks by id. A plan may name a network that does not exist yet. */
+function withNetworkIds(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
+  try {
+    return withNetworks(tx, spec)
+  } catch {
+    return spec
+  }
+}
+
 /**
  * Whether fixing the image would only restart tasks that run it: the service is from before images were fixed, nothing
  * else replaces its tasks, and they all were created after the image got its name.
  */
 function isRunningAlready(tx: ReadTx, stored: Service, next: ServiceSpec, image: FixedImage): boolean {
-  if (!taskSpecsEqual(stored.spec.task, withFixedImage(next.task, undefined))) return false
+  if (!taskSpecsEqual(stored.spec.task, withFixedImage(withNetworkIds(tx, next).task, undefined))) return false
   const wanted = tx.tasksByService(stored.id).filter(({ desiredState }) => desiredState <= TaskState.running)
   return (
     wanted.length > 0 &&

@@ -93,7 +93,11 @@ function serviceHandlers(deps: Deps) {
     }
     const control = swarm.control()
     const spec = await exchange.readJson(decodeServiceSpec)
-    const intent = { wasLookedUp: isLookedUp(exchange, spec), isRollback: rollback === 'previous' }
+    const intent = {
+      wasLookedUp: isLookedUp(exchange, spec),
+      skipsLookUp: query.text('rollback') === 'none',
+      isRollback: rollback === 'previous',
+    }
     const service = await control.getService(exchange.param('id'))
     if (authFrom === 'previous-spec' && !service.previousSpec) throw invalid('service does not have a previous spec')
     // Without new credentials, the service keeps its own.

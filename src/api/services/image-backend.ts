@@ -4,6 +4,8 @@ import type { Service, ServiceSpec } from '#model/service.js'
 export interface ImageIntent {
   /** It has just asked this daemon for the registry's digest, as Docker's clients do for `--image` and in a deploy. */
   wasLookedUp: boolean
+  /** It is `service update` of Docker's client 29, which looks nothing up, even for `--image` (docker/cli#7302). */
+  skipsLookUp?: boolean
   /** The previous spec is restored, with its image. */
   isRollback: boolean
 }

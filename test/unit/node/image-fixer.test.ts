@@ -4,7 +4,7 @@ import type { ContainerSpec } from '#model/container-spec.js'
 import { fixedIdsOf } from '#model/fixed-image.js'
 import { parseReference } from '#model/image-reference.js'
 import type { Node, NodeDescription } from '#model/node.js'
-import type { ServiceSpec } from '#model/service.js'
+import type { ServiceSpec, TaskSpec } from '#model/service.js'
 import type { ImageIntent } from '#api/services/image-backend.js'
 import type { ContentStore } from '#engine/image/content-store.js'
 import { MediaType } from '#engine/image/descriptor.js'
@@ -16,7 +16,7 @@ import { ImageFixer } from '#node/image-fixer.js'
 import { answerNamedImage, findNamedImage } from '#node/named-image.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { MemoryKeyValue } from '#test/support/memory-key-value.js'
-import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { containerSpec, network, networkSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 
 const digest = (letter: string): string => `sha256:${letter.repeat(64)}`
 const [a, b, c] = [digest('a'), digest('b'), digest('c')]
@@ -27,6 +27,8 @@ describe('fixing the image of a service', () => {
   let manager: TestManager
   let stores: Map<string, ImageStore>
   let silent: Set<string>
+  /** What the next writes have in their tasks, besides the container. */
+  let task: Partial<TaskSpec>
 
   // n1 and n2 are managers, n3 is a worker.
   beforeEach(async () => {
@@ -37,6 +39,7 @@ describe('fixing the image of a service', () => {
     const open = () => new ImageStore(new MemoryKeyValue(), content, {} as Snapshotter, manager.clock)
     stores = new Map(['n1', 'n2', 'n3'].map((id) => [id, open()]))
     silent = new Set()
+    task = {}
   })
   afterEach(() => manager[Symbol.asyncDispose]())
 
@@ -72,7 +75,7 @@ describe('fixing the image of a service', () => {
     })
     const stored = manager.store.view().get('service', 'web')
     const sent: ServiceSpec = serviceSpec('web', {
-      task: taskSpec({ container: containerSpec({ image: 'web:1', ...container }) }),
+      task: taskSpec({ ...task, container: containerSpec({ image: 'web:1', ...container }) }),
     })
     const fixing = fixer.fix(sent, stored, { wasLookedUp: false, isRollback: false, ...intent })
     if (silent.size > 0) await manager.pass(2_000, 1_000)
@@ -131,6 +134,35 @@ describe('fixing the image of a service', () => {
     const { ids, said } = await write('n1', { image: 'web:latest', env: ['A=2'] })
     assert.deepEqual(ids, [a])
     assert.match(said, /keeps build aaaaaaaaaaaa of image web:latest, and this host has a newer one/)
+  })
+
+  it("rolls a rebuilt tag out for Docker's client 29, unless its update changes something else", async () => {
+    await put('n1', a)
+    await write('n1')
+    await put('n2', b)
+    assert.deepEqual((await write('n1')).ids, [a])
+    assert.deepEqual((await write('n1', { env: ['A=1'] }, { skipsLookUp: true })).ids, [a])
+    assert.deepEqual((await write('n1', { env: ['A=1'], registryAuth: 'e30=' }, { skipsLookUp: true })).ids, [b])
+  })
+
+  it('rolls a rebuilt tag out with --force, as it does without a fixed image', async () => {
+    await put('n1', a)
+    await write('n1')
+    await put('n1', b)
+    task = { forceUpdate: 1 }
+    assert.deepEqual((await write('n1')).ids, [b])
+  })
+
+  it("leaves a worker its newer image if the service has run it, and else says that it runs the manager's", async () => {
+    await write('n1')
+    await put('n1', a, ['web:1', 'web:2'])
+    await put('n3', b, ['web:1', 'web:2'])
+    const left = await write('n1', { ...anew, env: ['A=1'] })
+    assert.deepEqual(left.ids, [])
+    assert.match(left.said, /^n3 has a newer image web:1 than n1, and each node runs its own/)
+    const renamed = await write('n1', { image: 'web:2' })
+    assert.deepEqual(renamed.ids, [a])
+    assert.match(renamed.said, /^n3 has a newer image web:2 than n1, and web runs the older one/)
   })
 
   it('takes no build from a client, and none of the old name for a new one', async () => {
@@ -215,6 +247,20 @@ describe('fixing the image of a service', () => {
     assert.deepEqual((await write('n1', anew)).ids, [])
     await put('n1', b)
     assert.deepEqual((await write('n1', anew)).ids, [b])
+  })
+
+  it('restarts no task after the upgrade if the deployment has a network by its name', async () => {
+    await manager.store.update((tx) => tx.create('network', network('net1', { spec: networkSpec('shop') })))
+    const attach = (target: string): Partial<TaskSpec> => ({
+      networks: [{ target, aliases: [], addresses: [], driverOptions: {} }],
+    })
+    await describeNode('n2', { engineVersion: '0.1.0' })
+    await put('n1', a)
+    task = attach('net1')
+    await write('n1')
+    await describeNode('n2', { engineVersion: '0.2.0' })
+    task = attach('shop')
+    assert.deepEqual((await write('n1', anew)).ids, [])
   })
 
   it('fixes nothing for a service that always pulls', async () => {
