@@ -7,6 +7,7 @@
 #   npm run bench -- swarm-pull                         an image from a registry to five nodes
 #   npm run bench -- rollout --peer docker              from a build to running on three nodes, beside Docker with a registry
 #   npm run bench -- move                               a move of a volume, beside rsync itself
+#   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's
 #   npm run bench -- build pull --peer buildah          compared with buildah, if it is installed
 #   npm run bench -- writes --peer etcd                 replicated writes beside etcd's

@@ -10,6 +10,7 @@ import type { RemoteBackend } from './remote/backend.js'
 import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
 import type { SystemBackend } from './system/backend.js'
+import type { VolumeArchivesBackend } from './volumes/archives.js'
 import type { VolumesBackend } from './volumes/backend.js'
 import type { BackupsBackend } from './volumes/backups-backend.js'
 
@@ -21,6 +22,7 @@ export interface Backends {
   build: BuildBackend
   networks: NetworksBackend
   volumes: VolumesBackend
+  volumeArchives: VolumeArchivesBackend
   backups: BackupsBackend
   plugins: PluginsBackend
   swarm: SwarmBackend

@@ -19,6 +19,7 @@ import { swarmRoutes } from './swarm/handlers.js'
 import { systemRoutes } from './system/handlers.js'
 import { taskRoutes } from './tasks/handlers.js'
 import { traceRoutes } from './trace/handlers.js'
+import { volumeArchiveRoutes } from './volumes/archives.js'
 import { volumeBackupRoutes } from './volumes/backups.js'
 import { volumeRoutes } from './volumes/handlers.js'
 
@@ -32,6 +33,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...buildRoutes(deps),
     ...networkRoutes(deps),
     ...volumeRoutes(deps),
+    ...volumeArchiveRoutes(deps),
     ...volumeBackupRoutes(deps),
     ...pluginRoutes(deps),
     ...swarmRoutes(deps),

@@ -1,3 +1,4 @@
+import type { Readable } from 'node:stream'
 import type { ClusterVolumeSpec, Volume, VolumeCreateOptions, VolumeListResponse } from '#model/engine-api/volume.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
@@ -37,6 +38,20 @@ export class VolumesClient {
 
   remove(name: string, force = false): Promise<void> {
     return this.client.json('DELETE', `/volumes/${encodeURIComponent(name)}`, { query: { force } })
+  }
+
+  /** A tar archive of the volume's content. The stream fails if it breaks off. Needs skep 0.2.0 or later. */
+  export(name: string): Promise<Readable> {
+    return this.client.send('GET', `/skep/v1/volumes/${encodeURIComponent(name)}/export`)
+  }
+
+  /** Merges a tar archive, compressed or not, into the volume, or changes nothing. Needs skep 0.2.0 or later. */
+  async import(name: string, archive: Readable): Promise<void> {
+    const answer = await this.client.send('POST', `/skep/v1/volumes/${encodeURIComponent(name)}/import`, {
+      stream: archive,
+      headers: { 'Content-Type': 'application/x-tar' },
+    })
+    answer.resume()
   }
 
   prune(filters: FilterValues = {}): Promise<{ VolumesDeleted: string[] | null; SpaceReclaimed: number }> {

@@ -211,6 +211,7 @@ export async function startDaemon(
       networks: networksBackend(parts.networks, parts.engine, view),
       volumes: parts.volumes,
       backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
+      volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes)),
       serviceImages: new ImageFixer({

@@ -45,6 +45,7 @@ import { FuseOverlay } from '#engine/snapshot/fuse-overlay.js'
 import { OverlaySnapshotter } from '#engine/snapshot/overlay.js'
 import { pluginFolders } from '#engine/plugin-protocol/plugin-discovery.js'
 import { Plugins } from '#engine/plugin-protocol/plugins.js'
+import { VolumeArchives } from '#engine/volume/volume-archives.js'
 import { VolumePlugins } from '#engine/volume/volume-plugins.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import { Proxies } from '#registry/proxies.js'
@@ -52,6 +53,7 @@ import type { Bucket } from '#base/key-value.js'
 import { parseUlimit } from '#model/ulimit.js'
 import type { NetworkStore } from '#engine/network/store.js'
 import type { AgentHost } from '#node/agent-host.js'
+import { findRunningUsers } from '#node/volume-users.js'
 import { proxySettings, logOptionsOf, type DaemonConfig } from './config.js'
 import { cacheGcSettings } from './builder-config.js'
 import { cdiFolders } from './cdi-folders.js'
@@ -78,6 +80,7 @@ export interface HostParts extends AgentHost {
   /** The host's network, for a daemon without root. */
   outside?: OutsideNetwork
   builder: Builder
+  volumeArchives: VolumeArchives
 }
 
 interface HostPartsDeps {
@@ -323,6 +326,16 @@ export async function openHostParts(
     log.error('other nodes cannot reach the data path of this one', { err })
   }
   router?.markRestored()
+  const volumeArchives = new VolumeArchives({
+    volumes,
+    jobs: db.bucket('volume-archives'),
+    files,
+    runningUsers: (volume) => findRunningUsers({ engine, volumes }, volume, () => false).map(({ name }) => name),
+    environment: process.env,
+    ids,
+    log: log.child({ part: 'volumes' }),
+  })
+  await volumeArchives.recover()
   const builder = await Builder.open({
     engine,
     store: imageStore,
@@ -360,6 +373,7 @@ export async function openHostParts(
     attached,
     engine,
     builder,
+    volumeArchives,
   }
 }
 

@@ -16,6 +16,7 @@ import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { benchAnyNode } from './any-node.js'
+import { benchBackup } from './backup.js'
 import type { Bench, BenchContext } from './bench.js'
 import { benchBuild } from './build.js'
 import { BuildahEngine } from './buildah-engine.js'
@@ -79,6 +80,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   'any-node': (context) => benchAnyNode(context, resolve(values.daemon)),
   'swarm-pull': (context) => benchSwarmPull(context, resolve(values.daemon)),
   move: (context) => benchMove(context, resolve(values.daemon)),
+  backup: (context) => benchBackup(context, resolve(values.daemon)),
   rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   raft: benchRaft,
   usage: benchUsage,

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
-import { writeFileSync } from 'node:fs'
+import { randomBytes } from 'node:crypto'
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
@@ -29,6 +30,24 @@ describe('backups of volumes, from a manager', function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
   })
   after(() => lab?.close())
+
+  it('exports a volume, and imports it on another node', async () => {
+    const [archive, content] = [join(lab.folder, 'uploads.tar'), randomBytes(5e6)]
+    for (const host of [manager, worker]) await host.docker('volume', 'create', 'uploads')
+    writeFileSync(join(await folderOf(manager, 'uploads'), 'file'), content)
+    await manager.skep('volume', 'export', 'uploads', '-o', archive)
+    assert.match((await manager.trySkep('--node', 'h2', 'volume', 'import', 'none', archive)).stderr, /no such volume/)
+    await manager.skep('--node', 'h2', 'volume', 'import', 'uploads', archive)
+    await manager.skep('--node', 'h2', 'volume', 'export', 'uploads', '-o', archive)
+    truncateSync(archive, 4e6)
+    assert.match(
+      (await manager.trySkep('--node', 'h2', 'volume', 'import', 'uploads', archive)).stderr,
+      /nothing was imported: the tar archive is cut off/,
+    )
+    writeFileSync(archive, content)
+    assert.match((await manager.trySkep('volume', 'import', 'uploads', archive)).stderr, /nothing was imported/)
+    assert.ok(content.equals(readFileSync(join(await folderOf(worker, 'uploads'), 'file'))))
+  })
 
   it("finds a volume's node, and leads its service to the node of a restore once the first has died", async () => {
     const archive = join(lab.folder, 'app.tar')

@@ -511,6 +511,7 @@ export interface FakeDeps extends ApiDeps {
 
 export function fakeDeps(): FakeDeps {
   const noRestic = (): Promise<never> => Promise.reject(new Error('these volumes have no backups'))
+  const noContent = (): Promise<never> => Promise.reject(new Error('these volumes have no content'))
   const containers = new FakeContainers()
   return {
     containers,
@@ -519,6 +520,7 @@ export function fakeDeps(): FakeDeps {
     build: new FakeBuild(),
     networks: new FakeNetworks(),
     volumes: new FakeVolumes(),
+    volumeArchives: { export: noContent, import: noContent },
     backups: {
       here: { backUp: noRestic, list: noRestic, restore: noRestic },
       schedules: {

@@ -2,6 +2,7 @@ import { open } from 'node:fs/promises'
 import { closeSync, constants, fstatSync, openSync } from 'node:fs'
 import { errnoOf } from '#base/errors.js'
 import { syscall, asyncSyscall } from './ffi.js'
+import { cPath, type RawPath } from './xattr.js'
 
 /** For open(2), missing in Node.js: a path without access to its content (`O_PATH`). */
 export const openPathOnly = 0o10_000_000
@@ -34,6 +35,53 @@ const fallocate = syscall<[number, number, number, number]>('int fallocate(int f
  */
 export function allocateRange(fd: number, offsetBytes: number, lengthBytes: number): void {
   fallocate(fd, 0, offsetBytes, lengthBytes)
+}
+
+const lseek = syscall<[number, number, number]>('off_t lseek(int fd, off_t offset, int whence)')
+
+/** SEEK_DATA and SEEK_HOLE of unistd.h. */
+const seekData = 3
+const seekHole = 4
+
+/** The next range of a file that is not a hole, from an offset on (lseek(2)). Undefined if there is none. */
+export function findData(fd: number, offsetBytes: number): { start: number; end: number } | undefined {
+  try {
+    const start = lseek(fd, offsetBytes, seekData)
+    return { start, end: lseek(fd, start, seekHole) }
+  } catch (thrown) {
+    if (errnoOf(thrown) === 'ENXIO') return undefined
+    throw thrown
+  }
+}
+
+const renameat2 = syscall<[number, string, number, string, number]>(
+  'int renameat2(int oldfd, const char *oldpath, int newfd, const char *newpath, unsigned int flags)',
+)
+
+/** AT_FDCWD of fcntl.h and RENAME_EXCHANGE of stdio.h. */
+const workingFolder = -100
+const renameExchange = 2
+
+/** Swaps two files or directories in one step (rename(2)). Throws `SystemCallError`. */
+export function exchangePaths(one: string, other: string): void {
+  renameat2(workingFolder, one, workingFolder, other, renameExchange)
+}
+
+const utimensat = syscall<[number, Uint8Array, Uint8Array, number]>(
+  'int utimensat(int fd, const void *path, const void *times, int flags)',
+)
+
+/** AT_SYMLINK_NOFOLLOW of fcntl.h. */
+const doNotFollow = 0x100
+const nsPerSecond = 1_000_000_000n
+
+/** Sets the times of a file or link to the nanosecond, which Node.js cannot (utimensat(2)). */
+export function setTimes(path: RawPath, accessedNs: bigint, modifiedNs: bigint): void {
+  const times = [accessedNs, modifiedNs].flatMap((ns) => {
+    const fraction = ((ns % nsPerSecond) + nsPerSecond) % nsPerSecond
+    return [(ns - fraction) / nsPerSecond, fraction]
+  })
+  utimensat(workingFolder, cPath(path), new Uint8Array(BigInt64Array.from(times).buffer), doNotFollow)
 }
 
 const syncfsCall = asyncSyscall<[number]>('int syncfs(int fd)')

@@ -8,11 +8,11 @@ const isOverlayMark = (name: string): boolean =>
   name.startsWith(overlayXattrPrefix) || name.startsWith('user.fuseoverlayfs.')
 
 /** Sets the attributes of an entry on its file. Throws `TarError` for an attribute that no file can have. */
-export function setXattrs(path: string | Buffer, { name: file, xattrs }: TarEntry): void {
+export function setXattrs(path: string | Buffer, { name: file, xattrs }: TarEntry, keepsOverlayMarks = false): void {
   if (xattrs.size === 0) return
   for (const [name, value] of xattrs) {
     // An archive must not set overlayfs' attributes (redirects, metadata-only copies).
-    if (isOverlayMark(name)) continue
+    if (isOverlayMark(name) && !keepsOverlayMarks) continue
     try {
       setXattr(path, name, value)
     } catch (thrown) {

@@ -49,6 +49,8 @@ export interface Tree {
   covers: ReadonlyMap<ByteString, string>
   /** The users of its files, if they are others on the host. */
   users?: IdMapping
+  /** Whether its archives have holes, fractions of seconds and all extended attributes. */
+  isExact?: boolean
   /** Called with each path before it is used. May throw. */
   approach?: (path: string) => void
   /** Called for a link that leads above the root. Throws. Without it, such a link ends at the root. */

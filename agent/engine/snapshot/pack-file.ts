@@ -65,14 +65,17 @@ function withContent(entry: TarEntry, full: ByteString): OpenedEntry | undefined
 }
 
 /** The header and content of an entry, if there is one. Takes ownership of the descriptor. */
-export async function* packEntry(opened: OpenedEntry | undefined): AsyncGenerator<Buffer, void, undefined> {
+export async function* packEntry(
+  opened: OpenedEntry | undefined,
+  encode: (entry: TarEntry) => Buffer = encodeHeader,
+): AsyncGenerator<Buffer, void, undefined> {
   if (!opened) return
   const { entry, fd } = opened
-  if (fd === undefined) return yield encodeHeader(entry)
+  if (fd === undefined) return yield encode(entry)
   let own = true
   try {
     const { size } = entry
-    yield encodeHeader(entry)
+    yield encode(entry)
     let left = size
     if (size > 0 && size <= inlineReadBytesMax) {
       const whole = Buffer.allocUnsafe(size)

@@ -2,8 +2,10 @@ import { lstatSync, type BigIntStats } from 'node:fs'
 import { invalid } from '#base/errors.js'
 import { TimeSlice } from '#sys/time-slice.js'
 import { HeldFolder, type ResolvedPath, type Tree } from './held-folder.js'
+import { encodeExactHeader, packExactEntry } from './pack-exact.js'
 import { entryOf, openEntry, packEntry, ignoreVanished } from './pack-file.js'
 import { osPath, textOf, type ByteString } from './paths.js'
+import type { TarEntry } from '#base/tar/header.js'
 import { encodeHeader, endOfArchive } from '#base/tar/writer.js'
 
 /** Each directory on the path is an open file. */
@@ -59,14 +61,24 @@ async function* packChunks(
   const linked = new Map<string, ByteString>()
   const slice = new TimeSlice()
   const levels: Level[] = []
+  const encodeFolder = (entry: TarEntry, folder: HeldFolder, stat: BigIntStats): Buffer =>
+    tree.isExact ? encodeExactHeader(entry, folder.child('.'), stat) : encodeHeader(entry)
+  const packLeaf = (
+    entryName: ByteString,
+    full: ByteString,
+    stat: BigIntStats,
+  ): AsyncGenerator<Buffer, void, undefined> => {
+    const opened = openEntry(entryName, full, stat, linked, tree.users)
+    return tree.isExact ? packExactEntry(opened, full, stat) : packEntry(opened)
+  }
   try {
     if (resolved.folder) {
       const own = name === '' ? undefined : entryOf(name, resolved.folder.child('.'), resolved.stat, tree.users)
-      if (own) yield encodeHeader(own)
+      if (own) yield encodeFolder(own, resolved.folder, resolved.stat)
       // A separate descriptor, because this one is closed here, and the other by its owner.
       levels.push(level(resolved.folder.folder('.'), resolved.path === '/' ? '' : resolved.path, name))
     } else if (resolved.leaf !== undefined) {
-      yield* packEntry(openEntry(name, resolved.leaf, resolved.stat, linked, tree.users))
+      yield* packLeaf(name, resolved.leaf, resolved.stat)
     }
     for (let at = levels.at(-1); at; at = levels.at(-1)) {
       const next = at.names.pop()
@@ -85,7 +97,7 @@ async function* packChunks(
       if (!stat) continue
       setTime(stat, timeMs)
       if (!stat.isDirectory()) {
-        yield* packEntry(openEntry(entryName, full, stat, linked, tree.users))
+        yield* packLeaf(entryName, full, stat)
         continue
       }
       if (levels.length >= foldersDeepMax)
@@ -96,7 +108,7 @@ async function* packChunks(
       const folderStat = lstatSync(folder.child('.'), { bigint: true })
       setTime(folderStat, timeMs)
       const entry = entryOf(entryName, folder.child('.'), folderStat, tree.users)
-      if (entry) yield encodeHeader(entry)
+      if (entry) yield encodeFolder(entry, folder, folderStat)
     }
     yield endOfArchive()
   } finally {

@@ -84,6 +84,9 @@ export class TreeWriter {
   private readonly folderTimes = new Map<ByteString, number>()
   private readonly paths: TreePaths
   private reserve: DiskReserve | undefined
+  private isExact = false
+  /** Directories with a default ACL. It is set at the end, because files that are created in them would inherit it. */
+  private readonly lateXattrs = new Map<ByteString, TarEntry>()
 
   /**
    * The caller disposes of `paths`. If the root is given as text, nobody else may write to it. `creator` makes the files,
@@ -104,11 +107,24 @@ export class TreeWriter {
   }
 
   /**
+   * For a directory that is not a root filesystem. From now on, absolute paths and the ways through absolute links lead
+   * outside, and the attributes of overlayfs are data like others.
+   */
+  keepExact(): void {
+    this.isExact = true
+  }
+
+  /**
    * Creates the entry. `content` returns a file's parts. Throws `TarError` if the entry leads outside of the root, or
    * refers to something that does not exist.
    */
   async add(entry: TarEntry, content: () => Promise<Buffer | undefined>): Promise<void> {
     this.reserve?.admitFile(entry.name, entry.size - (entry.holeBytes ?? 0))
+    if (
+      this.isExact &&
+      [entry.name, entry.type === TarType.link ? entry.linkName : ''].some((path) => /^\/+[^/]/.test(path))
+    )
+      throw new OutsideRootError(entry.name)
     const parts = components(entry.name)
     const base = parts.pop()
     if (base === undefined) {
@@ -153,6 +169,7 @@ export class TreeWriter {
 
   /** Sets the times of directories. Call it after the last entry. */
   async finish(slice: TimeSlice): Promise<void> {
+    for (const [path, entry] of this.lateXattrs) if (this.folders.has(path)) setXattrs(this.os(path), entry, true)
     for (const [path, seconds] of this.folderTimes) {
       if (path === '' || this.folders.has(path)) utimesSync(this.paths.folder(path), seconds, seconds)
       const pause = slice.pause()
@@ -170,7 +187,7 @@ export class TreeWriter {
         const target = osPath(entry.linkName)
         await this.createOrReplace(path, () => symlinkSync(target, this.os(path)))
         lchownSync(this.os(path), entry.uid, entry.gid)
-        setXattrs(this.os(path), entry)
+        setXattrs(this.os(path), entry, this.isExact)
         lutimesSync(this.os(path), entry.mtimeSeconds, entry.mtimeSeconds)
         return
       }
@@ -194,7 +211,7 @@ export class TreeWriter {
         await this.createOrReplace(path, () => makeNode(this.os(path), kind, 0o600, entry.device))
         lchownSync(this.os(path), entry.uid, entry.gid)
         chmodLeaf(this.os(path), entry.mode)
-        setXattrs(this.os(path), entry)
+        setXattrs(this.os(path), entry, this.isExact)
         lutimesSync(this.os(path), entry.mtimeSeconds, entry.mtimeSeconds)
       }
     }
@@ -218,7 +235,7 @@ export class TreeWriter {
       fchownSync(fd, entry.uid, entry.gid)
       // After chown, which removes setuid and capabilities.
       fchmodSync(fd, entry.mode)
-      setXattrs(this.os(path), entry)
+      setXattrs(this.os(path), entry, this.isExact)
       futimesSync(fd, entry.mtimeSeconds, entry.mtimeSeconds)
     } finally {
       closeSync(fd)
@@ -241,7 +258,8 @@ export class TreeWriter {
     const folder = this.paths.folder(path)
     lchownSync(folder, entry.uid, entry.gid)
     chmodSync(folder, entry.mode)
-    setXattrs(this.os(path), entry)
+    if (this.isExact && entry.xattrs.has('system.posix_acl_default')) this.lateXattrs.set(path, entry)
+    else setXattrs(this.os(path), entry, this.isExact)
     this.folderTimes.set(path, entry.mtimeSeconds)
   }
 
@@ -360,7 +378,7 @@ export class TreeWriter {
     for (let part = todo.pop(); part !== undefined; part = todo.pop()) {
       if (part === '' || part === '.') continue
       if (part === '..') {
-        if (at === '') throw outsideRootError(name)
+        if (at === '') throw new OutsideRootError(name)
         at = at.slice(0, Math.max(0, at.lastIndexOf('/')))
         continue
       }
@@ -369,6 +387,7 @@ export class TreeWriter {
       if (target !== undefined) {
         if (++followed > symlinksFollowedMax)
           throw new TarError(`${quoteEntryName(name)}: too many levels of symbolic links`)
+        if (target.startsWith('/') && this.isExact) throw new OutsideRootError(name)
         if (target.startsWith('/')) at = ''
         todo.push(...target.split('/').reverse())
         continue
@@ -424,11 +443,14 @@ function components(path: ByteString, owner = path): ByteString[] {
   for (const part of path.split('/')) {
     if (part === '' || part === '.') continue
     if (part !== '..') parts.push(part)
-    else if (parts.pop() === undefined) throw outsideRootError(owner)
+    else if (parts.pop() === undefined) throw new OutsideRootError(owner)
   }
   return parts
 }
 
-function outsideRootError(name: ByteString): TarError {
-  return new TarError(`${quoteEntryName(name)} leads outside of the root filesystem`)
+/** The path of an entry, or a link on it, leads outside of the directory. */
+export class OutsideRootError extends TarError {
+  constructor(readonly entryName: ByteString) {
+    super(`${quoteEntryName(entryName)} leads outside of the root filesystem`)
+  }
 }

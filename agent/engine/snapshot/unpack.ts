@@ -7,6 +7,8 @@ import { TreeWriter, type WhiteoutMode } from './tree-writer.js'
 export interface UnpackOptions {
   whiteouts: WhiteoutMode
   limits?: TarLimits
+  /** Refuse an archive without a clean end, and see `TreeWriter.keepExact`. */
+  isExact?: boolean
   /** Aborts between entries and between parts of large files. */
   signal?: AbortSignal
 }
@@ -32,6 +34,7 @@ export async function unpackTar(
 ): Promise<UnpackResult> {
   const reader = new TarReader(source, options.limits ?? layerLimits)
   const writer = new TreeWriter(byteString(folder), options.whiteouts).withReserve(new DiskReserve(folder))
+  if (options.isExact) writer.keepExact()
   const slice = new TimeSlice()
   let entries = 0
   let bytes = 0
@@ -51,7 +54,7 @@ export async function unpackTar(
       const pause = slice.pause()
       if (pause) await pause
     }
-    await reader.drain()
+    await (options.isExact ? reader.drainStrictly() : reader.drain())
     await writer.finish(slice)
     return { entries, bytes, unlisted: writer.unlistedFolders() }
   } finally {

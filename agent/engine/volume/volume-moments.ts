@@ -11,7 +11,7 @@ import { syncFileSystem } from '../kernel/files.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
 import { watchRoom } from './room-watch.js'
 import { checkRsync } from './rsync.js'
-import { canClone, CloneError, cloneTree } from './tree-clone.js'
+import { canClone, CloneError, TreeClone } from './tree-clone.js'
 import { copyTreeLocally } from './tree-copy.js'
 import { checkRoom, measureTree, type TreeSize } from './tree-size.js'
 import type { VolumeStore } from './volume-store.js'
@@ -19,6 +19,7 @@ import type { VolumeStore } from './volume-store.js'
 /** A volume's label: for how many seconds a capture may pause containers. */
 export const maxPauseLabel = 'skep.max-pause-seconds'
 const defaultPauseMaxMs = 30_000
+const lockCheckEveryMs = 100
 
 /** Beside the volumes, because reflinks stay within a file system. No volume's name begins with a dot. */
 const momentsFolder = '.moments'
@@ -104,35 +105,58 @@ export class VolumeMoments {
       room[Symbol.dispose]()
       return this.remove(folder)
     }
+    using locks = this.watchLocks(names)
+    const capture = { names, folder, holder: holderOf(id), pauseMaxMs, signal: AbortSignal.any([signal, locks.signal]) }
     try {
-      const capture = { names, folder, holder: holderOf(id), pauseMaxMs, signal }
       const taken = (await this.captureByReflinks(capture)) ?? (await this.captureByCopy(capture))
       const copies = names.map((one) => ({ name: one, folder: copyOf(capture, one) }))
       return { ...taken, volumes: copies, signal, [Symbol.asyncDispose]: dispose }
     } catch (thrown) {
       await dispose()
-      signal.throwIfAborted()
+      capture.signal.throwIfAborted()
       throw thrown
     }
   }
 
+  /** A move waits for the capture while its task is down, so the capture gives way. */
+  private watchLocks(names: readonly string[]): { signal: AbortSignal } & Disposable {
+    const { volumes, clock } = this.deps
+    const locked = new AbortController()
+    const check = (): void => {
+      for (const name of names) {
+        const lock = volumes.lockOf(name)
+        if (lock) locked.abort(conflict(`volume ${name} ${lock.reason}`))
+      }
+      timer = clock.setTimer(lockCheckEveryMs, check)
+    }
+    let timer = clock.setTimer(lockCheckEveryMs, check)
+    return { signal: locked.signal, [Symbol.dispose]: () => timer.cancel() }
+  }
+
   /** Undefined if the file system cannot do that. */
   private async captureByReflinks(capture: Capture): Promise<Taken | undefined> {
-    const { volumes, environment, log } = this.deps
+    const { volumes, clock, log } = this.deps
     const { names, folder } = capture
     for (const name of names)
       if (!volumes.isPlainFolder(name) || !(await canClone(volumes.folder(name), folder))) return undefined
     const { inodes } = await this.measure(capture)
     await checkRoom(folder, { bytes: inodes * clonedFileBytes, inodes })
-    // A reflink waits for the file's dirty pages, so most are written before the pause.
-    await syncFileSystem(folder)
+    const cloneTo = (target: string): TreeClone => new TreeClone(target, clock)
     try {
-      const clone: CopyVolume = (source, target, signal) => cloneTree(source, target, environment, signal)
-      return { ...(await this.copyUnderPause(capture, clone)), method: 'reflink' }
+      // A reflink waits for the file's dirty pages. One call writes them far faster than one for each file.
+      await syncFileSystem(folder)
+      await this.copyAll(capture, (source, target, signal) => cloneTo(target).prepare(source, signal), capture.signal)
+      await syncFileSystem(folder)
+      const taken = await this.copyUnderPause(capture, (source, target, signal) =>
+        cloneTo(target).record(source, signal),
+      )
+      for (const name of names) await cloneTo(copyOf(capture, name)).finish(capture.signal)
+      return { ...taken, method: 'reflink' }
     } catch (thrown) {
       if (!(thrown instanceof CloneError)) throw thrown
       log.info('cannot reflink a volume: copying it instead', { volume: names[0], reason: thrown.message })
-      for (const name of names) await removeTree(copyOf(capture, name))
+      for (const name of names)
+        for (const entry of await readdir(join(folder, name))) await removeTree(join(folder, name, entry))
       return undefined
     }
   }
@@ -149,10 +173,11 @@ export class VolumeMoments {
     return { ...(await this.copyUnderPause(capture, pass(true))), method: 'copy' }
   }
 
-  private copyUnderPause(capture: Capture, copy: CopyVolume): Promise<Omit<Taken, 'method'>> {
+  private async copyUnderPause(capture: Capture, copy: CopyVolume): Promise<Omit<Taken, 'method'>> {
     const { engine, clock } = this.deps
     const { names, pauseMaxMs } = capture
-    return engine.whileWritersFrozen(names, capture.signal, async (frozenCount) => {
+    let copied: Promise<void> | undefined
+    const paused = engine.whileWritersFrozen(names, capture.signal, async (frozenCount) => {
       const [timeMs, startMs] = [clock.nowMs(), clock.monotonicMs()]
       const late = new AbortController()
       const giveUp = (): void =>
@@ -165,12 +190,14 @@ export class VolumeMoments {
       const signal = AbortSignal.any([capture.signal, late.signal])
       try {
         // The containers go on even if the copy hangs in the kernel.
-        await unlessAborted(this.copyAll(capture, copy, signal), signal)
+        copied = this.copyAll(capture, copy, signal)
+        await unlessAborted(copied, signal)
       } finally {
         timer?.cancel()
       }
       return { timeMs, pauseMs: frozenCount > 0 ? clock.monotonicMs() - startMs : 0 }
     })
+    return paused.finally(() => copied?.catch(() => undefined))
   }
 
   private async copyAll(capture: Capture, copy: CopyVolume, signal: AbortSignal): Promise<void> {

@@ -62,6 +62,8 @@ export class TarReader {
   private entries = 0
   private contentBytes = 0
   private ended = false
+  /** Whether the archive has ended with two blocks of zeros. */
+  private hasEndMark = false
   private globals: Map<string, Buffer> | undefined
   /** The total size of `globals`. */
   private globalBytes = 0
@@ -85,7 +87,10 @@ export class TarReader {
       const block = this.ended ? undefined : await this.take(blockBytes, true)
       if (!block || isZeroBlock(block)) {
         // A second one follows. Without it, the archive is complete too, but not with a part of it.
-        if (block && !this.ended) await this.take(blockBytes, true)
+        if (block && !this.ended) {
+          const second = await this.take(blockBytes, true)
+          this.hasEndMark = second !== undefined && isZeroBlock(second)
+        }
         this.ended = true
         if (records.size > 0 || longName !== undefined) throw new TarError('the tar archive is cut off')
         return undefined
@@ -163,6 +168,18 @@ export class TarReader {
       this.at = this.chunk.length
       if (trailing > this.limits.contentBytesMax) throw new TarError('the tar archive is followed by too much data')
     }
+  }
+
+  /**
+   * Like `drain`, but throws `TarError` unless the archive had its end mark, and only zeros follow. `next` also ends at
+   * a cut between two entries, and at a header that was overwritten with zeros.
+   */
+  async drainStrictly(): Promise<void> {
+    if (!this.hasEndMark) throw new TarError('the tar archive is cut off or damaged')
+    do {
+      if (this.chunk.subarray(this.at).some((byte) => byte !== 0))
+        throw new TarError('the tar archive is damaged, or another one follows it')
+    } while (await this.pull())
   }
 
   /** Closes the source before its end. */

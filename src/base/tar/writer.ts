@@ -15,9 +15,9 @@ const octal12Max = 0o77777777777
 
 /**
  * The header blocks of an entry: ustar, after a PAX header if ustar is not sufficient (long or non-ASCII names, large
- * numbers, extended attributes). Content and padding follow.
+ * numbers, extended attributes). Content and padding follow. `more` are further PAX records.
  */
-export function encodeHeader(entry: TarEntry): Buffer {
+export function encodeHeader(entry: TarEntry, more?: Record<string, Buffer | string>): Buffer {
   const name = nameOf(entry)
   const records: Buffer[] = []
   const record = (key: string, value: Buffer | string): void => void records.push(paxRecord(key, value))
@@ -30,6 +30,7 @@ export function encodeHeader(entry: TarEntry): Buffer {
   if (entry.xattrs.size > 0)
     for (const [key, value] of [...entry.xattrs].sort(([a], [b]) => (a < b ? -1 : 1)))
       record(`SCHILY.xattr.${key}`, value)
+  if (more) for (const [key, value] of Object.entries(more)) record(key, value)
   const header = Buffer.allocUnsafe(blockBytes)
   ustar(header, 0, entry, split?.name ?? name.slice(0, 100), split?.prefix ?? '', flags[entry.type])
   if (records.length === 0) return header

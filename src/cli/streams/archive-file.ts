@@ -1,8 +1,8 @@
 import { randomBytes } from 'node:crypto'
-import { createWriteStream, openSync, renameSync, rmSync, statSync } from 'node:fs'
+import { createReadStream, createWriteStream, openSync, renameSync, rmSync, statSync } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
-import { invalid } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 
 /**
  * Throws `invalid`, starting with `what`, if an archive cannot replace what is at the path: a directory, device or
@@ -31,4 +31,17 @@ export async function writeArchiveFile(path: string, archive: Readable, mode = 0
     rmSync(partial, { force: true })
     throw thrown
   }
+}
+
+/** Throws if the file cannot be opened, before anything is sent. */
+export function fileStream(path: string): Readable {
+  try {
+    statSync(path)
+  } catch (thrown) {
+    throw invalid(
+      `open ${path}: ${/ENOENT/.test(messageOf(thrown)) ? 'no such file or directory' : messageOf(thrown)}`,
+      thrown,
+    )
+  }
+  return createReadStream(path)
 }

@@ -32,6 +32,8 @@ export interface TreePlan {
    * its files have the host's owners, and the container's users are others.
    */
   covers: readonly { target: string; source: string; path?: string; subpath?: string; users?: IdMapping }[]
+  /** See `Tree.isExact`. */
+  isExact?: boolean
   /** The read-only paths, and the writable ones below them. */
   writable: { root: boolean; mounts: readonly { destination: string; readWrite: boolean }[] }
 }
@@ -60,7 +62,11 @@ export async function* readTree(
   yield describe(tree, path, resolved)
   approach?.(`${textOf(resolved.path)}/`)
   const users = usersAt(plan, textOf(resolved.path))
-  yield* packResolvedPath({ ...tree, ...(users && { users }) }, resolved, byteString(baseName(path)))
+  yield* packResolvedPath(
+    { ...tree, ...(users && { users }), isExact: plan.isExact === true },
+    resolved,
+    byteString(baseName(path)),
+  )
 }
 
 /**

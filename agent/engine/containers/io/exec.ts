@@ -72,6 +72,8 @@ export async function startExec(
   session: ExecSession,
   options: { tty?: boolean; size?: TerminalSize; detached: boolean },
 ): Promise<AttachSession> {
+  // The runtime refuses a frozen container.
+  while (container.thawed) await container.thawed
   assertRuns(container)
   if (session.status === 'running') throw conflict(`exec command ${session.id} is already running`)
   if (session.status === 'ended') throw conflict(`exec command ${session.id} has already run`)

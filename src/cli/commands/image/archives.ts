@@ -1,12 +1,11 @@
-import { createReadStream, statSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { invalid, messageOf, StatusError } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { verb } from '../../command.js'
-import type { Context, InputStream } from '../../context.js'
+import type { Context } from '../../context.js'
 import { splitReference } from '#model/image-reference.js'
 import { showProgress } from '../../progress/image-progress.js'
-import { refuseIrregular, writeArchiveFile } from '../../streams/archive-file.js'
+import { fileStream, refuseIrregular, writeArchiveFile } from '../../streams/archive-file.js'
 import { writeAll } from '../../streams/write-all.js'
 
 export const load = verb({
@@ -98,17 +97,4 @@ async function archiveAt(location: string, { stdin, stdout, signal }: Context): 
   if (!answer.ok || !answer.body)
     throw new StatusError('unavailable', `${location}: the server answered ${answer.status} ${answer.statusText}`)
   return Readable.fromWeb(answer.body)
-}
-
-/** Throws if the file cannot be opened, before anything is sent. */
-function fileStream(path: string): InputStream {
-  try {
-    statSync(path)
-  } catch (thrown) {
-    throw invalid(
-      `open ${path}: ${/ENOENT/.test(messageOf(thrown)) ? 'no such file or directory' : messageOf(thrown)}`,
-      thrown,
-    )
-  }
-  return createReadStream(path)
 }

@@ -12,6 +12,7 @@ import { confirmWarning, printPruned, pruneFilters, pruneFlags } from '../../pru
 import { humanSize } from '#base/byte-size.js'
 import { labelsText } from '../container/ls.js'
 import { backup, backups, restore } from './backup.js'
+import { exportVerb, importVerb } from './archive.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
 import { move, moves } from './move.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -193,6 +194,8 @@ export const volume = noun('volume', 'Manage volumes', [
   backup,
   backups,
   create,
+  exportVerb,
+  importVerb,
   inspect,
   ls,
   move,

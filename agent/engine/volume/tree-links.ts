@@ -1,0 +1,22 @@
+import { internal } from '#base/errors.js'
+import { exec } from '#sys/exec.js'
+import { programEnvironment } from './rsync.js'
+import { NoRoomError } from './tree-size.js'
+
+/** Copies a directory that nobody changes to a new path, with hard links to its files. Throws `NoRoomError`. */
+export async function linkTree(
+  source: string,
+  target: string,
+  environment: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<void> {
+  // `--archive` would hide that an attribute is lost.
+  const flags = ['-RPT', '--link', '--preserve=mode,ownership,timestamps,xattr']
+  const { code, stderr } = await exec('setpriv', ['--pdeathsig', 'KILL', 'cp', ...flags, source, target], {
+    env: programEnvironment(environment),
+    outputBytesMax: 2000,
+    signal,
+  })
+  if (/no space left/i.test(stderr)) throw new NoRoomError('the disk became full during the copy')
+  if (code !== 0) throw internal(stderr.split('\n', 1)[0] || 'cp was killed')
+}

@@ -1,0 +1,138 @@
+import { lstat, mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { conflict, invalid } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import type { Bucket } from '#base/key-value.js'
+import type { Logger } from '#base/log.js'
+import { TarError } from '#base/tar/header.js'
+import { copyLimits, quoteEntryName } from '#base/tar/reader.js'
+import { syncFolder } from '#sys/atomic-file.js'
+import { removeTree } from '#sys/remove-tree.js'
+import type { UserFiles } from '../containers/files/user-files.js'
+import { decompressArchive } from '../image/compression.js'
+import { exchangePaths, syncFileSystem } from '../kernel/files.js'
+import { OutsideRootError } from '../snapshot/tree-writer.js'
+import { unpackTar } from '../snapshot/unpack.js'
+import { linkTree } from './tree-links.js'
+import type { VolumeStore } from './volume-store.js'
+
+/** Beside the volumes, as for a move. No volume's name begins with a dot. */
+const incoming = '.incoming'
+
+interface VolumeArchivesDeps {
+  volumes: VolumeStore
+  /** The volumes of the imports and exports that a crash would leave locked or mounted, by the id of each. */
+  jobs: Bucket<string>
+  files: Pick<UserFiles, 'readTree'>
+  /** The names of the containers that run, or are about to, with the volume. */
+  runningUsers(volume: string): string[]
+  environment: NodeJS.ProcessEnv
+  ids: IdSource
+  log: Logger
+}
+
+/** Exports and imports the content of volumes as tar archives, like podman-volume-export(1) and its counterpart. */
+export class VolumeArchives {
+  constructor(private readonly deps: VolumeArchivesDeps) {}
+
+  /** Cleans up after a crash. Call it before containers start. */
+  async recover(): Promise<void> {
+    for (const { key: id, value: name } of this.deps.jobs.list())
+      await this.cleanUp(id, name).catch((err: unknown) => {
+        this.deps.log.warn('cannot clean up after an interrupted import or export', { volume: name, err })
+      })
+  }
+
+  /** Passes the chunks of the archive to `write`. Containers may change the files meanwhile. Throws `notFound`. */
+  async export(name: string, write: (chunk: Uint8Array) => Promise<void>): Promise<void> {
+    const { volumes, jobs, files, ids } = this.deps
+    const id = `export-${ids.hexId().slice(0, 16)}`
+    await volumes.inspect(name)
+    // A plain directory needs no mount, and so can be exported from a full disk.
+    const needsMount = !volumes.isPlainFolder(name)
+    if (needsMount) await jobs.put(id, name)
+    try {
+      await volumes.use(name, id, async ({ root, path }) => {
+        const plan = { name, root, covers: [], writable: { root: false, mounts: [] }, isExact: true }
+        for await (const chunk of files.readTree(plan, `${path}/.`)) if (chunk instanceof Uint8Array) await write(chunk)
+      })
+    } finally {
+      if (needsMount) await this.cleanUp(id, name)
+    }
+  }
+
+  /**
+   * Merges an archive, compressed or not, into a volume: all of it or nothing. It is unpacked over hard links to the
+   * volume's files, and the result takes the volume's place in one step. Throws `notFound`, `invalid`, and `conflict`
+   * while a container runs with the volume.
+   */
+  async import(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void> {
+    const { volumes, jobs, environment, ids } = this.deps
+    const id = `import-${ids.hexId().slice(0, 16)}`
+    const [present, merged] = [volumes.folder(name), join(this.folderOf(id), '_data')]
+    await volumes.inspect(name)
+    await this.checkImportable(name)
+    await jobs.put(id, name)
+    try {
+      await volumes.lock(name, { owner: id, reason: 'is being imported: wait until the import has ended' })
+      await this.checkImportable(name)
+      await mkdir(this.folderOf(id), { recursive: true, mode: 0o700 })
+      await linkTree(present, merged, environment, signal)
+      await unpack(archive, merged, signal)
+      await syncFileSystem(merged)
+      // The lock does not keep a container from binding the directory.
+      await this.checkImportable(name)
+      signal.throwIfAborted()
+      exchangePaths(present, merged)
+      await syncFolder(join(volumes.root, name))
+    } finally {
+      await this.cleanUp(id, name)
+    }
+  }
+
+  private async checkImportable(name: string): Promise<void> {
+    const { volumes } = this.deps
+    const [folder, root] = volumes.isPlainFolder(name)
+      ? [await lstat(volumes.folder(name)), await lstat(volumes.root)]
+      : []
+    if (!folder?.isDirectory() || folder.dev !== root?.dev)
+      throw invalid(
+        `volume ${name} is a mount or belongs to a plugin, where an import cannot be undone: unpack the archive with "skep cp - CONTAINER:PATH"`,
+      )
+    const running = this.deps.runningUsers(name)
+    if (running.length > 0)
+      throw conflict(
+        `volume ${name} is in use by container ${running.join(', ')}: stop it with "skep stop", or its service with "skep service scale SERVICE=0", and import again`,
+      )
+    if (volumes.holdersOf(name).length > 0)
+      throw conflict(
+        `volume ${name} is in use by ${volumes.holdersOf(name).join(', ')}: import again when that has ended`,
+      )
+  }
+
+  private async cleanUp(id: string, name: string): Promise<void> {
+    const { volumes, jobs } = this.deps
+    // First, because nothing can be stored on a full disk.
+    await removeTree(this.folderOf(id)).finally(() => volumes.unlock(name, id))
+    await volumes.release(name, id)
+    await jobs.delete(id)
+  }
+
+  private folderOf(id: string): string {
+    return join(this.deps.volumes.root, incoming, id)
+  }
+}
+
+async function unpack(archive: AsyncIterable<Uint8Array>, folder: string, signal: AbortSignal): Promise<void> {
+  try {
+    const options = { whiteouts: 'plain', limits: copyLimits, isExact: true, signal } as const
+    await unpackTar(await decompressArchive(archive), folder, options)
+  } catch (thrown) {
+    if (!(thrown instanceof TarError)) throw thrown
+    const problem =
+      thrown instanceof OutsideRootError
+        ? `${quoteEntryName(thrown.entryName)} leads outside of the volume`
+        : thrown.message
+    throw invalid(`nothing was imported: ${problem}: make the archive again, with "skep volume export" or tar`, thrown)
+  }
+}

@@ -1,0 +1,37 @@
+import type { ApiDeps } from '../backends.js'
+import type { Handler, Route } from '../route.js'
+
+/** Needs of the endpoints that export and import a volume's content. */
+export interface VolumeArchivesBackend {
+  /** Passes the chunks of a tar archive to `write`. Throws `notFound`. */
+  export(name: string, write: (chunk: Uint8Array) => Promise<void>): Promise<void>
+  /** Merges an archive into the volume, or changes nothing. Throws `notFound`, `invalid` and `conflict`. */
+  import(name: string, archive: AsyncIterable<Uint8Array>, signal: AbortSignal): Promise<void>
+}
+
+/** Not in Docker's API. */
+export function volumeArchiveRoutes({ volumeArchives }: Pick<ApiDeps, 'volumeArchives'>): Route[] {
+  const exportVolume: Handler = async (exchange) => {
+    try {
+      await volumeArchives.export(exchange.param('name'), async (chunk) => {
+        if (exchange.open) exchange.startStream('application/x-tar')
+        await exchange.write(chunk)
+      })
+    } catch (thrown) {
+      // The answer to a cancelled request would end like a complete one.
+      if (!exchange.open) exchange.abortResponse()
+      throw thrown
+    }
+    exchange.end()
+  }
+
+  const importVolume: Handler = async (exchange) => {
+    await volumeArchives.import(exchange.param('name'), exchange.body, exchange.signal)
+    exchange.empty(204)
+  }
+
+  return [
+    { method: 'GET', path: '/skep/v1/volumes/:name/export', handle: exportVolume },
+    { method: 'POST', path: '/skep/v1/volumes/:name/import', handle: importVolume },
+  ]
+}
