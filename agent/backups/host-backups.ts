@@ -6,6 +6,7 @@ import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { measureApparentBytes, measureTree } from '#engine/volume/tree-size.js'
 import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
+import { asksForBackups } from '#model/backup-labels.js'
 import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
 import {
   backupSeriesLabel,
@@ -141,9 +142,12 @@ export class HostBackups implements VolumeBackups {
         )
     }
     if (request.isDryRun) return { Backup: backup, Volumes: names.map((name) => ({ Name: name })) }
-    const volumes = (await readManifest(repository, chosen, names)).map((one) => {
+    const described = await readManifest(repository, chosen, names)
+    // A schedule in the labels goes on by itself if the old node returns. Its backups must not count as this volume's.
+    const hasRival = request.takesOver === true && described.some(({ labels }) => asksForBackups(labels))
+    const volumes = described.map((one) => {
       // A copy beside the original must not forget the original's backups.
-      const series = (continuesSeries(one.name) && seriesOf(chosen, one.name)) || this.newSeries()
+      const series = (!hasRival && continuesSeries(one.name) && seriesOf(chosen, one.name)) || this.newSeries()
       return { ...one, labels: { ...one.labels, ...this.labelsOf(one.name), [backupSeriesLabel]: series } }
     })
     const source = { repository, snapshotId: backup.ID, volumes }

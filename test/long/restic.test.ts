@@ -249,6 +249,15 @@ for (const version of ["the machine's", 'a current'])
       await assert.rejects(host.backups.backUp(call), /restic is not installed: .*"apt install restic"/)
     })
 
+    it('begins a new series when it takes over a volume that backs itself up', async () => {
+      await host.volumes.setLabel('data', 'skep.backup.schedule', '@daily')
+      await host.backups.backUp(call)
+      const other = await startHost('two', 'ours')
+      await other.backups.restore({ ...call, takesOver: true })
+      const [old, restored] = [host, other].map(({ volumes }) => volumes.labelsOf('data')[backupSeriesLabel])
+      assert.ok(old && restored && old !== restored)
+    })
+
     it('uses S3, and creates nothing with a wrong key or without an answer', async function () {
       mkdirSync(join(root, 's3'))
       const port = await serve(backupToolOrSkip(this, 'rclone'), s3ServerArguments(join(root, 's3'), '127.0.0.1:0'))
