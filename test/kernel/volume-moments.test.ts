@@ -242,7 +242,7 @@ describe('a moment of volumes', function () {
 
     it('thaws when the daemon is killed', async () => {
       await run('db', ['data:/data'])
-      const script = `import { startThawGuard } from '#engine/runtime/cgroup/thaw-guard.js'
+      const script = `import { startThawGuard } from '#engine/kernel/thaw-guard.js'
         await startThawGuard([JSON.parse(process.argv[1])]); process.kill(process.pid, 'SIGKILL')`
       await engine.context.cgroups.setFrozen(cgroupPath(engine.context, engine.find('db')), true)
       const flags = ['--import', 'tsx', '--input-type=module', '-e', script]

@@ -155,7 +155,12 @@ const layers: Record<string, readonly string[]> = {
   'agent/engine/network/drivers': [...networkBase, 'agent/engine/plugin-protocol', 'agent/engine/network/firewall'],
   'agent/engine/network/ports': [...networkBase, 'agent/engine/network/firewall'],
   'agent/engine/network/firewall': networkBase,
-  'agent/engine/volume': [...foundations, 'agent/engine/kernel', 'agent/engine/plugin-protocol'],
+  'agent/engine/volume': [
+    ...foundations,
+    'agent/engine/kernel',
+    'agent/engine/plugin-protocol',
+    'agent/engine/snapshot',
+  ],
   'agent/engine/log-drivers': [...foundations, 'agent/engine/kernel', 'agent/engine/plugin-protocol'],
   'agent/engine/kernel': foundations,
 }

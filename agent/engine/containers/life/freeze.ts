@@ -1,4 +1,4 @@
-import { startThawGuard } from '../../runtime/cgroup/thaw-guard.js'
+import { startThawGuard } from '../../kernel/thaw-guard.js'
 import type { Container } from '../container.js'
 import { ContainerStatus } from '../container-state.js'
 import type { EngineContext } from '../context.js'

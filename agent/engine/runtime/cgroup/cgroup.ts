@@ -12,7 +12,7 @@ import { readStatsV1 } from './v1.js'
 import { readStatsV2 } from './v2.js'
 import type { CgroupStats } from './stats.js'
 import { readUsage, type CgroupUsage } from './usage.js'
-import type { ThawSwitch } from './thaw-guard.js'
+import type { ThawSwitch } from '../../kernel/thaw-guard.js'
 
 const sigkill = 9
 /** A group is busy until its last process has ended. */
