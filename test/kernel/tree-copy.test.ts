@@ -122,6 +122,18 @@ describe('a copy of a tree by rsync', () => {
       assert.ok(statSync(join(copy, name)).blocks <= statSync(join(source, name)).blocks + 64, name)
   })
 
+  it('searches for zeros in the exact pass only if the source has a hole', async () => {
+    const blocksOf = (name: string): number => statSync(join(copy, name)).blocks
+    writeFileSync(join(source, 'zeros'), Buffer.alloc(1 << 20))
+    writeFileSync(join(source, 'punched'), randomBytes(1 << 20))
+    await pass(true)
+    assert.ok(blocksOf('zeros') >= 2048)
+    shell(source, 'fallocate --punch-hole -o 64K -l 64K punched')
+    await pass(true)
+    assertSame()
+    assert.ok(blocksOf('punched') < 2048)
+  })
+
   it('notices a write within the same second, at the same size', async () => {
     shell(source, `echo one > file; touch -d '2001-02-03 04:05:06.1' file`)
     await pass(false)
