@@ -80,6 +80,7 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
     case 'volumeLocation':
     case 'volumeMove':
     case 'volumeBackup':
+    case 'volumeStandby':
     case 'cluster':
     case 'commit':
     case 'restore':

@@ -497,6 +497,7 @@ export class Dispatcher {
         case 'volumeLocation':
         case 'volumeMove':
         case 'volumeBackup':
+        case 'volumeStandby':
         case 'commit':
         case 'restore':
       }

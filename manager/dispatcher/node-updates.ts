@@ -1,3 +1,4 @@
+import { copyEveryMaxMs, copyEveryMinMs } from '#model/copy-labels.js'
 import { isSubnet } from '#model/address-text.js'
 import { csiDriversMax, type CsiDriver } from '#model/csi.js'
 import { parseSubnet } from '#model/subnet.js'
@@ -6,6 +7,7 @@ import { encryptionKeysMax } from '#model/network-table.js'
 import { hostSubnetsMax, restartGraceMs, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
 import type { Clock } from '#base/clock.js'
 import { TaskState } from '#model/task-state.js'
+import { copiedVolumesMax, type CopiedVolume } from '#model/volume-standby.js'
 import type { Store, WriteTx } from '../store/store.js'
 import { batch } from '../store/batch.js'
 import { BatchWriter } from './batch-writer.js'
@@ -91,17 +93,23 @@ function sanitizeDescription({
   encryptionProblem,
   spaceProblem,
   csi,
+  copied,
   ...rest
 }: NodeDescription): NodeDescription {
   return {
     ...rest,
     ...(csi && { csi: { drivers: csi.drivers.filter(isSmall).slice(0, csiDriversMax) } }),
+    ...(copied && { copied: { volumes: copied.volumes.filter(isCopiedVolume).slice(0, copiedVolumesMax) } }),
     ...(hostNetworks && {
       hostNetworks: { subnets: hostNetworks.subnets.filter(isHostSubnet).slice(0, hostSubnetsMax) },
     }),
     ...(encryptionProblem !== undefined && { encryptionProblem: encryptionProblem.slice(0, problemLengthMax) }),
     ...(spaceProblem !== undefined && { spaceProblem: spaceProblem.slice(0, problemLengthMax) }),
   }
+}
+
+function isCopiedVolume({ name, everyMs }: CopiedVolume): boolean {
+  return /^[a-zA-Z0-9][\w.-]{1,254}$/.test(name) && everyMs >= copyEveryMinMs && everyMs <= copyEveryMaxMs
 }
 
 /** The specification allows a driver 4 KiB for the place of a node, and 256 bytes for its id. */

@@ -163,6 +163,10 @@ function relocateRecords(tx: WriteTx, volumes: string[], fromId: string, nodeId:
   for (const volume of volumes)
     for (const record of tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity))
       if (record.nodeId === fromId) tx.update('volumeLocation', { ...record, nodeId, nodeName, kind: 'local' })
+  for (const volume of volumes)
+    for (const standby of tx.standbysOfVolume(volume))
+      if (standby.primaryId === fromId)
+        tx.update('volumeStandby', { ...standby, primaryId: nodeId, primaryName: nodeName })
 }
 
 /** Whether the nodes are done with earlier moves of these volumes, and are not too busy with others. */

@@ -14,6 +14,7 @@ import {
   volumeBackupTable,
   volumeLocationTable,
   volumeMoveTable,
+  volumeStandbyTable,
   volumeTable,
 } from './tables.js'
 
@@ -30,6 +31,7 @@ export const tableNames = [
   'volumeLocation',
   'volumeMove',
   'volumeBackup',
+  'volumeStandby',
 ] as const satisfies TableName[]
 
 export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[K]> } = {
@@ -43,6 +45,7 @@ export const declarations: { readonly [K in TableName]: TableDeclaration<Tables[
   volumeLocation: volumeLocationTable,
   volumeMove: volumeMoveTable,
   volumeBackup: volumeBackupTable,
+  volumeStandby: volumeStandbyTable,
   cluster: clusterTable,
 }
 
@@ -74,6 +77,7 @@ export const emptyState: State = {
   volumeLocation: emptyTable('volumeLocation'),
   volumeMove: emptyTable('volumeMove'),
   volumeBackup: emptyTable('volumeBackup'),
+  volumeStandby: emptyTable('volumeStandby'),
   cluster: emptyTable('cluster'),
 }
 

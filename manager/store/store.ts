@@ -4,6 +4,7 @@ import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { VolumeMove } from '#model/volume-move.js'
+import type { VolumeStandby } from '#model/volume-standby.js'
 import type { ReleasedAddress } from './change.js'
 
 export type Tables = ObjectsByKind
@@ -45,6 +46,8 @@ export interface ReadTx {
   tasksWithLocalVolume(name: string): Task[]
   /** The moves of local volumes of this name, including those that have ended. */
   movesOfVolume(name: string): VolumeMove[]
+  /** The standby copies of local volumes of this name. */
+  standbysOfVolume(name: string): VolumeStandby[]
   /**
    * Tasks with a slot that write to a named volume or a path, or have `--stop-on-disconnect`, of all services that have
    * had this name.

@@ -166,6 +166,12 @@ export const volumeMoveTable = table('volumeMove', {
   },
 })
 
+export const volumeStandbyTable = table('volumeStandby', {
+  indexes: {
+    volumes: { keysOf: ({ volumes }) => volumes, isUnchanged: (old, next) => old.volumes === next.volumes },
+  },
+})
+
 /** Whether a task needs neither networks nor secrets nor configs. */
 function usesNothing({ networks, container }: TaskSpec): boolean {
   return networks.length === 0 && !container?.secrets.length && !container?.configs.length && !container?.privileges

@@ -2,6 +2,7 @@ import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { VolumeMove } from '#model/volume-move.js'
+import type { VolumeStandby } from '#model/volume-standby.js'
 import { idsIn, idsNamed, type State } from './state.js'
 import type { ReadTx, TableName, Tables } from './store.js'
 import { indexKey, slotKey } from './tables.js'
@@ -80,6 +81,10 @@ export class View implements ReadTx {
 
   movesOfVolume(name: string): VolumeMove[] {
     return idsIn(this.state, 'volumeMove', 'volumes', name).flatMap((id) => this.get('volumeMove', id) ?? [])
+  }
+
+  standbysOfVolume(name: string): VolumeStandby[] {
+    return idsIn(this.state, 'volumeStandby', 'volumes', name).flatMap((id) => this.get('volumeStandby', id) ?? [])
   }
 
   tasksWithData(serviceName: string, slot?: number): Task[] {

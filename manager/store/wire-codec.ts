@@ -37,6 +37,7 @@ function toWire(action: StoreAction): wire.StoreAction {
     volumeLocation: objectIf('volumeLocation'),
     volumeMove: objectIf('volumeMove'),
     volumeBackup: objectIf('volumeBackup'),
+    volumeStandby: objectIf('volumeStandby'),
   } satisfies Record<typeof table | 'action' | 'table' | 'id', unknown> as wire.StoreAction
 }
 

@@ -6,6 +6,7 @@ import type { Meta } from './object.js'
 import type { Resources } from './resources.js'
 import { labels, oneOf, text } from './schema/kinds.js'
 import { field, message, type ModelOf } from './schema/message.js'
+import type { CopiedVolume } from './volume-standby.js'
 
 /** A node's role in the cluster. Managers run tasks too. */
 export const NodeRole = { worker: 'worker', manager: 'manager' } as const
@@ -91,6 +92,8 @@ export interface NodeDescription {
   spaceProblem?: string
   /** The TCP port for streams from other nodes, at the address in its status. Absent in release 0.1.0. */
   peerPort?: number
+  /** Its volumes whose own labels ask for a standby copy. Absent if there are none. */
+  copied?: { volumes: CopiedVolume[] }
 }
 
 /** The start of the message of a node whose disk is full. */

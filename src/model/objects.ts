@@ -7,6 +7,7 @@ import type { Service } from './service.js'
 import type { Task } from './task.js'
 import type { VolumeLocation } from './volume-location.js'
 import type { VolumeMove } from './volume-move.js'
+import type { VolumeStandby } from './volume-standby.js'
 import type { Volume } from './volume.js'
 
 /** The tables of the replicated store with their types. Objects are immutable: change a copy and write that. */
@@ -21,6 +22,7 @@ export interface ObjectsByKind {
   volumeLocation: VolumeLocation
   volumeMove: VolumeMove
   volumeBackup: BackupRecord
+  volumeStandby: VolumeStandby
   cluster: Cluster
 }
 /** The name of a table. */

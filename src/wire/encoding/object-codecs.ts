@@ -38,6 +38,7 @@ export const objectCodecs: { readonly [K in ObjectKind]: Codec<ObjectsByKind[K]>
   volumeLocation: codec(skep.v1.VolumeLocation),
   volumeMove: volumeMoveCodec,
   volumeBackup: codec(skep.v1.BackupRecord),
+  volumeStandby: codec(skep.v1.VolumeStandby),
   cluster: clusterCodec,
 }
 

@@ -1382,6 +1382,9 @@ export namespace skep {
             /** NodeDescription peerPort. */
             peerPort?: (number|null);
 
+            /** NodeDescription copied. */
+            copied?: (skep.v1.CopiedVolumes.$Properties|null);
+
             /**
              * Creates a new NodeDescription instance using the specified properties.
              * @param [properties] Properties to set
@@ -1462,12 +1465,151 @@ export namespace skep {
                 /** NodeDescription peerPort */
                 peerPort?: (number|null);
 
+                /** NodeDescription copied */
+                copied?: (skep.v1.CopiedVolumes.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NodeDescription. */
             type $Shape = skep.v1.NodeDescription.$Properties;
+        }
+
+        /**
+         * Properties of a CopiedVolumes.
+         * @deprecated Use skep.v1.CopiedVolumes.$Properties instead.
+         */
+        interface ICopiedVolumes extends skep.v1.CopiedVolumes.$Properties {
+        }
+
+        /** Represents a CopiedVolumes. */
+        class CopiedVolumes {
+
+            /**
+             * Constructs a new CopiedVolumes.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopiedVolumes.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopiedVolumes volumes. */
+            volumes: skep.v1.CopiedVolume.$Properties[];
+
+            /**
+             * Creates a new CopiedVolumes instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopiedVolumes instance
+             */
+            static create(properties: skep.v1.CopiedVolumes.$Shape): skep.v1.CopiedVolumes & skep.v1.CopiedVolumes.$Shape;
+            static create(properties?: skep.v1.CopiedVolumes.$Properties): skep.v1.CopiedVolumes;
+
+            /**
+             * Encodes the specified CopiedVolumes message. Does not implicitly {@link skep.v1.CopiedVolumes.verify|verify} messages.
+             * @param message CopiedVolumes message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopiedVolumes.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopiedVolumes message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopiedVolumes & skep.v1.CopiedVolumes.$Shape} CopiedVolumes
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopiedVolumes & skep.v1.CopiedVolumes.$Shape;
+        }
+
+        namespace CopiedVolumes {
+
+            /** Properties of a CopiedVolumes. */
+            interface $Properties {
+
+                /** CopiedVolumes volumes */
+                volumes?: (skep.v1.CopiedVolume.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopiedVolumes. */
+            type $Shape = skep.v1.CopiedVolumes.$Properties;
+        }
+
+        /**
+         * Properties of a CopiedVolume.
+         * @deprecated Use skep.v1.CopiedVolume.$Properties instead.
+         */
+        interface ICopiedVolume extends skep.v1.CopiedVolume.$Properties {
+        }
+
+        /** Represents a CopiedVolume. */
+        class CopiedVolume {
+
+            /**
+             * Constructs a new CopiedVolume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.CopiedVolume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CopiedVolume name. */
+            name: string;
+
+            /** CopiedVolume everyMs. */
+            everyMs: number;
+
+            /**
+             * Creates a new CopiedVolume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CopiedVolume instance
+             */
+            static create(properties: skep.v1.CopiedVolume.$Shape): skep.v1.CopiedVolume & skep.v1.CopiedVolume.$Shape;
+            static create(properties?: skep.v1.CopiedVolume.$Properties): skep.v1.CopiedVolume;
+
+            /**
+             * Encodes the specified CopiedVolume message. Does not implicitly {@link skep.v1.CopiedVolume.verify|verify} messages.
+             * @param message CopiedVolume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.CopiedVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CopiedVolume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.CopiedVolume & skep.v1.CopiedVolume.$Shape} CopiedVolume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CopiedVolume & skep.v1.CopiedVolume.$Shape;
+        }
+
+        namespace CopiedVolume {
+
+            /** Properties of a CopiedVolume. */
+            interface $Properties {
+
+                /** CopiedVolume name */
+                name?: (string|null);
+
+                /** CopiedVolume everyMs */
+                everyMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CopiedVolume. */
+            type $Shape = skep.v1.CopiedVolume.$Properties;
         }
 
         /**
@@ -13146,6 +13288,226 @@ export namespace skep {
         }
 
         /**
+         * Properties of a VolumeStandby.
+         * @deprecated Use skep.v1.VolumeStandby.$Properties instead.
+         */
+        interface IVolumeStandby extends skep.v1.VolumeStandby.$Properties {
+        }
+
+        /** Represents a VolumeStandby. */
+        class VolumeStandby {
+
+            /**
+             * Constructs a new VolumeStandby.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.VolumeStandby.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** VolumeStandby id. */
+            id: string;
+
+            /** VolumeStandby meta. */
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            /** VolumeStandby volumes. */
+            volumes: string[];
+
+            /** VolumeStandby primaryId. */
+            primaryId: string;
+
+            /** VolumeStandby primaryName. */
+            primaryName: string;
+
+            /** VolumeStandby everyMs. */
+            everyMs: number;
+
+            /** VolumeStandby targetId. */
+            targetId: string;
+
+            /** VolumeStandby targetName. */
+            targetName: string;
+
+            /** VolumeStandby last. */
+            last?: (skep.v1.StandbyCopy.$Properties|null);
+
+            /** VolumeStandby holderIds. */
+            holderIds: string[];
+
+            /** VolumeStandby error. */
+            error: string;
+
+            /** VolumeStandby notice. */
+            notice: string;
+
+            /** VolumeStandby isOverdue. */
+            isOverdue: boolean;
+
+            /**
+             * Creates a new VolumeStandby instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns VolumeStandby instance
+             */
+            static create(properties: skep.v1.VolumeStandby.$Shape): skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape;
+            static create(properties?: skep.v1.VolumeStandby.$Properties): skep.v1.VolumeStandby;
+
+            /**
+             * Encodes the specified VolumeStandby message. Does not implicitly {@link skep.v1.VolumeStandby.verify|verify} messages.
+             * @param message VolumeStandby message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.VolumeStandby.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a VolumeStandby message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape} VolumeStandby
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeStandby & skep.v1.VolumeStandby.$Shape;
+        }
+
+        namespace VolumeStandby {
+
+            /** Properties of a VolumeStandby. */
+            interface $Properties {
+
+                /** VolumeStandby id */
+                id?: (string|null);
+
+                /** VolumeStandby meta */
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                /** VolumeStandby volumes */
+                volumes?: (string[]|null);
+
+                /** VolumeStandby primaryId */
+                primaryId?: (string|null);
+
+                /** VolumeStandby primaryName */
+                primaryName?: (string|null);
+
+                /** VolumeStandby everyMs */
+                everyMs?: (number|null);
+
+                /** VolumeStandby targetId */
+                targetId?: (string|null);
+
+                /** VolumeStandby targetName */
+                targetName?: (string|null);
+
+                /** VolumeStandby last */
+                last?: (skep.v1.StandbyCopy.$Properties|null);
+
+                /** VolumeStandby holderIds */
+                holderIds?: (string[]|null);
+
+                /** VolumeStandby error */
+                error?: (string|null);
+
+                /** VolumeStandby notice */
+                notice?: (string|null);
+
+                /** VolumeStandby isOverdue */
+                isOverdue?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a VolumeStandby. */
+            type $Shape = skep.v1.VolumeStandby.$Properties;
+        }
+
+        /**
+         * Properties of a StandbyCopy.
+         * @deprecated Use skep.v1.StandbyCopy.$Properties instead.
+         */
+        interface IStandbyCopy extends skep.v1.StandbyCopy.$Properties {
+        }
+
+        /** Represents a StandbyCopy. */
+        class StandbyCopy {
+
+            /**
+             * Constructs a new StandbyCopy.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.StandbyCopy.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StandbyCopy nodeId. */
+            nodeId: string;
+
+            /** StandbyCopy nodeName. */
+            nodeName: string;
+
+            /** StandbyCopy volumes. */
+            volumes: string[];
+
+            /** StandbyCopy momentMs. */
+            momentMs: number;
+
+            /**
+             * Creates a new StandbyCopy instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StandbyCopy instance
+             */
+            static create(properties: skep.v1.StandbyCopy.$Shape): skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape;
+            static create(properties?: skep.v1.StandbyCopy.$Properties): skep.v1.StandbyCopy;
+
+            /**
+             * Encodes the specified StandbyCopy message. Does not implicitly {@link skep.v1.StandbyCopy.verify|verify} messages.
+             * @param message StandbyCopy message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.StandbyCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StandbyCopy message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape} StandbyCopy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.StandbyCopy & skep.v1.StandbyCopy.$Shape;
+        }
+
+        namespace StandbyCopy {
+
+            /** Properties of a StandbyCopy. */
+            interface $Properties {
+
+                /** StandbyCopy nodeId */
+                nodeId?: (string|null);
+
+                /** StandbyCopy nodeName */
+                nodeName?: (string|null);
+
+                /** StandbyCopy volumes */
+                volumes?: (string[]|null);
+
+                /** StandbyCopy momentMs */
+                momentMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StandbyCopy. */
+            type $Shape = skep.v1.StandbyCopy.$Properties;
+        }
+
+        /**
          * Properties of a StoreAction.
          * @deprecated Use skep.v1.StoreAction.$Properties instead.
          */
@@ -13206,8 +13568,11 @@ export namespace skep {
             /** StoreAction volumeBackup. */
             volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
 
+            /** StoreAction volumeStandby. */
+            volumeStandby?: (skep.v1.VolumeStandby.$Properties|null);
+
             /** StoreAction object. */
-            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup");
+            object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby");
 
             /**
              * Creates a new StoreAction instance using the specified properties.
@@ -13283,8 +13648,11 @@ export namespace skep {
                 /** StoreAction volumeBackup */
                 volumeBackup?: (skep.v1.BackupRecord.$Properties|null);
 
+                /** StoreAction volumeStandby */
+                volumeStandby?: (skep.v1.VolumeStandby.$Properties|null);
+
                 /** StoreAction object */
-                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup");
+                object?: ("node"|"service"|"task"|"network"|"secret"|"config"|"volume"|"cluster"|"volumeLocation"|"volumeMove"|"volumeBackup"|"volumeStandby");
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13306,9 +13674,10 @@ export namespace skep {
               volumeLocation?: skep.v1.VolumeLocation.$Shape|null;
               volumeMove?: skep.v1.VolumeMove.$Shape|null;
               volumeBackup?: skep.v1.BackupRecord.$Shape|null;
+              volumeStandby?: skep.v1.VolumeStandby.$Shape|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; secret: skep.v1.Secret.$Shape; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; secret?: null; config: skep.v1.Config.$Shape; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "volume"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume: skep.v1.Volume.$Shape; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster: skep.v1.Cluster.$Shape; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "volumeLocation"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation: skep.v1.VolumeLocation.$Shape; volumeMove?: null; volumeBackup?: null; volumeStandby?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; volumeStandby?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup: skep.v1.BackupRecord.$Shape; volumeStandby?: null }|{ object?: "volumeStandby"; node?: null; service?: null; task?: null; network?: null; secret?: null; config?: null; volume?: null; cluster?: null; volumeLocation?: null; volumeMove?: null; volumeBackup?: null; volumeStandby: skep.v1.VolumeStandby.$Shape })
             );
         }
 

@@ -1891,6 +1891,7 @@ export const skep = $root.skep = (() => {
             NodeDescription.prototype.csi = null;
             NodeDescription.prototype.spaceProblem = null;
             NodeDescription.prototype.peerPort = null;
+            NodeDescription.prototype.copied = null;
 
             let $oneOfFields;
 
@@ -1975,6 +1976,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(322).string(message.spaceProblem);
                 if (message.peerPort != null)
                     writer.uint32(360).uint32(message.peerPort);
+                if (message.copied != null)
+                    $root.skep.v1.CopiedVolumes.encode(message.copied, writer.uint32(370).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2148,6 +2151,12 @@ export const skep = $root.skep = (() => {
                             message._peerPort = "peerPort";
                             continue;
                         }
+                    case 46: {
+                            if (wireType !== 2)
+                                break;
+                            message.copied = $root.skep.v1.CopiedVolumes.decode(reader, reader.size(), $undefined, _depth + 1, message.copied);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -2166,6 +2175,191 @@ export const skep = $root.skep = (() => {
             };
 
             return NodeDescription;
+        })();
+
+        v1.CopiedVolumes = (function() {
+
+            const CopiedVolumes = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CopiedVolumes.prototype.volumes = $util.emptyArray;
+
+            CopiedVolumes.create = function(properties) {
+                return new CopiedVolumes(properties);
+            };
+
+            CopiedVolumes.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        $root.skep.v1.CopiedVolume.encode(message.volumes[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CopiedVolumes.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CopiedVolumes();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push($root.skep.v1.CopiedVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CopiedVolumes;
+        })();
+
+        v1.CopiedVolume = (function() {
+
+            const CopiedVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            CopiedVolume.prototype.name = "";
+            CopiedVolume.prototype.everyMs = 0;
+
+            CopiedVolume.create = function(properties) {
+                return new CopiedVolume(properties);
+            };
+
+            CopiedVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.everyMs != null && !$Object.is(message.everyMs, 0))
+                    writer.uint32(17).double(message.everyMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            CopiedVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.CopiedVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.everyMs = value;
+                            else
+                                delete message.everyMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return CopiedVolume;
         })();
 
         v1.CsiDrivers = (function() {
@@ -20071,6 +20265,355 @@ export const skep = $root.skep = (() => {
             return VolumeMove;
         })();
 
+        v1.VolumeStandby = (function() {
+
+            const VolumeStandby = function (properties) {
+                this.volumes = [];
+                this.holderIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            VolumeStandby.prototype.id = "";
+            VolumeStandby.prototype.meta = null;
+            VolumeStandby.prototype.volumes = $util.emptyArray;
+            VolumeStandby.prototype.primaryId = "";
+            VolumeStandby.prototype.primaryName = "";
+            VolumeStandby.prototype.everyMs = 0;
+            VolumeStandby.prototype.targetId = "";
+            VolumeStandby.prototype.targetName = "";
+            VolumeStandby.prototype.last = null;
+            VolumeStandby.prototype.holderIds = $util.emptyArray;
+            VolumeStandby.prototype.error = "";
+            VolumeStandby.prototype.notice = "";
+            VolumeStandby.prototype.isOverdue = false;
+
+            VolumeStandby.create = function(properties) {
+                return new VolumeStandby(properties);
+            };
+
+            VolumeStandby.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && message.id !== "")
+                    writer.uint32(10).string(message.id);
+                if (message.meta != null)
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(18).fork(), _depth + 1).ldelim();
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(26).string(message.volumes[i]);
+                if (message.primaryId != null && message.primaryId !== "")
+                    writer.uint32(34).string(message.primaryId);
+                if (message.primaryName != null && message.primaryName !== "")
+                    writer.uint32(42).string(message.primaryName);
+                if (message.everyMs != null && !$Object.is(message.everyMs, 0))
+                    writer.uint32(49).double(message.everyMs);
+                if (message.targetId != null && message.targetId !== "")
+                    writer.uint32(58).string(message.targetId);
+                if (message.targetName != null && message.targetName !== "")
+                    writer.uint32(66).string(message.targetName);
+                if (message.last != null)
+                    $root.skep.v1.StandbyCopy.encode(message.last, writer.uint32(74).fork(), _depth + 1).ldelim();
+                if (message.holderIds != null && message.holderIds.length)
+                    for (let i = 0; i < message.holderIds.length; ++i)
+                        writer.uint32(82).string(message.holderIds[i]);
+                if (message.error != null && message.error !== "")
+                    writer.uint32(90).string(message.error);
+                if (message.notice != null && message.notice !== "")
+                    writer.uint32(98).string(message.notice);
+                if (message.isOverdue != null && message.isOverdue !== false)
+                    writer.uint32(104).bool(message.isOverdue);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            VolumeStandby.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.VolumeStandby();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.primaryId = value;
+                            else
+                                delete message.primaryId;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.primaryName = value;
+                            else
+                                delete message.primaryName;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.everyMs = value;
+                            else
+                                delete message.everyMs;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetId = value;
+                            else
+                                delete message.targetId;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetName = value;
+                            else
+                                delete message.targetName;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            message.last = $root.skep.v1.StandbyCopy.decode(reader, reader.size(), $undefined, _depth + 1, message.last);
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.holderIds && message.holderIds.length))
+                                message.holderIds = [];
+                            message.holderIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.error = value;
+                            else
+                                delete message.error;
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.notice = value;
+                            else
+                                delete message.notice;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isOverdue = value;
+                            else
+                                delete message.isOverdue;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return VolumeStandby;
+        })();
+
+        v1.StandbyCopy = (function() {
+
+            const StandbyCopy = function (properties) {
+                this.volumes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            StandbyCopy.prototype.nodeId = "";
+            StandbyCopy.prototype.nodeName = "";
+            StandbyCopy.prototype.volumes = $util.emptyArray;
+            StandbyCopy.prototype.momentMs = 0;
+
+            StandbyCopy.create = function(properties) {
+                return new StandbyCopy(properties);
+            };
+
+            StandbyCopy.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && message.nodeId !== "")
+                    writer.uint32(10).string(message.nodeId);
+                if (message.nodeName != null && message.nodeName !== "")
+                    writer.uint32(18).string(message.nodeName);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(26).string(message.volumes[i]);
+                if (message.momentMs != null && !$Object.is(message.momentMs, 0))
+                    writer.uint32(33).double(message.momentMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            StandbyCopy.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.StandbyCopy();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.nodeName = value;
+                            else
+                                delete message.nodeName;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.momentMs = value;
+                            else
+                                delete message.momentMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return StandbyCopy;
+        })();
+
         v1.StoreAction = (function() {
 
             const StoreAction = function (properties) {
@@ -20094,11 +20637,12 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.volumeLocation = null;
             StoreAction.prototype.volumeMove = null;
             StoreAction.prototype.volumeBackup = null;
+            StoreAction.prototype.volumeStandby = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -20141,6 +20685,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.VolumeMove.encode(message.volumeMove, writer.uint32(106).fork(), _depth + 1).ldelim();
                 if (message.volumeBackup != null)
                     $root.skep.v1.BackupRecord.encode(message.volumeBackup, writer.uint32(114).fork(), _depth + 1).ldelim();
+                if (message.volumeStandby != null)
+                    $root.skep.v1.VolumeStandby.encode(message.volumeStandby, writer.uint32(122).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20276,6 +20822,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.volumeBackup = $root.skep.v1.BackupRecord.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeBackup);
                             message.object = "volumeBackup";
+                            continue;
+                        }
+                    case 15: {
+                            if (wireType !== 2)
+                                break;
+                            message.volumeStandby = $root.skep.v1.VolumeStandby.decode(reader, reader.size(), $undefined, _depth + 1, message.volumeStandby);
+                            message.object = "volumeStandby";
                             continue;
                         }
                     }

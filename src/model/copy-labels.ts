@@ -1,0 +1,63 @@
+import { invalid } from '#base/errors.js'
+import { parseDuration } from '#base/values.js'
+import type { Labels } from './backup-labels.js'
+import type { MountSpec } from './container-spec.js'
+import type { TaskSpec } from './service.js'
+
+/** The labels of a volume that ask for a standby copy. `--copies` and `--copy-every` set them. */
+export const CopyLabel = {
+  copies: 'skep.copies',
+  every: 'skep.copy-every',
+} as const
+
+export const copyEveryMinMs = 1_000
+export const copyEveryMaxMs = 7 * 24 * 3600_000
+const defaultEvery = '1m'
+
+/** True for a misspelt one too, so that it is refused instead of ignored. */
+export function isCopyLabel(key: string): boolean {
+  return /^skep[._-]cop(y|ies)/i.test(key)
+}
+
+export function copyLabelsOf(labels: Labels | null | undefined): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => isCopyLabel(key)))
+}
+
+export function withoutCopyLabels(labels: Labels | undefined): Record<string, string> {
+  return Object.fromEntries(Object.entries(labels ?? {}).filter(([key]) => !isCopyLabel(key)))
+}
+
+/** The time between two copies. Undefined if the labels ask for none. Throws `invalid`. */
+export function parseCopyLabels(volume: string, labels: Labels = {}): number | undefined {
+  const keys = Object.keys(labels).filter(isCopyLabel)
+  if (keys.length === 0) return undefined
+  const refuse = (reason: string): Error => invalid(`volume ${volume}: ${reason}`)
+  const known: string[] = Object.values(CopyLabel)
+  const unknown = keys.find((key) => !known.includes(key))
+  if (unknown !== undefined) throw refuse(`unknown label ${unknown}: use ${known.join(', ')}`)
+  const { [CopyLabel.copies]: copies, [CopyLabel.every]: every = defaultEvery } = labels
+  if (copies === undefined) throw refuse(`${keys[0]} needs --copies 2 (label ${CopyLabel.copies}=2)`)
+  if (copies !== '1' && copies !== '2')
+    throw refuse(
+      `invalid number of copies ${JSON.stringify(copies)} (label ${CopyLabel.copies}): use 2 for a standby copy, or 1 for none`,
+    )
+  const everyMs = (parseDuration(every) ?? 0) / 1e6
+  if (everyMs < copyEveryMinMs || everyMs > copyEveryMaxMs)
+    throw refuse(
+      `invalid time between copies ${JSON.stringify(every)} (label ${CopyLabel.every}): use a duration such as 1m, from 1s to 168h`,
+    )
+  return copies === '2' ? Math.round(everyMs) : undefined
+}
+
+/** As `parseCopyLabels`, but undefined for invalid labels, which only 0.1.0 can have stored. */
+export function copyEveryMsOf(labels: Labels | undefined): number | undefined {
+  try {
+    return parseCopyLabels('', labels)
+  } catch {
+    return undefined
+  }
+}
+
+export function mountsWithCopies({ container }: TaskSpec): MountSpec[] {
+  return (container?.mounts ?? []).filter(({ volume }) => copyEveryMsOf(volume?.labels) !== undefined)
+}

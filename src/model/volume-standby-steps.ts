@@ -1,0 +1,66 @@
+/** The kind of the question that has a node do a `StandbyStep`. The answer is a `StandbyReport`. Both are JSON. */
+export const volumeStandbyQuestion = 'volume-standby'
+
+/** What tells a volume from a later one of its name. A move and a promotion keep the time of creation. */
+export interface VolumeMark {
+  name: string
+  createdMs: number
+  isEmpty: boolean
+}
+
+/**
+ * One step on one node. As with `MoveStep`, the node answers when it is done or after `stepAnswerWithinMs`, and the
+ * leader asks again until it is done.
+ *
+ * A round is `prepare`, `capture`, `receive` and `release`. Nodes keep it in memory, and a new round ends an earlier
+ * one. So after any failure the leader begins again, with a new id.
+ *
+ * A node deletes the copy of a volume only if `originals` shows that the primary still has that volume, with content.
+ * Otherwise the copy becomes a volume that is kept aside.
+ */
+export type StandbyStep = { standbyId: string } & (
+  | /** Standby: notes the time, and gets the spare generation ready. */ { step: 'prepare'; roundId: string }
+  | /** Primary: captures a moment for the target to read. Reports `afterMs` and `details`. */ {
+      step: 'capture'
+      roundId: string
+      volumes: string[]
+      targetId: string
+    }
+  | /** Standby: done once the moment is its last good copy, and safe on disk. Reports `kept`. */ {
+      step: 'receive'
+      roundId: string
+      primaryId: string
+      afterMs: number
+      details: unknown
+      originals: VolumeMark[]
+    }
+  | /** Primary: removes the moment. */ { step: 'release'; roundId: string }
+  | /** Primary: reports `originals` and `isLabelled` for the volumes that it has. */ {
+      step: 'inspect'
+      volumes: string[]
+    }
+  | /** Standby: gives up all that it has for this record. Reports `kept`. */ {
+      step: 'discard'
+      originals: VolumeMark[]
+    }
+  | /** Standby: reports `copy`. Throws `notFound` if it has none. */ { step: 'describe' }
+  | /**
+   * Standby: the last good copy becomes volumes, and volumes of those names are set aside. It may be repeated with the
+   * same id, also after a crash. Throws `notFound` if there is no copy.
+   */ { step: 'adopt'; moveId: string }
+)
+
+export interface StandbyReport {
+  isDone: boolean
+  /** The moment was at least this long after the step `capture` was first asked for. */
+  afterMs?: number
+  /** What the standby has to know about the volumes. The leader passes it on unread. */
+  details?: unknown
+  originals?: VolumeMark[]
+  /** Whether the labels of one of the volumes ask for a standby copy. */
+  isLabelled?: boolean
+  /** The volumes that were made of this record's copies, and that nobody has removed yet. */
+  kept?: string[]
+  /** The last good copy. It has all writes that are older than `ageMs`, by the standby's own clock. */
+  copy?: { volumes: string[]; ageMs: number }
+}
