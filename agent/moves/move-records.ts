@@ -17,6 +17,7 @@ export type MoveState =
 export interface VolumeDetails extends TreeSize {
   name: string
   labels: Record<string, string>
+  createdMs: number
 }
 
 /** What a node stores about a move, by its id. It outlives the move, so that a former leader's step is refused. */

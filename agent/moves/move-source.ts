@@ -43,8 +43,8 @@ export class MoveSource {
     await checkRsync(environment)
     const details: VolumeDetails[] = []
     for (const name of names) {
-      const labels = volumes.labelsOf(name)
-      details.push({ name, labels, ...(await measureTree(volumes.folder(name), environment, signal)) })
+      const [labels, createdMs] = [volumes.labelsOf(name), volumes.createdMsOf(name)]
+      details.push({ name, labels, createdMs, ...(await measureTree(volumes.folder(name), environment, signal)) })
     }
     return details
   }

@@ -77,12 +77,12 @@ export class MoveTarget {
         throw internal(`the copy in ${this.folderOf(moveId)} was removed: the source still has the data`)
       await this.save(moveId, { ...record, state: 'adopting' })
     }
-    for (const { name, labels } of record.details ?? []) {
+    for (const { name, labels, createdMs } of record.details ?? []) {
       if (isWaiting(name) && volumes.has(name)) {
         const untilMs = (await isEmpty(volumes.folder(name))) ? keptUntilMs(this.deps) : undefined
         await volumes.setAside(name, asideName(name, moveId), untilMs)
       }
-      await volumes.adopt(name, join(incoming, moveId, name), labels)
+      await volumes.adopt(name, join(incoming, moveId, name), labels, createdMs)
     }
     await this.cleanUp(moveId, record.volumes)
     await this.save(moveId, { state: 'adopted', volumes: record.volumes })

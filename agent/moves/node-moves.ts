@@ -3,7 +3,7 @@ import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
-import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
+import { count, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
 import { stepAnswerWithinMs, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
 import { Departures } from './departures.js'
 import { copyService, isOver, type MoveDeps, type VolumeDetails } from './move-records.js'
@@ -15,7 +15,7 @@ const sweepEveryMs = 60_000
 const rememberMs = 24 * 3600_000
 
 const volumeDetails = listOf(
-  shape<Partial<VolumeDetails>>({ name: text, labels: mapOf(text), bytes: count, inodes: count }),
+  shape<Partial<VolumeDetails>>({ name: text, labels: mapOf(text), createdMs: fraction, bytes: count, inodes: count }),
 )
 
 /** A step that runs, or whose result the leader has not fetched. */
@@ -164,11 +164,11 @@ export class NodeMoves {
 }
 
 /** The source's details of exactly the volumes that the leader names. */
-function readDetails(names: readonly string[], given: unknown): VolumeDetails[] {
+export function readDetails(names: readonly string[], given: unknown): VolumeDetails[] {
   const details = volumeDetails(given, 'details')
   return names.map((name) => {
     const found = details.find((volume) => volume.name === name)
     if (!found) throw invalid(`the source has not described volume ${name}`)
-    return { labels: {}, bytes: 0, inodes: 0, ...found, name }
+    return { labels: {}, createdMs: 0, bytes: 0, inodes: 0, ...found, name }
   })
 }

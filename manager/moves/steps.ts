@@ -1,6 +1,5 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
-import { fixedIdsOf } from '#model/fixed-image.js'
 import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
 import { NodeState } from '#model/node.js'
 import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
@@ -15,7 +14,7 @@ import type { VolumeMove } from '#model/volume-move.js'
 import type { Store } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
 import { groupsOn, groupWith } from './groups.js'
-import { slotHasTask } from './plan.js'
+import { sendImages } from './images.js'
 
 export interface StepDeps {
   store: Store
@@ -121,21 +120,10 @@ export class MoveSteps {
     const { sourceId, targetId, volumes } = this.move
     const view = this.deps.store.view()
     const { slots } = groupWith(groupsOn(view, sourceId), volumes)
-    const wanted = slots.filter(({ service, slot }) => slotHasTask(view, service.id, slot))
-    for (const spec of new Set(wanted.map(({ service }) => service.spec.task))) {
-      if (!spec.container) continue
-      const { image, fixedImage, registryAuth, pullPolicy } = spec.container
-      const permits = fixedIdsOf(spec).map((id) => this.deps.allowImage(targetId, id))
-      using _permits = { [Symbol.dispose]: () => permits.forEach((permit) => permit[Symbol.dispose]()) }
-      for (let isThere = false; !isThere; )
-        try {
-          await this.ask(targetId, moveImageQuestion, { image, fixedImage, registryAuth, pullPolicy })
-          isThere = true
-        } catch (thrown) {
-          // A large image takes longer than a question stays open.
-          if (kindOf(thrown) !== 'deadline') throw thrown
-        }
-    }
+    await sendImages(view, slots, {
+      allow: (id) => this.deps.allowImage(targetId, id),
+      ask: (image) => this.ask(targetId, moveImageQuestion, image),
+    })
   }
 
   private async runStep(nodeId: string, step: Step): Promise<StepReport> {

@@ -362,6 +362,11 @@ export class VolumeStore {
     return this.record(name).labels
   }
 
+  /** Tells the volume from an earlier one of its name. A move keeps it. Throws `notFound`. */
+  createdMsOf(name: string): number {
+    return this.record(name).createdMs
+  }
+
   /** Throws `notFound`. */
   setLabel(name: string, key: string, value: string): Promise<void> {
     return this.changeLabels(name, (labels) => ({ ...labels, [key]: value }))
@@ -386,8 +391,8 @@ export class VolumeStore {
    * Turns a directory with a `_data` in it into a volume. `from` is relative to the root. May be repeated. Throws
    * `conflict` if the name is taken.
    */
-  adopt(name: string, from: string, labels: Record<string, string>): Promise<void> {
-    const record = { driver: localDriver, options: {}, labels, createdMs: this.clock.nowMs() }
+  adopt(name: string, from: string, labels: Record<string, string>, createdMs = this.clock.nowMs()): Promise<void> {
+    const record = { driver: localDriver, options: {}, labels, createdMs }
     return this.changes.run(name, () => this.renames.run(name, { from, record }))
   }
 

@@ -268,6 +268,9 @@ export const anyNode = record<Node>(
         encryptionProblem: text,
         spaceProblem: text,
         peerPort: small,
+        copied: record<NonNullable<NonNullable<Node['description']>['copied']>>({
+          volumes: list(record<{ name: string; everyMs: number }>({ name: text, everyMs: small })),
+        }),
         encryption: record<NonNullable<NonNullable<Node['description']>['encryption']>>({
           keys: list(record<EncryptionKey>({ publicKey: text, port: small })),
         }),
@@ -279,6 +282,7 @@ export const anyNode = record<Node>(
         }),
       },
       'containerFieldMax',
+      'copied',
       'csi',
       'tls',
       'dataPathAddress',
