@@ -149,6 +149,29 @@ describe('images between the nodes of a swarm', function () {
       )
     })
 
+    for (const [what, silent, fromRegistry] of [
+      ['only for the blobs at which a node has paused', [0, 1, 2, 4], [0, 1, 2, 4]],
+      ['for all other blobs once a node was silent for four in a row', [0, 1, 2, 3], [0, 1, 2, 3, 4, 5]],
+    ] as const) {
+      it(`come from it ${what}`, async () => {
+        const six = publish('six', { layers: [...'abcdef'].map((name) => [{ name, content: name }]) })
+        const silentBlobs = silent.map((at) => six.layers[at] ?? '')
+        await a.pull(six.name)
+        registry.seen.length = 0
+        swarm.limit = ({ digest }) => (silentBlobs.includes(digest) ? { bytes: 0, end: 'silence' } : undefined)
+        const pulled = (await swarm.join('c', { downloadsAtOnce: 1 })).pull(six.name)
+        for (const digest of silentBlobs) {
+          await eventually('the node is asked', () => streamsOf(digest).length > 0)
+          await swarm.clock.advance(5_000)
+        }
+        await pulled
+        assert.deepEqual(
+          six.layers.flatMap((digest, at) => (registry.asked(digest).length > 0 ? [at] : [])),
+          fromRegistry,
+        )
+      })
+    }
+
     it("fail with the registry's error when nobody has them", async () => {
       failRegistry(404, 'MANIFEST_UNKNOWN')
       await assert.rejects(b.pull(web.name), /^StatusError: manifest for \S+ not found/)

@@ -40,12 +40,19 @@ export const trackerTimeoutMs = 3_000
 /** Long enough for most elections. */
 const trackerAwayMs = 3_000
 const trackerRetryMs = 250
+/**
+ * A node is left out for the whole image once this many blobs in a row were too slow. A busy node pauses now and then,
+ * which hits all three downloads that run at once, and would otherwise send everybody to the registry for the rest.
+ */
+const slowBlobsMax = 4
 const overtaken = new StatusError('cancelled', 'another node gets the blob from the registry sooner')
 
 /** Gets the blobs of one image from the sources that the leader names, and remembers which of them have failed. */
 export class BlobFetcher {
   /** By node: how it failed, as a sentence with its name. */
   private readonly failures = new Map<string, { fault: PeerError['fault']; text: string }>()
+  /** By node: how many blobs were too slow since one has arrived. */
+  private readonly slowCounts = new Map<string, number>()
   /** Set once the leader cannot be asked. Only the registry is used then. */
   private trackerFailure: { thrown: unknown } | undefined
 
@@ -59,9 +66,13 @@ export class BlobFetcher {
     let registryFailure: { thrown: unknown } | undefined
     /** These nodes lack this blob, or have failed twice. They may still send others. */
     const tried = new Map<string, string>()
+    const failedForBlob = new Set<string>()
     let isLastRound = false
     for (;;) {
-      const failed = [...this.failures].flatMap(([id, { fault }]) => (isLastRound && fault !== 'wrong' ? [] : [id]))
+      const failed = [...this.failures].flatMap(([id, { fault }]) => {
+        const isForgiven = fault === 'slow' && !failedForBlob.has(id) && (this.slowCounts.get(id) ?? 0) < slowBlobsMax
+        return fault !== 'wrong' && (isLastRound || isForgiven) ? [] : [id]
+      })
       const useRegistry = blob.fromRegistry !== undefined && !registryFailure
       const avoid = [...new Set([...failed, ...tried.keys()])]
       const source = await this.findSource({ ...wantedOf(blob), avoid, useRegistry, useSuspects: isLastRound }, signal)
@@ -72,7 +83,9 @@ export class BlobFetcher {
       } else {
         const pace = isLastRound || !source.hasAlternative ? anyPace : briskPace
         try {
-          return await this.transfer(blob, source, pace, signal)
+          const ingested = await this.transfer(blob, source, pace, signal)
+          this.slowCounts.delete(source.nodeId)
+          return ingested
         } catch (thrown) {
           signal.throwIfAborted()
           if (thrown === overtaken) continue
@@ -83,6 +96,7 @@ export class BlobFetcher {
           }
           if (!(thrown instanceof PeerError)) throw thrown
           const text = this.recordFailure(blob, source, thrown)
+          failedForBlob.add(source.nodeId)
           if (pace === anyPace) tried.set(source.nodeId, text)
         }
       }
@@ -184,6 +198,7 @@ export class BlobFetcher {
   private recordFailure({ image, digest }: BlobToFetch, source: BlobSource, { fault, message }: PeerError): string {
     const text = `node ${source.nodeName} ${message}`
     if (this.failures.get(source.nodeId)?.fault !== 'wrong') this.failures.set(source.nodeId, { fault, text })
+    if (fault === 'slow') this.slowCounts.set(source.nodeId, (this.slowCounts.get(source.nodeId) ?? 0) + 1)
     const fields = { node: source.nodeName, image, blob: digest }
     if (fault === 'wrong') this.deps.log.warn('a node has sent wrong bytes of an image, and is left out', fields)
     else this.deps.log.info('cannot get a blob from a node', { ...fields, reason: message })
