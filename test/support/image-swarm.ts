@@ -149,7 +149,8 @@ export class ImageSwarm extends TrackerFixture implements AsyncDisposable {
     let left = bytes
     const wire = new Transform({
       transform(chunk: Buffer, _encoding, done) {
-        down.write(chunk.subarray(0, Math.min(left, chunk.length)))
+        // The server reuses its buffer, as a socket allows.
+        down.write(Buffer.from(chunk.subarray(0, Math.min(left, chunk.length))))
         left -= chunk.length
         if (left >= 0) return done()
         // The reader takes what has passed before the cut.

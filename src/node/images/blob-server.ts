@@ -1,6 +1,7 @@
-import { createReadStream } from 'node:fs'
-import { pipeline } from 'node:stream/promises'
-import { notFound, StatusError } from '#base/errors.js'
+import { open } from 'node:fs/promises'
+import type { Writable } from 'node:stream'
+import { finished } from 'node:stream/promises'
+import { notFound, StatusError, unavailable } from '#base/errors.js'
 import { familiarName, parseReference, withDefaultTag } from '#model/image-reference.js'
 import { digestOf } from '#sys/digest.js'
 import type { PeerCall } from '#wire/peer/peers.js'
@@ -20,7 +21,7 @@ interface BlobServerDeps {
   isPulling(name: string, digest: Digest): boolean
 }
 
-const readBytes = 1024 * 1024
+const readBytes = 256 * 1024
 
 /**
  * Sends a blob to another node. The leader confirms that the node needs the image, and this node checks that the blob
@@ -41,8 +42,40 @@ export async function serveBlob(deps: BlobServerDeps, call: PeerCall): Promise<v
   }
   if (!store.content.has(digest)) throw notFound(`the blob ${digest} is not here`)
   using _pin = store.pin([digest])
-  const stream = call.accept().resume()
-  await pipeline(createReadStream(store.content.path(digest), { start: offset, highWaterMark: readBytes }), stream)
+  await sendFile(store.content.path(digest), offset, call.accept().resume())
+}
+
+/**
+ * Writes a file from `offset` on, and ends the stream. One buffer serves for all chunks, because V8 collects the whole
+ * heap for about every 64 MB of new buffers, which costs more CPU than TLS does.
+ */
+async function sendFile(path: string, offset: number, stream: Writable): Promise<void> {
+  const buffer = Buffer.allocUnsafeSlow(readBytes)
+  const file = await open(path)
+  try {
+    for (let position = offset; ; ) {
+      const { bytesRead } = await file.read(buffer, 0, buffer.length, position)
+      if (bytesRead === 0) break
+      position += bytesRead
+      await writeChunk(stream, buffer.subarray(0, bytesRead))
+    }
+  } finally {
+    await file.close()
+  }
+  await finished(stream.end(), { readable: false })
+}
+
+/** Resolves when the stream no longer needs the chunk. */
+function writeChunk(stream: Writable, chunk: Buffer): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const fail = (): void => reject(stream.errored ?? unavailable('the stream was closed'))
+    // A stream that is destroyed need not finish the write that it has begun.
+    stream.once('close', fail).write(chunk, (error) => {
+      stream.off('close', fail)
+      if (error) fail()
+      else resolve()
+    })
+  })
 }
 
 async function isPartOfImage(deps: BlobServerDeps, { image, parents, digest }: BlobRequest): Promise<boolean> {
