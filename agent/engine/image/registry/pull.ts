@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events'
 import { internal, invalid } from '#base/errors.js'
 import {
   chainIds,
@@ -167,6 +168,8 @@ async function pullLayers(
   const { store } = deps
   const failed = new AbortController()
   const either = AbortSignal.any([signal, failed.signal])
+  // Each layer listens while it waits for its turn, and Node.js would warn of a leak from the eleventh.
+  setMaxListeners(0, either)
   const lines = new Map(
     layers.map((layer) => [layer.digest, new LayerProgress(progress, store.clock, shortId(layer.digest), layer.size)]),
   )
