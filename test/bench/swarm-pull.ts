@@ -1,8 +1,12 @@
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { must } from '#base/assert.js'
 import { startSwarm, tasks } from '../e2e/support.js'
 import type { Lab } from '../lab/lab.js'
+import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
 import { startLabRegistry, type LabRegistry } from '../support/lab-registry.js'
+import { registryProgram } from '../support/registry-process.js'
 import type { BenchContext } from './bench.js'
 import { layeredImage } from './layered-image.js'
 import { cpuMs, emptyWriteCache } from './measured-engine.js'
@@ -21,7 +25,10 @@ interface Cost {
   registryBytes: number
 }
 
-/** An image from a registry to five nodes: as the image of a global job, and by `docker pull` on each. */
+/** `plain` is `docker pull` on each node before the job. With `swarm`, the job's tasks get the image. */
+type Method = 'plain' | 'swarm'
+
+/** An image from a registry with TLS to five nodes, until each has tried to start a task of it. */
 export async function benchSwarmPull(context: BenchContext, daemon: string): Promise<Figure[]> {
   const bytes = usualBytes * Math.min(1, context.scale)
   const flags = ['--log-level', 'info', '--insecure-registry', '10.77.0.0/24']
@@ -30,19 +37,31 @@ export async function benchSwarmPull(context: BenchContext, daemon: string): Pro
   try {
     await lab.host(1).docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
     context.say('swarm-pull: the images are made')
-    const [small, large] = [await layeredImage(3, 10e6), await layeredImage(20, bytes)]
+    // A real program, because the cost of unpacking and the bytes to send depend on how the files compress.
+    const sample = readFileSync(must(registryProgram, 'docker-registry is installed'))
+    const [small, large] = [await layeredImage(3, 10e6, sample), await layeredImage(20, bytes, sample)]
     await fillRegistry(lab.folder, { 'bench/small:1': small, 'bench/large:1': large })
-    registry = await startLabRegistry(lab.outside, join(lab.folder, 'data'))
-    await compare(lab, registry, 'small')
-    context.say('swarm-pull: plain pulls, and then a job')
-    const { plain, swarm } = await compare(lab, registry, 'large')
+    registry = await startLabRegistry(lab.outside, join(lab.folder, 'data'), { tls: true })
+
+    context.say('swarm-pull: to warm up')
+    for (const method of ['plain', 'swarm'] as const) await measure(lab, registry, 'small', method)
+    context.say('swarm-pull: plain pulls')
+    const plain = await measure(lab, registry, 'large', 'plain')
+    context.say('swarm-pull: through the swarm')
+    const swarm = await measure(lab, registry, 'large', 'swarm')
+
     const size = large.layers.reduce((sum, { data }) => sum + data.length, large.config.length)
     const mean = (values: number[]): number => values.reduce((sum, one) => sum + one, 0) / values.length
     const subject = `${bytes / 1e6} MB from a registry to five nodes`
     const figures: [string, Figure['unit'], number][] = [
+      ['the image, compressed', 'MB', size / 1e6],
       ["the registry's bytes, by the image's size", 'times', swarm.registryBytes / size],
       ['CPU per node, by a plain pull', 'times', mean(swarm.cpuMs) / mean(plain.cpuMs)],
-      ['CPU of the busiest node, by a plain pull', 'times', Math.max(...swarm.cpuMs) / mean(plain.cpuMs)],
+      [
+        'CPU of the busiest node, by the busiest in plain pulls',
+        'times',
+        Math.max(...swarm.cpuMs) / Math.max(...plain.cpuMs),
+      ],
       ['CPU per node', 'ms', mean(swarm.cpuMs)],
       ['CPU of a plain pull', 'ms', mean(plain.cpuMs)],
       ['time', 'ms', swarm.tookMs],
@@ -62,40 +81,51 @@ export async function benchSwarmPull(context: BenchContext, daemon: string): Pro
   }
 }
 
-async function compare(lab: Lab, registry: LabRegistry, name: string): Promise<{ plain: Cost; swarm: Cost }> {
+/** Runs a global job of the image, and removes both afterwards. Either method has the job and the polling of its tasks. */
+async function measure(lab: Lab, registry: LabRegistry, name: string, method: Method): Promise<Cost> {
   const manager = lab.host(1)
-  const tag = `${registry.address}/bench/${name}:1`
-  const onAll = (method: string, path: string) =>
-    Promise.all(
-      lab.hosts.map(async (host) => {
-        const { status, body } = await host.api(method, `/v1.48${path}`, undefined, timeoutMs)
-        if (status !== 200 || body.includes('errorDetail')) throw new Error(`${method} ${path}: ${body}`)
-      }),
-    )
-  const plain = await measure(lab, registry, () => onAll('POST', `/images/create?fromImage=${tag}`))
-  const image = await manager.docker('image', 'inspect', '-f', '{{index .RepoDigests 0}}', tag)
-  await onAll('DELETE', `/images/${await manager.docker('image', 'inspect', '-f', '{{.Id}}', tag)}?force=1`)
-  const swarm = await measure(lab, registry, async () => {
+  const image = `${registry.address}/bench/${name}@${readDigest(lab, name)}`
+  const onAll = (verb: string, path: string): Promise<string[]> =>
+    Promise.all(lab.hosts.map((host) => request(host, verb, path)))
+  const runJob = async (): Promise<void> => {
+    if (method === 'plain') await onAll('POST', `/images/create?fromImage=${image}`)
     const TaskTemplate = { ContainerSpec: { Image: image }, RestartPolicy: { Condition: 'none' } }
-    await manager.api('POST', '/v1.48/services/create', { Name: name, Mode: { GlobalJob: {} }, TaskTemplate })
-    // The image has no programs, so a task that has got it fails at its start.
-    const haveEnded = async (): Promise<boolean> =>
-      (await tasks(manager, name)).filter(({ Status }) => Status.Err !== undefined && Status.State !== 'preparing')
-        .length >= nodeCount
-    await eventually('each task has its image', haveEnded, { timeoutMs, everyMs: 250 })
-  })
-  await onAll('GET', `/images/${image}/json`)
-  return { plain, swarm }
-}
-
-async function measure(lab: Lab, registry: LabRegistry, work: () => Promise<unknown>): Promise<Cost> {
+    await request(manager, 'POST', '/services/create', { Name: name, Mode: { GlobalJob: {} }, TaskTemplate })
+  }
+  // The image has no programs, so a task that has got it fails at its start.
+  const haveEnded = async (): Promise<boolean> =>
+    (await tasks(manager, name)).filter(({ Status }) => Status.Err !== undefined && Status.State !== 'preparing')
+      .length >= nodeCount
   const readCpu = (): number[] => lab.hosts.map((host) => cpuMs([host.daemon?.pid ?? 0]))
+
   emptyWriteCache()
   const [before, bytesBefore, startMs] = [readCpu(), registry.sentBytes(), performance.now()]
-  await work()
-  return {
+  await Promise.all([runJob(), eventually('each task has its image', haveEnded, { timeoutMs, everyMs: 500 })])
+  const cost = {
     tookMs: performance.now() - startMs,
     cpuMs: readCpu().map((ms, n) => ms - (before[n] ?? 0)),
     registryBytes: registry.sentBytes() - bytesBefore,
   }
+
+  // This fails if a task has ended without the image.
+  const [inspected = ''] = await onAll('GET', `/images/${image}/json`)
+  await request(manager, 'DELETE', `/services/${name}`)
+  // A container would keep the layers for the next measurement.
+  const areRemoved = async (): Promise<boolean> =>
+    (await onAll('GET', '/containers/json?all=1')).every((list) => list.trim() === '[]')
+  await eventually("the job's containers are removed", areRemoved, { timeoutMs, everyMs: 250 })
+  await onAll('DELETE', `/images/${(JSON.parse(inspected) as { Id: string }).Id}?force=1`)
+  return cost
+}
+
+/** The digest of an image's manifest, from the registry's files. */
+function readDigest(lab: Lab, name: string): string {
+  const repository = join(lab.folder, 'data/docker/registry/v2/repositories/bench', name)
+  return readFileSync(join(repository, '_manifests/tags/1/current/link'), 'utf8')
+}
+
+async function request(host: LabHost, verb: string, path: string, json?: object): Promise<string> {
+  const { status, body } = await host.api(verb, `/v1.48${path}`, json, timeoutMs)
+  if (status >= 300 || body.includes('errorDetail')) throw new Error(`${host.name}: ${verb} ${path}: ${body}`)
+  return body
 }

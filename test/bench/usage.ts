@@ -11,10 +11,14 @@ const nodes = 100
 const tasks = 1_000
 const tasksOnNode = 50
 const timeoutMs = 300_000
+/** The compiler and the garbage collector stay busy for a while after tasks have started, also in a short run. */
+const settleAfterStartMs = 25_000
+const settleAtRestMs = 5_000
 
 /** What the figures of 1,000 tasks cost the managers: their CPU with and without reports, and entries in the log. */
 export const benchUsage: Bench = async (context) => {
-  const measuredMs = repetitions(context, 40, 10) * 1_000
+  const measuredMs = repetitions(context, 25, 10) * 1_000
+  context.say('usage: the swarm starts')
   await using swarm = await ScaleSwarm.start(managers)
   await swarm.addWorkers(nodes)
   const names = Array.from({ length: tasks / 10 }, (_, at) => `service-${at}`)
@@ -24,9 +28,8 @@ export const benchUsage: Bench = async (context) => {
       timeoutMs,
       everyMs: 500,
     })
-  const measureCpu = async (): Promise<CpuTimes> => {
-    // The compiler and the last changes of the tasks need a while.
-    await wait(measuredMs / 2)
+  const measureCpu = async (settleMs: number): Promise<CpuTimes> => {
+    await wait(settleMs)
     const before = await swarm.cpuMs()
     await wait(measuredMs)
     const after = await swarm.cpuMs()
@@ -47,12 +50,12 @@ export const benchUsage: Bench = async (context) => {
   await swarm.withoutProbe(async () => {
     context.say('usage: the nodes report')
     const index = await swarm.leader.call('logIndex')
-    const reported = await measureCpu()
+    const reported = await measureCpu(settleAfterStartMs)
     add('writes to the Raft log', 'times', (await swarm.leader.call('logIndex')) - index)
     context.say('usage: the nodes do not report')
     await swarm.stopUsageReports()
     await awaitMeasured(0)
-    const silent = await measureCpu()
+    const silent = await measureCpu(settleAtRestMs)
     for (const [part, name] of [
       ['leader', 'the leader'],
       ['followers', 'a follower'],
@@ -68,9 +71,9 @@ export const benchUsage: Bench = async (context) => {
 export const benchNodeUsage: Bench = async (context) => {
   const engine = context.engines.find(({ name }) => name === 'skep')
   if (!engine) return []
-  const measuredMs = repetitions(context, 40, 10) * 1_000
+  const measuredMs = repetitions(context, 20, 10) * 1_000
   const measureCpu = async (subject: string): Promise<Figure> => {
-    await wait(measuredMs / 2)
+    await wait(settleAfterStartMs)
     const beforeMs = cpuMs(engine.daemonPids())
     await wait(measuredMs)
     const percent = ((cpuMs(engine.daemonPids()) - beforeMs) / measuredMs) * 100

@@ -1,9 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from './eventually.js'
-import { registryProgram } from './registry-process.js'
+import { makeCertificate, registryProgram } from './registry-process.js'
 
-/** A real registry on a host of a lab, with plain HTTP. */
+/** A real registry on a host of a lab. */
 export interface LabRegistry {
   /** `10.0.0.1:5000` */
   address: string
@@ -12,10 +13,11 @@ export interface LabRegistry {
   stop(): void
 }
 
-/** The data is in the directory `data`. Daemons need `--insecure-registry` for it. */
-export async function startLabRegistry(host: LabHost, data: string): Promise<LabRegistry> {
-  const address = `${host.ipv4}:5000`
-  const [config, log] = [`${data}.yml`, `${data}.log`]
+/** The data is in the directory `data`. Daemons need `--insecure-registry` for it, also with TLS. */
+export async function startLabRegistry(host: LabHost, data: string, { tls = false } = {}): Promise<LabRegistry> {
+  const port = tls ? 5443 : 5000
+  const address = `${host.ipv4}:${port}`
+  const [config, log] = [`${data}-${port}.yml`, `${data}-${port}.log`]
   // JSON is YAML.
   writeFileSync(
     config,
@@ -23,7 +25,7 @@ export async function startLabRegistry(host: LabHost, data: string): Promise<Lab
       version: '0.1',
       log: { level: 'error' },
       storage: { filesystem: { rootdirectory: data } },
-      http: { addr: address, secret: 'of a test' },
+      http: { addr: address, secret: 'of a test', ...(tls && { tls: await makeCertificate(dirname(data)) }) },
     }),
   )
   const child = host.spawn(
@@ -34,12 +36,11 @@ export async function startLabRegistry(host: LabHost, data: string): Promise<Lab
     },
   )
   const stop = (): void => void child.kill('SIGKILL')
-  await eventually('the registry answers', async () => (await host.http(`http://${address}/v2/`)).status === 200).catch(
-    (thrown: unknown) => {
-      stop()
-      throw thrown
-    },
-  )
+  // With TLS it answers plain HTTP with an error, which shows as well that it listens.
+  await eventually('the registry answers', () => host.http(`http://${address}/v2/`)).catch((thrown: unknown) => {
+    stop()
+    throw thrown
+  })
   const sentBytes = (): number =>
     [...readFileSync(log, 'utf8').matchAll(/"GET \S+\/blobs\/\S+ [^"]+" \d+ (\d+)/g)].reduce(
       (sum, [, bytes]) => sum + Number(bytes),

@@ -43,25 +43,8 @@ export class RegistryProcess implements AsyncDisposable {
     }
     if (secured) {
       writeFileSync(join(folder, 'htpasswd'), htpasswd)
-      const [key, certificate] = [join(folder, 'tls.key'), join(folder, 'tls.crt')]
-      await execOk('openssl', [
-        ...[
-          'req',
-          '-x509',
-          '-newkey',
-          'ec',
-          '-pkeyopt',
-          'ec_paramgen_curve:prime256v1',
-          '-nodes',
-          '-days',
-          '2',
-          '-subj',
-          '/CN=registry.test',
-        ],
-        ...['-addext', 'subjectAltName=IP:127.0.0.1,DNS:localhost', '-keyout', key, '-out', certificate],
-      ])
       config['auth'] = { htpasswd: { realm: 'test', path: join(folder, 'htpasswd') } }
-      config['http'] = { ...(config['http'] as object), tls: { certificate, key } }
+      config['http'] = { ...(config['http'] as object), tls: await makeCertificate(folder) }
     }
     // JSON is YAML.
     writeFileSync(join(folder, 'config.yml'), JSON.stringify(config))
@@ -93,6 +76,17 @@ export class RegistryProcess implements AsyncDisposable {
     if (this.child.exitCode === null && this.child.kill('SIGKILL')) await ended
     rmSync(this.folder, { recursive: true, force: true })
   }
+}
+
+/** Writes a self-signed certificate for loopback and its key into the directory, and returns their paths. */
+export async function makeCertificate(folder: string): Promise<{ certificate: string; key: string }> {
+  const [key, certificate] = [join(folder, 'tls.key'), join(folder, 'tls.crt')]
+  await execOk('openssl', [
+    ...['req', '-x509', '-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1', '-nodes', '-days', '2'],
+    ...['-subj', '/CN=registry.test', '-addext', 'subjectAltName=IP:127.0.0.1,DNS:localhost'],
+    ...['-keyout', key, '-out', certificate],
+  ])
+  return { certificate, key }
 }
 
 function connects(port: number): Promise<boolean> {
