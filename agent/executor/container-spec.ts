@@ -2,6 +2,7 @@ import { isAddress } from '#model/address-text.js'
 import { withoutBackupLabels } from '#model/backup-labels.js'
 import { blockLimits as blockLimitsKind, deviceRequest as deviceRequestKind } from '#model/container-extensions.js'
 import type { ContainerSpec, HealthCheck, MountSpec } from '#model/container-spec.js'
+import { withoutCopyLabels } from '#model/copy-labels.js'
 import type {
   ContainerConfig,
   HealthConfig,
@@ -290,8 +291,8 @@ function mountOf(mount: MountSpec, values: TaskTemplateValues, mounted: MountedS
       mount.type === 'volume' && {
         VolumeOptions: {
           NoCopy: volume.noCopy,
-          // The managers order a service's backups. Labels on the volume would outlast a change of the service.
-          Labels: expandAll(withoutBackupLabels(volume.labels)),
+          // The managers order a service's backups and copies. Labels on the volume would outlast a change of the service.
+          Labels: expandAll(withoutCopyLabels(withoutBackupLabels(volume.labels))),
           ...(volume.driver && {
             DriverConfig: { Name: volume.driver.name, Options: expandAll(volume.driver.options) },
           }),

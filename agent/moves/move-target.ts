@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
-import { mkdir, opendir } from 'node:fs/promises'
+import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { conflict, internal } from '#base/errors.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { receiveTree } from '#engine/volume/tree-copy.js'
-import { checkRoom, NoRoomError } from '#engine/volume/tree-size.js'
+import { checkRoom, isEmptyFolder, NoRoomError } from '#engine/volume/tree-size.js'
 import { asideName } from '#model/kept-volume.js'
 import { removeTree } from '#sys/remove-tree.js'
 import {
@@ -79,7 +79,7 @@ export class MoveTarget {
     }
     for (const { name, labels, createdMs } of record.details ?? []) {
       if (isWaiting(name) && volumes.has(name)) {
-        const untilMs = (await isEmpty(volumes.folder(name))) ? keptUntilMs(this.deps) : undefined
+        const untilMs = (await isEmptyFolder(volumes.folder(name))) ? keptUntilMs(this.deps) : undefined
         await volumes.setAside(name, asideName(name, moveId), untilMs)
       }
       await volumes.adopt(name, join(incoming, moveId, name), labels, createdMs)
@@ -129,7 +129,7 @@ export class MoveTarget {
       return
     }
     const isUnused = this.deps.runningUsers(name).length === 0 && volumes.holdersOf(name).length === 0
-    if (isUnused && volumes.isPlainFolder(name) && (await isEmpty(volumes.folder(name)))) return
+    if (isUnused && volumes.isPlainFolder(name) && (await isEmptyFolder(volumes.folder(name)))) return
     throw conflict(
       `the target already has a volume ${name}: if its data is not needed, remove it with "skep volume rm" on that node`,
     )
@@ -146,15 +146,5 @@ export class MoveTarget {
 
   private save(moveId: string, record: Omit<MoveRecord, 'changedMs'>): Promise<void> {
     return this.deps.records.put(moveId, { ...record, changedMs: this.deps.clock.nowMs() })
-  }
-}
-
-async function isEmpty(folder: string): Promise<boolean> {
-  if (!existsSync(folder)) return true
-  const entries = await opendir(folder)
-  try {
-    return (await entries.read()) === null
-  } finally {
-    await entries.close()
   }
 }

@@ -1,11 +1,13 @@
 import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
 import type { Control } from '#model/control.js'
+import { mountsWithCopies } from '#model/copy-labels.js'
 import { fixedIdsOf, fixedImagesSince } from '#model/fixed-image.js'
 import { listsStartingTasks } from '#model/network-table.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { isSizeRequest } from '#model/subnet.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
+import { volumeStandbysSince } from '#model/volume-standby.js'
 import { checkManagersHave, useRelease } from '../store/releases.js'
 import type { Store, WriteTx } from '../store/store.js'
 
@@ -28,6 +30,7 @@ const serviceFeatures: readonly ServiceFeature[] = [
     since: backupSchedulesSince,
     isUsedBy: ({ task }) => mountsWithBackups(task).length > 0,
   },
+  { name: 'a standby copy', since: volumeStandbysSince, isUsedBy: ({ task }) => mountsWithCopies(task).length > 0 },
   {
     name: 'an image that no registry has',
     since: fixedImagesSince,

@@ -8,6 +8,7 @@ import { madeFrom, missingReference, resolve } from '../store/resolve.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
 import { checkBackupLabels } from './backups.js'
+import { checkCopyLabels } from './copies.js'
 import type { ControlDeps } from './deps.js'
 import { useServiceFeatures } from './features.js'
 import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
@@ -41,6 +42,7 @@ export class ServiceControl {
       checkPorts(tx, resolved, id)
       checkFilesExist(tx, resolved)
       checkBackupLabels(tx, resolved)
+      checkCopyLabels(resolved)
       checkStartOrder(tx, resolved)
       useServiceFeatures(tx, resolved)
       tx.create('service', {
@@ -110,6 +112,7 @@ export class ServiceControl {
     checkPorts(tx, resolved, service.id)
     checkFilesExist(tx, resolved)
     checkBackupLabels(tx, resolved)
+    checkCopyLabels(resolved)
     checkStartOrder(tx, resolved)
     return withNewSpec(tx, service, resolved, this.deps.clock.nowMs())
   }

@@ -13,6 +13,7 @@ import type { SystemBackend } from './system/backend.js'
 import type { VolumeArchivesBackend } from './volumes/archives.js'
 import type { VolumesBackend } from './volumes/backend.js'
 import type { BackupsBackend } from './volumes/backups-backend.js'
+import type { StandbysBackend } from './volumes/standbys-backend.js'
 
 /** Everything that the API needs. The daemon adapts its engine and manager to these interfaces. */
 export interface Backends {
@@ -24,6 +25,7 @@ export interface Backends {
   volumes: VolumesBackend
   volumeArchives: VolumeArchivesBackend
   backups: BackupsBackend
+  standbys: StandbysBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
   serviceImages: ServiceImagesBackend

@@ -34,6 +34,7 @@ import { networksBackend } from './backends/networks.js'
 import { pluginsBackend } from './backends/plugins.js'
 import { remoteBackend, tunnelServices } from './backends/remote.js'
 import { askServiceNeeds, isOfLiveTask, localManager } from './backends/service-needs.js'
+import { standbysBackend } from './backends/standbys.js'
 import { swarmBackend } from './backends/swarm.js'
 import { systemBackend } from './backends/system.js'
 import type { DaemonConfig } from './config.js'
@@ -126,7 +127,15 @@ export async function startDaemon(
       ids,
       log,
     })
-    const agent = new LocalAgent({ parts, config, clock, rng, log })
+    const moments = new VolumeMoments({
+      volumes: parts.volumes,
+      engine: parts.engine,
+      environment: process.env,
+      clock,
+      ids,
+      log: log.child({ part: 'volumes' }),
+    })
+    const agent = new LocalAgent({ parts, moments, config, clock, rng, log })
     const clusterEvents = new ClusterEventLog(log)
     const id = await engineId(config['data-root'], () => ids.hexId())
     const swarm = new SwarmNode({
@@ -143,14 +152,6 @@ export async function startDaemon(
       ids,
       log: log.child({ part: 'swarm' }),
     })
-    const moments = new VolumeMoments({
-      volumes: parts.volumes,
-      engine: parts.engine,
-      environment: process.env,
-      clock,
-      ids,
-      log: log.child({ part: 'volumes' }),
-    })
     await moments.recover()
     const backups = await openBackups({ parts, moments, swarm, config, engineId: id, ids, clock })
     let withHost = false
@@ -164,7 +165,8 @@ export async function startDaemon(
     )
     agent.questions.set(backupSchedulesQuestion, (body) => schedules.answer(body))
 
-    const metrics = new DaemonMetrics({ parts, swarm, schedules, engineId: id, dataRoot })
+    const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
+    const metrics = new DaemonMetrics({ parts, swarm, schedules, standbys, engineId: id, dataRoot })
     opened.metrics = metrics
     const dumper = scope.use(new StateDumper({ parts, swarm, folder: config['exec-root'], clock }))
     const view = new ClusterView({
@@ -210,6 +212,7 @@ export async function startDaemon(
       build: buildBackend(parts.builder, parts.registries, buildkit, parts.images, builds, clock, ids),
       networks: networksBackend(parts.networks, parts.engine, view),
       volumes: parts.volumes,
+      standbys,
       backups: backupsBackend(backups, schedules, { swarm, volumes: parts.volumes, clock }),
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),

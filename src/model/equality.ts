@@ -1,4 +1,5 @@
 import { withoutBackupLabels } from './backup-labels.js'
+import { withoutCopyLabels } from './copy-labels.js'
 import { withoutTagTime } from './fixed-image.js'
 import type { TaskSpec } from './service.js'
 import type { Task, TaskStatus } from './task.js'
@@ -38,7 +39,7 @@ function fieldsEqual(a: Record<string, unknown>, b: Record<string, unknown>): bo
  */
 export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
   const toComparable = (spec: TaskSpec) => ({
-    ...withoutBackups(withoutTagTime(withoutCredentials(spec))),
+    ...withoutVolumeSchedules(withoutTagTime(withoutCredentials(spec))),
     placement: undefined,
   })
   if (a === b) return true
@@ -50,12 +51,17 @@ export function taskSpecsEqual(a: TaskSpec, b: TaskSpec): boolean {
 /** The thousands of tasks of a service share their spec, and are compared one after the other. */
 let lastCompared: { a: TaskSpec; b: TaskSpec; areEqual: boolean } | undefined
 
-/** Backups follow the service's spec and not the task's, so their labels are no reason to replace a task. */
-function withoutBackups(spec: TaskSpec): TaskSpec {
+/** Backups and standby copies follow the service's spec, so their labels are no reason to replace a task. */
+function withoutVolumeSchedules(spec: TaskSpec): TaskSpec {
   if (!spec.container?.mounts.length) return spec
   const mounts = spec.container.mounts.map((mount) => ({
     ...mount,
-    volume: { noCopy: false, subpath: '', ...mount.volume, labels: withoutBackupLabels(mount.volume?.labels) },
+    volume: {
+      noCopy: false,
+      subpath: '',
+      ...mount.volume,
+      labels: withoutCopyLabels(withoutBackupLabels(mount.volume?.labels)),
+    },
   }))
   return { ...spec, container: { ...spec.container, mounts } }
 }

@@ -13,6 +13,7 @@ import type { Network } from '#model/network.js'
 import type { Node, NodeDescription } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
 import { moveImageQuestion, volumeMoveQuestion } from '#model/volume-move-steps.js'
+import { volumeStandbyQuestion } from '#model/volume-standby-steps.js'
 import { issuerOf } from '#pki/issuer.js'
 import { callController } from '#agent/csi/controller.js'
 import { DriverWatch } from '#agent/csi/driver-watch.js'
@@ -26,6 +27,7 @@ import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import { ManagerContact } from '#agent/manager-contact.js'
 import { NodeMoves } from '#agent/moves/node-moves.js'
 import { Reporter } from '#agent/reporter.js'
+import { NodeStandbys } from '#agent/standby/node-standbys.js'
 import { TaskDb } from '#agent/task-db.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
 import { drainTask } from '#agent/task-drain.js'
@@ -37,9 +39,11 @@ import type { AgentHost, AgentSettings } from './agent-host.js'
 import { version } from '#sys/version.js'
 import type { Engine } from '#engine/containers/engine.js'
 import { readUsageCounters } from '#engine/containers/view/usage-counters.js'
+import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
+import { CopiedVolumes } from './copied-volumes.js'
 import { DataPathWatch } from './data-path-watch.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
@@ -51,6 +55,7 @@ import { findRunningUsers } from './volume-users.js'
 
 interface LocalAgentDeps {
   parts: AgentHost
+  moments: VolumeMoments
   config: AgentSettings
   clock: Clock
   rng: Rng
@@ -84,6 +89,8 @@ export class LocalAgent implements AgentSide {
   private readonly storage: DriverWatch
   private readonly moves: NodeMoves
   private readonly moveImages: MoveImages
+  private readonly standbys: NodeStandbys
+  readonly copiedVolumes: CopiedVolumes
   private worker: Worker | undefined
   private usage: UsageReporter | undefined
   private readonly applying = new Sequencer()
@@ -155,6 +162,16 @@ export class LocalAgent implements AgentSide {
       platform: { os: 'linux', architecture: machineName },
     })
     this.questions.set(moveImageQuestion, (body) => this.moveImages.answer(body))
+    this.standbys = new NodeStandbys({
+      volumes: deps.parts.volumes,
+      moments: deps.moments,
+      records: db.bucket('volume-standbys'),
+      peers: this.peers,
+      environment: process.env,
+      clock: deps.clock,
+    })
+    this.questions.set(volumeStandbyQuestion, (body) => this.standbys.answer(body))
+    this.copiedVolumes = new CopiedVolumes(deps.parts)
     this.networks = {
       // Keep the order also across sessions.
       onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
@@ -180,6 +197,7 @@ export class LocalAgent implements AgentSide {
     this.space.begin(() => swarm.describeAgain())
     this.storage.begin(() => swarm.describeAgain())
     this.moves.begin()
+    this.copiedVolumes.begin(() => swarm.describeAgain())
     this.images.begin(() => swarm.imageTracker())
     this.worker = this.createWorker()
     this.worker.start()
@@ -211,6 +229,8 @@ export class LocalAgent implements AgentSide {
     this.moveImages.end()
     this.images.end()
     await this.moves.end()
+    this.copiedVolumes.end()
+    await this.standbys.end()
     this.usage?.[Symbol.dispose]()
     await worker?.close()
   }
@@ -224,6 +244,8 @@ export class LocalAgent implements AgentSide {
     await worker.close()
     await this.deps.parts.clusterVolumes.clear()
     await this.moves.clear()
+    this.copiedVolumes.end()
+    await this.standbys.clear()
     this.dataPath.end()
     this.host.end()
     this.space.end()
@@ -270,6 +292,7 @@ export class LocalAgent implements AgentSide {
       ...(encryption && { encryption }),
       containerFieldMax: newestContainerField,
       csi: { drivers: storage },
+      ...this.copiedVolumes.describe(),
       ...(this.space.problem !== undefined && { spaceProblem: this.space.problem }),
     }
   }

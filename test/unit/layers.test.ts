@@ -85,6 +85,7 @@ const layers: Record<string, readonly string[]> = {
   'manager/orchestrator': ['src/model', 'src/base', 'manager/store'],
   'manager/scheduler': ['src/model', 'src/base', 'manager/store'],
   'manager/allocator': ['src/model', 'src/base', 'manager/store'],
+  'manager/standby': ['src/model', 'src/base', 'manager/store', 'manager/moves'],
   'manager/volumes': ['src/model', 'src/base', 'manager/store'],
   'manager/dispatcher': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
   'manager/ca': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
@@ -99,6 +100,7 @@ const layers: Record<string, readonly string[]> = {
   'agent/usage': ['src/wire', ...foundations, 'agent/engine/containers'],
   'agent/logs': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'agent/executor'],
   'agent/backups': [...foundations, 'agent/engine/volume', 'agent/engine/kernel'],
+  'agent/standby': ['src/wire', ...foundations, 'agent/engine/volume'],
   'agent/moves': ['src/wire', ...foundations, 'agent/engine/volume'],
   'agent/executor': [
     'src/wire',

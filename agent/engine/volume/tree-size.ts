@@ -1,4 +1,5 @@
-import { statfs } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { opendir, statfs } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { onAbort } from '#base/abort.js'
 import { humanSize } from '#base/byte-size.js'
@@ -94,4 +95,15 @@ export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Pr
   // File systems that make inodes on demand report none.
   if (files > 0 && inodes > ffree * (1 - reservedShare))
     throw refuse(`it needs ${inodes} inodes, and the disk has ${ffree} free, of which a tenth are kept for containers`)
+}
+
+/** True for a missing directory too. */
+export async function isEmptyFolder(folder: string): Promise<boolean> {
+  if (!existsSync(folder)) return true
+  const entries = await opendir(folder)
+  try {
+    return (await entries.read()) === null
+  } finally {
+    await entries.close()
+  }
 }

@@ -88,14 +88,17 @@ export class VolumeMoments {
   }
 
   /**
+   * `others` join the volumes that containers use beside it.
    * Of the other volumes, only directories in the data root are captured: a share may be far larger than this disk.
    * Throws `notFound`, `NoRoomError`, and `conflict` if a volume is being moved or the pause takes too long.
    */
-  async capture(name: string, callerSignal: AbortSignal): Promise<Moment> {
+  async capture(name: string, callerSignal: AbortSignal, others: readonly string[] = []): Promise<Moment> {
     const { volumes, engine, ids, clock } = this.deps
     await volumes.inspect(name)
     const pauseMaxMs = parsePauseMax(name, volumes.labelsOf(name))
-    const names = engine.findVolumesBeside(name).filter((one) => one === name || volumes.isPlainFolder(one))
+    const names = [...new Set([...engine.findVolumesBeside(name), ...others])].filter(
+      (one) => one === name || volumes.isPlainFolder(one),
+    )
     const id = ids.hexId().slice(0, 16)
     const folder = join(volumes.root, momentsFolder, id)
     for (const one of names) await mkdir(join(folder, one), { recursive: true, mode: 0o700 })

@@ -5,6 +5,7 @@ import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { parseBackupLabels } from '#model/backup-settings.js'
+import { parseCopyLabels } from '#model/copy-labels.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { isMounted, MountFlag } from '../kernel/mount.js'
 import { parseMountOptions } from './mount-options.js'
@@ -123,6 +124,7 @@ export class VolumeStore {
       throw invalid('a volume of type "none" needs the option o=bind')
     const labels = { ...(anonymous && { [anonymousLabel]: '' }), ...request.labels }
     parseBackupLabels(name, labels, 'host')
+    parseCopyLabels(name, labels)
     // A plugin may have a volume of that name from another host.
     if (!anonymous) await this.lookUp(name).catch(() => undefined)
     return this.changes.run(name, async () => {

@@ -1,8 +1,10 @@
 import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
 import { newestFieldOf } from '#model/container-spec.js'
+import { mountsWithCopies } from '#model/copy-labels.js'
 import { listsStartingTasks } from '#model/network-table.js'
 import { runsAtLeast } from '#model/release.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { volumeStandbysSince } from '#model/volume-standby.js'
 import { nodeCount, type Check, type Filter, type Refusal } from './filter.js'
 
 /**
@@ -17,6 +19,7 @@ export const knownFieldsFilter: Filter = {
     if (listsStartingTasks(serviceAnnotations.labels)) return needs('0.2.0', '--dns-starting-tasks')
     if (spec.logDriver?.name === '') return needs('0.2.0', '--log-opt without --log-driver')
     if (mountsWithBackups(spec).length > 0) return needs(backupSchedulesSince, 'scheduled backups')
+    if (mountsWithCopies(spec).length > 0) return needs(volumeStandbysSince, 'standby copies')
     const newest = newestFieldOf(spec.container)
     const hasFixed = spec.networks.some(({ macAddress, addresses }) => macAddress !== undefined || addresses.length > 0)
     const name = newest?.name ?? (hasFixed ? 'fixed addresses' : undefined)

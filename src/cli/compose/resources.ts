@@ -3,6 +3,7 @@ import { own } from '#base/own.js'
 import type { Project } from '#compose/project.js'
 import type { Network as NetworkSpec, Volume as VolumeSpec } from '#compose/specification.js'
 import { asksForBackups, BackupLabel, backupLabelsOf, scheduleOff, withoutBackupLabels } from '#model/backup-labels.js'
+import { CopyLabel, copyLabelsOf, parseCopyLabels, withoutCopyLabels } from '#model/copy-labels.js'
 import { deepEqual } from '#model/equality.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
 import type { Context } from '../context.js'
@@ -64,9 +65,12 @@ export class Resources {
       const found = volumesByName.get(name)
       if (volume.external === true) continue
       if (!found) await this.createVolume(key, volume)
-      else if ([volume, withoutBackups(volume)].every((one) => this.isChanged(found.Labels, volumeHash(one))))
+      else if ([volume, withoutSchedules(volume)].every((one) => this.isChanged(found.Labels, volumeHash(one))))
         left = await this.replaceVolume(key, volume, left)
-      else await this.updateBackups(name, found.Labels, volume)
+      else {
+        await this.updateBackups(name, found.Labels, volume)
+        await this.updateCopies(name, found.Labels, volume)
+      }
     }
     return left
   }
@@ -181,7 +185,7 @@ export class Resources {
         ...volume.labels,
         ...projectLabels(project),
         [labelOf.volume]: key,
-        [labelOf.configHash]: volumeHash(withoutBackups(volume)),
+        [labelOf.configHash]: volumeHash(withoutSchedules(volume)),
       },
       ...(volume.driver !== undefined && { Driver: volume.driver }),
       ...(volume.driver_opts && { DriverOpts: volume.driver_opts }),
@@ -196,6 +200,18 @@ export class Resources {
     const Labels = asksForBackups(wanted) ? wanted : { [BackupLabel.schedule]: scheduleOff }
     await this.context.api.volumes.create({ Name: name, Driver: driver, Labels })
     this.report.show(`Volume ${name}`, asksForBackups(wanted) ? 'Backups scheduled' : 'Backups ended')
+  }
+
+  private async updateCopies(name: string, present: Labels, { labels, driver = 'local' }: VolumeSpec): Promise<void> {
+    const isWanted = parseCopyLabels(name, labels) !== undefined
+    const wanted = isWanted ? copyLabelsOf(labels) : {}
+    if (deepEqual(wanted, copyLabelsOf(present)) || !(isWanted || this.owns(present))) return
+    await this.context.api.volumes.create({
+      Name: name,
+      Driver: driver,
+      Labels: isWanted ? wanted : { [CopyLabel.copies]: '1' },
+    })
+    this.report.show(`Volume ${name}`, isWanted ? 'Copies scheduled' : 'Copies ended')
   }
 
   /** Asks before the data is lost. The containers of the services that use the volume are removed with it. */
@@ -221,10 +237,10 @@ export class Resources {
   }
 }
 
-/** A change of the labels for backups must not lead to replacing the volume, so its hash leaves them out. */
-function withoutBackups(volume: VolumeSpec): VolumeSpec {
+/** A change of the labels for backups or copies must not replace the volume, so its hash leaves them out. */
+function withoutSchedules(volume: VolumeSpec): VolumeSpec {
   const { labels: all, ...rest } = volume
-  const labels = withoutBackupLabels(all)
+  const labels = withoutCopyLabels(withoutBackupLabels(all))
   return { ...rest, ...(Object.keys(labels).length > 0 && { labels }) }
 }
 

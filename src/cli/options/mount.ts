@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
+import { CopyLabel } from '#model/copy-labels.js'
 import type { Mount } from '#model/engine-api/container.js'
 import { parseBool, parseBytes } from '#base/values.js'
 import { csvFields } from './csv.js'
@@ -68,6 +69,12 @@ export function parseMount(text: string): Mount {
         break
       case 'volume-label':
         volumeLabels.push(requireValue())
+        break
+      case 'copies':
+        volumeLabels.push(`${CopyLabel.copies}=${requireValue()}`)
+        break
+      case 'copy-every':
+        volumeLabels.push(`${CopyLabel.every}=${requireValue()}`)
         break
       case 'volume-driver':
         mount.VolumeOptions = {

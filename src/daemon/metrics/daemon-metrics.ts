@@ -4,9 +4,11 @@ import { TimeSlice } from '#sys/time-slice.js'
 import { taskStateName, type TaskState } from '#model/task-state.js'
 import { Role } from '#manager/raft/core/ready.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
+import type { StandbysBackend } from '#api/volumes/standbys-backend.js'
 import { backupMetrics } from './backup-metrics.js'
 import { containerMetrics } from './container-metrics.js'
 import { LayerSizes } from './layer-sizes.js'
+import { standbyMetrics } from './standby-metrics.js'
 import { usageMetrics } from './usage-metrics.js'
 import type { HostParts } from '../host-parts.js'
 import type { MetricsText } from './server.js'
@@ -17,6 +19,7 @@ export interface MetricsDeps {
   parts: Pick<HostParts, 'engine' | 'events'>
   swarm: Pick<SwarmNode, 'membership'>
   schedules: Pick<BackupSchedules, 'list'>
+  standbys: Pick<StandbysBackend, 'list'>
   engineId: string
   dataRoot: string
 }
@@ -58,7 +61,12 @@ export class DaemonMetrics {
     const usage = manager ? await usageMetrics(manager.usage) : ''
     return {
       contentType: this.registry.contentType,
-      text: own + containers + usage + backupMetrics(this.deps.schedules.list()),
+      text:
+        own +
+        containers +
+        usage +
+        backupMetrics(this.deps.schedules.list()) +
+        standbyMetrics(this.deps.standbys.list()),
     }
   }
 

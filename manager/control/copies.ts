@@ -1,0 +1,26 @@
+import { invalid } from '#base/errors.js'
+import { parseCopyLabels } from '#model/copy-labels.js'
+import type { ServiceId } from '#model/ids.js'
+import { slotCountOf } from '#model/local-volumes.js'
+import type { ServiceSpec } from '#model/service.js'
+import { volumePolicyOf } from '#model/volume-policy.js'
+import { volumeOfMount } from '../store/backup-plans.js'
+
+/** Throws `invalid` unless the standby copies that the labels of the spec's volumes ask for can be made. */
+export function checkCopyLabels(spec: ServiceSpec): void {
+  for (const mount of spec.task.container?.mounts ?? []) {
+    const name = mount.source || `at ${mount.target}`
+    if (parseCopyLabels(name, mount.volume?.labels) === undefined) continue
+    const refuse = (reason: string): Error => invalid(`volume ${name}: ${reason}`)
+    const volume = volumeOfMount({ id: 'new' as ServiceId, spec }, mount, 1)
+    const slots = slotCountOf(spec)
+    if (!volume) throw refuse('only a local volume whose name stays the same from task to task can have a standby copy')
+    if (slots === undefined) throw refuse('the tasks of a global service cannot go on with a copy on another node')
+    if (slots > 1 && !volume.isPerSlot)
+      throw refuse(
+        `${slots} replicas have no single volume to copy: use one replica, or put {{.Task.Slot}} into its name`,
+      )
+    if (volumePolicyOf(spec) === 'fresh')
+      throw refuse('with the volume policy fresh, tasks do not follow a standby copy: use stay, or set copies=1')
+  }
+}

@@ -1,0 +1,13 @@
+import type { Labels } from '#model/backup-labels.js'
+import type { StandbyStatus, VolumeStandbyStatus } from '#model/standby-status.js'
+
+/** The standby copies that labels ask for. Only a manager knows how they fare, from its own copy of the store. */
+export interface StandbysBackend {
+  list(): VolumeStandbyStatus[]
+  /** Of this host's volume. */
+  statusOf(volume: string): StandbyStatus | undefined
+  /** Throws unless a volume of this host can have these labels. `isPlain` is about a volume that does not exist yet. */
+  checkLabels(volume: string, labels: Labels, isPlain: boolean): void
+  /** Replaces the labels of the volume that are about copies. */
+  applyLabels(volume: string, labels: Labels): Promise<void>
+}
