@@ -12,6 +12,7 @@ import { signingLoop } from './ca/signing-loop.js'
 import type { Dispatcher } from './dispatcher/dispatcher.js'
 import type { LeaderLoop } from './leader.js'
 import type { LogBroker } from './logbroker/log-broker.js'
+import { failoverLoop } from './moves/failover-loop.js'
 import { moveLoop } from './moves/move-loop.js'
 import { constraintEnforcerLoop } from './orchestrator/constraint-enforcer.js'
 import { cutOffTasksLoop } from './orchestrator/cut-off-tasks.js'
@@ -83,6 +84,7 @@ export function leaderLoops({
       askVolumeKinds: (nodeId, names, signal) => askInJson<VolumeKind[]>(nodeId, volumeKindsQuestion, names, signal),
     }),
     moveLoop({ ...orchestration, askNode: askInJson, allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id) }),
+    failoverLoop({ ...orchestration, askNode: askInJson }),
     backupLoop({
       ...orchestration,
       sendOrders: (nodeId, orders, signal) => askInJson(nodeId, backupSchedulesQuestion, orders, signal),

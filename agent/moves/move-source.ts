@@ -4,8 +4,8 @@ import { checkRsync } from '#engine/volume/rsync.js'
 import { sendTree } from '#engine/volume/tree-copy.js'
 import { measureTree } from '#engine/volume/tree-size.js'
 import { flag, shape, text } from '#model/json-check.js'
-import { asideName } from '#model/kept-volume.js'
-import type { Departure } from '#model/volume-move-steps.js'
+import { asideName, type KeptVolume } from '#model/kept-volume.js'
+import type { Departure, MoveStep } from '#model/volume-move-steps.js'
 import type { PeerCall } from '#wire/peer/peers.js'
 import {
   isOver,
@@ -16,6 +16,7 @@ import {
   type MoveState,
   type VolumeDetails,
 } from './move-records.js'
+import { markSuperseded } from './superseded.js'
 
 /** The leader has seen the tasks stop before it asks for the hold, so only their clean-up is left to wait for. */
 const stopTimeoutMs = 20_000
@@ -100,6 +101,34 @@ export class MoveSource {
     await this.end(moveId, 'setAside', names)
   }
 
+  /** Tasks may take as long to stop as they like. The lock keeps them from starting again. */
+  async supersede(
+    { moveId, volumes: names, ageMs, departure }: MoveStep & { step: 'supersede' },
+    signal: AbortSignal,
+  ): Promise<KeptVolume[]> {
+    const { volumes, records, clock } = this.deps
+    const momentMs = clock.nowMs() - ageMs
+    if (records.get(moveId)?.state !== 'setAside') {
+      await records.put(moveId, {
+        state: 'held',
+        volumes: names,
+        changedMs: clock.nowMs(),
+        ...(departure?.slots.length && { departure }),
+      })
+      // If it was set aside before a crash, a volume of that name is a new one.
+      const outdated = names.filter((name) => volumes.isPlainFolder(name) && !volumes.has(asideName(name, moveId)))
+      const reason = 'is outdated, because another node has taken it over: wait until it has been set aside'
+      for (const name of outdated) await volumes.lock(name, { owner: moveId, reason })
+      for (const name of outdated) await this.waitForTasks(name, signal)
+      for (const name of outdated) await volumes.setAside(name, asideName(name, moveId))
+      await this.end(moveId, 'setAside', names)
+    }
+    const kept: KeptVolume[] = []
+    for (const name of names.map((one) => asideName(one, moveId)))
+      if (volumes.has(name)) kept.push(await markSuperseded(this.deps, name, momentMs, signal))
+    return kept
+  }
+
   async release(moveId: string, names: string[]): Promise<void> {
     const record = this.deps.records.get(moveId)
     if (record?.state === 'released') return
@@ -110,6 +139,15 @@ export class MoveSource {
 
   revokeAll(): void {
     for (const moveId of this.offers.keys()) this.revoke(moveId)
+  }
+
+  private async waitForTasks(name: string, signal: AbortSignal): Promise<void> {
+    while (this.usersOf(name).length > 0) {
+      const others = this.deps.runningUsers(name).flatMap((user) => (user.isTask ? [] : user.name))
+      if (others.length > 0)
+        throw conflict(`container ${others.join(', ')} still uses the outdated volume ${name}: stop it`)
+      await delay(this.deps.clock, 5 * stopPollMs, signal)
+    }
   }
 
   private revoke(moveId: string): void {

@@ -144,6 +144,9 @@ export class NodeMoves {
         return this.departures.forget(volumes)
       case 'setAside':
         return this.source.setAside(moveId, volumes, step.departure)
+      case 'supersede':
+        report.keptAside = await this.source.supersede(step, signal)
+        return
       case 'release':
         return this.source.release(moveId, volumes)
       case 'discard':

@@ -11,6 +11,7 @@ import { NodeControl } from './nodes.js'
 import { ServiceControl } from './services.js'
 import { recordRestoredVolumes } from './restored-volumes.js'
 import { VolumeMoveControl } from './volume-moves.js'
+import { previewPromotion, promoteVolume } from './volume-promotions.js'
 import { volumeRisksOf, volumeWaitsFor, volumeWaitsOf } from './volume-warnings.js'
 import { VolumeControl } from './volumes.js'
 import { watchCluster } from './watch.js'
@@ -86,8 +87,10 @@ export function createControl(deps: ControlDeps): Control {
     moveVolume: (request) => moves.start(request),
     listVolumeMoves: async () => moves.list(),
     cancelVolumeMove: (id) => moves.cancel(id),
+    planPromotion: (request) => previewPromotion(deps, request),
+    promoteVolume: (request) => promoteVolume(deps, request),
     recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup)),
-    recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, restored)),
+    recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, deps, restored)),
     planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),
 
     watch: (signal) => watchCluster(deps.store, deps.clock, signal),

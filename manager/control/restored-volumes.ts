@@ -8,7 +8,8 @@ import type { RestoredVolumes } from '#model/volume-backup.js'
 import { volumeLocationId, volumeLocationsSince } from '#model/volume-location.js'
 import { hasEnded } from '#model/volume-move.js'
 import { groupsOn, groupWith } from '../moves/groups.js'
-import { relocateVolumes } from '../moves/transitions.js'
+import { findUncleanTarget } from '../moves/takeovers.js'
+import { relocateVolumes, type MoveDeps } from '../moves/transitions.js'
 import { checkManagersHave, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
@@ -42,17 +43,38 @@ export function planTakeOver(tx: ReadTx, { volumes, nodeId, backupNodeId }: Rest
   for (const [sourceId, names] of bySource) {
     checkStopped(tx, sourceId, names)
     checkServices(tx, sourceId, names, target)
+    const unclean = findUncleanTarget(tx, names, target.id)
+    if (unclean !== undefined) throw conflict(unclean)
   }
   return bySource
 }
 
-/** Leads the tasks that use the volumes to the node on which they were restored. */
-export function recordRestoredVolumes(tx: WriteTx, restored: RestoredVolumes): void {
+/** Leads the tasks that use the volumes to the node on which they were restored. The former node sets its own aside. */
+export function recordRestoredVolumes(tx: WriteTx, { ids, clock }: MoveDeps, restored: RestoredVolumes): void {
   const target = resolve(tx, 'node', restored.nodeId)
   for (const [sourceId, volumes] of planTakeOver(tx, restored)) {
     useRelease(tx, volumeLocationsSince, 'recording where volumes are')
-    relocateVolumes(tx, { volumes, sourceId: sourceId as NodeId, targetId: target.id, targetName: nodeName(target) })
+    const { slots } = groupWith(groupsOn(tx, sourceId), volumes)
+    const move = {
+      ...{ id: ids.objectId(), volumes: volumes.toSorted(), targetId: target.id, targetName: nodeName(target) },
+      ...{ sourceId: sourceId as NodeId, sourceName: findNodeName(tx, sourceId, volumes) },
+      services: [...new Set(slots.map(({ service }) => service.spec.name))].sort(),
+    }
+    relocateVolumes(tx, move)
+    tx.create('volumeMove', {
+      ...{ ...move, cause: 'restore', phase: 'done', error: '', totalBytes: 0, copiedBytes: 0, triedNodeIds: [] },
+      ...{ endedAtMs: clock.nowMs(), uncleanNodeIds: [move.sourceId] },
+      takeover: { standbyId: '', momentMs: restored.momentMs, isSetAside: false, keptAside: [] },
+    })
   }
+}
+
+/** The records of its volumes still have the name of a node that was removed. */
+function findNodeName(tx: ReadTx, nodeId: string, volumes: readonly string[]): string {
+  const node = tx.get('node', nodeId)
+  if (node) return nodeName(node)
+  const records = volumes.flatMap((name) => tx.byIdPrefix('volumeLocation', volumeLocationId(name), Infinity))
+  return records.find((record) => record.nodeId === nodeId)?.nodeName ?? nodeId
 }
 
 function checkStopped(tx: ReadTx, sourceId: string, names: readonly string[]): void {

@@ -1,4 +1,5 @@
 import { invalid, messageOf, StatusError } from '#base/errors.js'
+import { checkAutoPromotion } from '#model/auto-promotion.js'
 import { parseConstraints } from '#model/constraint.js'
 import { checkStartingTasks, proxyProtocolLabelPrefix, proxyProtocolPorts } from '#model/network-table.js'
 import {
@@ -50,6 +51,7 @@ export function validateService(spec: ServiceSpec, presentName?: string): void {
   validateProxyProtocol(spec)
   checkVolumePolicy(spec)
   checkStopOnDisconnect(spec)
+  checkAutoPromotion(spec.task)
   checkStartingTasks(spec.labels)
 }
 

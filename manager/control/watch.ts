@@ -7,7 +7,7 @@ import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
-import type { VolumeMove } from '#model/volume-move.js'
+import { moveEvents } from '../moves/events.js'
 import type { Store, StoreEvent, TableName } from '../store/store.js'
 
 const tables: readonly string[] = [
@@ -86,21 +86,6 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
     case 'restore':
       return undefined
   }
-}
-
-/** One event for each volume of a move that has reached another phase. */
-function moveEvents(old: VolumeMove | undefined, move: VolumeMove): ClusterEvent[] {
-  const { id, phase, sourceName: source, targetName: target, error, meta } = move
-  if (old?.phase === phase) return []
-  const attributes = { move: id, phase, source, target, ...(error !== '' && { error }) }
-  return move.volumes.map((name) => ({
-    table: 'volume',
-    action: 'move',
-    id: name,
-    name,
-    timeMs: meta.updatedAtMs,
-    attributes,
-  }))
 }
 
 function backupEvents(old: BackupRecord | undefined, record: BackupRecord): ClusterEvent[] {

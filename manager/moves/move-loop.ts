@@ -1,20 +1,22 @@
 import { Backoff } from '#base/backoff.js'
 import { delay, type Timer } from '#base/clock.js'
-import { messageOf } from '#base/errors.js'
+import { kindOf, messageOf } from '#base/errors.js'
 import { localVolumeMounts } from '#model/local-volumes.js'
 import { Availability, NodeState } from '#model/node.js'
-import { hasEnded, keepsSourceInUse, type VolumeMove } from '#model/volume-move.js'
+import { awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/volume-move.js'
 import { batch } from '../store/batch.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { lastMoveFrom } from '../store/volume-homes.js'
 import { MoveSteps, type Progress, type StepDeps } from './steps.js'
-import { completePhase, failMove, reconcileMove } from './transitions.js'
+import { completePhase, failMove, reconcileMove, undoSwitch } from './transitions.js'
 
 export interface MoveLoopDeps extends LoopDeps, StepDeps {}
 
 /** How long users can look up a move after its end. */
 const keptMs = 3_600_000
+/** How long after a takeover a source that was removed is recognised if it joins again. */
+const awaitSourceMs = 90 * 24 * 3_600_000
 const expiryPeriodMs = 300_000
 /** Each report of progress is a write to the Raft log. */
 const progressPeriodMs = 1_900
@@ -66,7 +68,8 @@ class MoveLoop implements LoopHandler {
     await batch(store, moves, (tx, { id }) => {
       const move = tx.get('volumeMove', id)
       if (!move) return
-      const isExpired = move.uncleanNodeIds.length === 0 && clock.nowMs() - (move.endedAtMs ?? Infinity) >= keptMs
+      const ageMs = clock.nowMs() - (move.endedAtMs ?? Infinity)
+      const isExpired = move.uncleanNodeIds.length === 0 && ageMs >= (awaitsSource(move) ? awaitSourceMs : keptMs)
       if (isExpired && !keepsTasksOnDrainedNode(tx, move)) tx.remove('volumeMove', id)
       else reconcileMove(tx, this.deps, move)
     })
@@ -120,6 +123,18 @@ class MoveLoop implements LoopHandler {
       writtenAtMs = deps.clock.monotonicMs()
       await change((tx, current) => tx.update('volumeMove', { ...current, ...progress }))
     })
+    const noteError = (thrown: unknown): Promise<void> => {
+      const error = errorText(thrown)
+      return change((tx, current) => current.error === error || tx.update('volumeMove', { ...current, error }))
+    }
+    if (move.takeover && awaitsSource(move)) {
+      const keptAside = await steps.supersede(move.takeover).catch(async (thrown: unknown) => {
+        await noteError(thrown)
+        throw thrown
+      })
+      const takeover = { ...move.takeover, isSetAside: true, keptAside }
+      return change((tx, current) => tx.update('volumeMove', { ...current, takeover, error: '', uncleanNodeIds: [] }))
+    }
     if (nodeId !== undefined) {
       await steps.cleanUp(nodeId)
       return change((tx, current) =>
@@ -129,13 +144,20 @@ class MoveLoop implements LoopHandler {
     try {
       await steps.runPhase()
     } catch (thrown) {
-      const error = messageOf(thrown).slice(0, errorLengthMax)
+      const error = errorText(thrown)
       if (move.phase !== 'switched') return change((tx, current) => failMove(tx, deps, current, error))
-      await change((tx, current) => current.error === error || tx.update('volumeMove', { ...current, error }))
+      // The standby node has lost its copy.
+      if (move.takeover && kindOf(thrown) === 'notFound')
+        return change((tx, current) => undoSwitch(tx, deps, current, error))
+      await noteError(thrown)
       throw thrown
     }
     await change((tx, current) => completePhase(tx, deps, current))
   }
+}
+
+function errorText(thrown: unknown): string {
+  return messageOf(thrown).slice(0, errorLengthMax)
 }
 
 /** Without such a record, the drain would stop the tasks. */

@@ -15,6 +15,7 @@ import type { NodeInfo } from '../scheduler/node-info.js'
 import { NodeSet } from '../scheduler/node-set.js'
 import { defaultFilters, Pipeline } from '../scheduler/pipeline.js'
 import { place } from '../scheduler/place.js'
+import { suggestPromotion } from '../store/promotion-hint.js'
 import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
@@ -82,7 +83,8 @@ export class MovePlanner {
     const older = managersBefore(tx, volumeMovesSince)
     if (older.length > 0)
       return `moving volumes needs skep ${volumeMovesSince} on all managers: first upgrade ${listWithReleases(older)}`
-    if (source.status.state === NodeState.down) return `${name} is down. Bring it back`
+    if (source.status.state === NodeState.down)
+      return `${name} is down. Bring it back${suggestPromotion(tx, source.id, volumes[0] ?? '')}`
     if (!runsAtLeast(source, volumeMovesSince)) return `${name} needs skep ${volumeMovesSince}. Upgrade it`
     const other = this.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
     if (other)

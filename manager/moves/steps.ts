@@ -1,5 +1,6 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { asideName, type KeptVolume } from '#model/kept-volume.js'
 import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
 import { NodeState } from '#model/node.js'
 import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
@@ -10,7 +11,8 @@ import {
   type MoveStep,
   type StepReport,
 } from '#model/volume-move-steps.js'
-import type { VolumeMove } from '#model/volume-move.js'
+import type { Takeover, VolumeMove } from '#model/volume-move.js'
+import { volumeStandbyQuestion, type StandbyStep } from '#model/volume-standby-steps.js'
 import type { Store } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
 import { groupsOn, groupWith } from './groups.js'
@@ -72,6 +74,23 @@ export class MoveSteps {
     else await this.runStep(nodeId, { step: 'release' })
   }
 
+  /** Has the source of a takeover set its outdated volumes aside. */
+  async supersede({ momentMs }: Takeover): Promise<KeptVolume[]> {
+    const { id, sourceId, volumes } = this.move
+    const ageMs = this.deps.clock.nowMs() - momentMs
+    const report = await this.runStep(sourceId, { step: 'supersede', ageMs, departure: this.describeDeparture() })
+    return volumes.flatMap((volume) => {
+      const kept = report.keptAside?.find(({ name }) => name === asideName(volume, id))
+      return kept ? { name: kept.name, hasChanged: kept.hasChanged !== false } : []
+    })
+  }
+
+  private async adoptStandbyCopy(standbyId: string): Promise<void> {
+    const question: StandbyStep = { step: 'adopt', standbyId, moveId: this.move.id }
+    while (!(await this.ask(this.move.targetId, volumeStandbyQuestion, question)).isDone)
+      await delay(this.deps.clock, pollDelayMs, this.signal)
+  }
+
   private describeDeparture(): Departure {
     const { targetId, targetName, volumes } = this.move
     const { slots } = groupWith(groupsOn(this.deps.store.view(), targetId), volumes)
@@ -79,8 +98,10 @@ export class MoveSteps {
   }
 
   private async runPhaseOnce(): Promise<void> {
-    const { sourceId, targetId, phase } = this.move
-    if (phase === 'checking') {
+    const { sourceId, targetId, phase, takeover } = this.move
+    if (takeover) {
+      await this.adoptStandbyCopy(takeover.standbyId)
+    } else if (phase === 'checking') {
       const { totalBytes: measured, details } = await this.runStep(sourceId, { step: 'measure' })
       const totalBytes = byteCount(measured)
       await this.noteProgress({ totalBytes })

@@ -9,6 +9,7 @@ import type { ReadTx, WriteTx } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
 import { groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
 import { involves, MovePlanner, planDrain } from './plan.js'
+import { followRejoinedSource } from './takeovers.js'
 
 /* Every change of a move's phase. Each is one transaction, and decides by the store alone. */
 
@@ -85,6 +86,7 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   if (hasEnded(move)) {
     const uncleanNodeIds = move.uncleanNodeIds.filter((id) => tx.get('node', id))
     if (uncleanNodeIds.length < move.uncleanNodeIds.length) tx.update('volumeMove', { ...move, uncleanNodeIds })
+    else followRejoinedSource(tx, move)
     return
   }
   if (move.phase === 'switched') return awaitTarget(tx, deps, move)
@@ -151,12 +153,16 @@ export function relocateVolumes(
 function awaitTarget(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
   const { targetName: name, sourceName } = move
   const target = tx.get('node', move.targetId)
-  if (!target) {
-    relocateRecords(tx, move.volumes, move.targetId, move.sourceId, sourceName)
-    return endMove(tx, deps, move, 'failed', `${name} was removed from the swarm. Move the volume to another node`)
-  }
+  const remedy = move.takeover ? `Bring ${sourceName} back, or restore a backup` : 'Move the volume to another node'
+  if (!target) return undoSwitch(tx, deps, move, `${name} was removed from the swarm. ${remedy}`)
   const error = `${name} is down. Bring it back, or go on with the data on ${sourceName} by "skep node rm ${name}"`
   if (target.status.state === NodeState.down && move.error !== error) tx.update('volumeMove', { ...move, error })
+}
+
+/** The source counts again. That is safe only before `done`, while no task has started on the target. */
+export function undoSwitch(tx: WriteTx, deps: MoveDeps, move: VolumeMove, error: string): void {
+  relocateRecords(tx, move.volumes, move.targetId, move.sourceId, move.sourceName)
+  endMove(tx, deps, move, 'failed', error)
 }
 
 function relocateRecords(tx: WriteTx, volumes: string[], fromId: string, nodeId: NodeId, nodeName: string): void {

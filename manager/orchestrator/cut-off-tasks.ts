@@ -12,7 +12,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 const marginMs = firstContactMs + 10_000
 
 /** How long after it was found down a node has stopped the task by itself. Undefined if it does not. */
-function stoppedAfterMs({ spec }: Task): number | undefined {
+export function stoppedAfterMs({ spec }: Pick<Task, 'spec'>): number | undefined {
   const afterMs = stopOnDisconnectMs(spec)
   if (afterMs === undefined) return undefined
   const { stopGracePeriodNs = defaults.stopGracePeriodNs, preStop = [] } = spec.container ?? {}

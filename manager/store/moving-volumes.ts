@@ -1,7 +1,7 @@
 import { localVolumesOf, type VolumeUser } from '#model/local-volumes.js'
 import { NodeState } from '#model/node.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { hasEnded, type VolumeMove } from '#model/volume-move.js'
+import { awaitsSource, hasEnded, type VolumeMove } from '#model/volume-move.js'
 import type { ReadTx } from './store.js'
 import { VolumeHomes } from './volume-homes.js'
 
@@ -18,9 +18,9 @@ export function isPausing({ phase }: VolumeMove): boolean {
   return phase === 'stopping' || phase === 'finishing' || phase === 'switched'
 }
 
-/** Whether the task has to stop now, because its volume leaves its node. */
+/** Whether the task has to stop now, because its volume leaves its node, or was taken over by another. */
 export function stopsForMove(tx: ReadTx, task: Task): boolean {
-  return movesFromNodeOf(tx, task).some(isPausing)
+  return movesFromNodeOf(tx, task).some((move) => isPausing(move) || awaitsSource(move))
 }
 
 /** Whether the task stays on its drained node, because a move will take it along or has broken off. */
@@ -44,7 +44,9 @@ export function waitForMove(tx: ReadTx, task: VolumeUser): string | undefined {
     )
     if (!move) continue
     if (hasEnded(move)) return `waits until ${move.sourceName} has released its volume ${volume}, which did not move`
-    const text = `waits for its volume ${volume}, which moves from ${move.sourceName} to ${move.targetName}`
+    const text = move.takeover
+      ? `waits for the standby copy of its volume ${volume} on ${move.targetName}`
+      : `waits for its volume ${volume}, which moves from ${move.sourceName} to ${move.targetName}`
     return move.error === '' ? text : `${text}: ${move.error}`
   }
   return undefined

@@ -14,6 +14,7 @@ import { isPlaced, type Task } from '#model/task.js'
 import { volumeLocationId, type VolumeLocation } from '#model/volume-location.js'
 import { byCreation, keepsSourceInUse, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
+import { suggestPromotion } from './promotion-hint.js'
 import { listWithReleases, managersBefore } from './releases.js'
 import type { ReadTx } from './store.js'
 
@@ -24,6 +25,8 @@ export interface VolumeHome {
   nodeName: string
   /** Set if the node is down or removed, and a newer node has its hostname. */
   rejoinedHostname?: string
+  /** Set if the node is down or removed: see `suggestPromotion`. */
+  promotionHint?: string
   /** Set if the node is drained, and the volume could not move away from it. */
   moveError?: string
   /** Set if the node is drained, and still runs the volume's tasks: see `keepsSourceInUse`. */
@@ -166,7 +169,9 @@ export class VolumeHomes {
     if (node && node.status.state !== NodeState.down) return { ...home, ...this.describeDrain(volume, node) }
     const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
     const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
-    return isNewer && only.description ? { ...home, rejoinedHostname: only.description.hostname } : home
+    const promotionHint = suggestPromotion(this.view, nodeId, volume)
+    const lost = { ...home, ...(promotionHint !== '' && { promotionHint }) }
+    return isNewer && only.description ? { ...lost, rejoinedHostname: only.description.hostname } : lost
   }
 
   private describeDrain(volume: string, { id, spec }: Node): Pick<VolumeHome, 'moveError' | 'outlastsDrain'> {
@@ -244,7 +249,8 @@ export function homeProblem(
   const name = home.nodeName
   const other = homes.find(({ nodeId }) => nodeId !== home.nodeId)
   if (other) return waitText(task, home, `${other.nodeName} holds ${other.volume}`, 'Use the volumes of one node')
-  const explain = (state: string, remedy: string): string => waitText(task, home, state, remedy)
+  const explain = (state: string, remedy: string): string =>
+    waitText(task, home, state, `${remedy}${home.promotionHint ?? ''}`)
   const moveTo = (hostname: string): string =>
     `run "skep service update --volume-policy fresh --constraint-add node.hostname==${hostname} ${task.serviceAnnotations.name}", and set --volume-policy stay once it runs`
   const { rejoinedHostname: hostname } = home

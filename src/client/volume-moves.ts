@@ -1,4 +1,4 @@
-import type { DrainPlanJson, VolumeMoveDetails, VolumeMoveJson } from '#model/volume-move-json.js'
+import type { DrainPlanJson, PromotionPlanJson, VolumeMoveDetails, VolumeMoveJson } from '#model/volume-move-json.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: moves of local volumes between nodes. Needs a manager of 0.2.0 or later. */
@@ -8,6 +8,17 @@ export class VolumeMovesClient {
   /** `from` is needed only if several nodes have a volume of that name. */
   start(volume: string, node: string, from?: string): Promise<VolumeMoveJson> {
     return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/move`, { query: { node, from } })
+  }
+
+  /** Says what `promote` would do and lose. Changes nothing. */
+  planPromotion(volume: string, from?: string): Promise<PromotionPlanJson> {
+    const query = { from, dryRun: true }
+    return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/promote`, { query })
+  }
+
+  /** Goes on with the standby copy of a volume whose node, `from`, is down. */
+  promote(volume: string, from?: string): Promise<VolumeMoveJson> {
+    return this.client.json('POST', `/skep/v1/volumes/${encodeURIComponent(volume)}/promote`, { query: { from } })
   }
 
   /** The moves that are under way or have ended lately, the oldest first. */

@@ -8,7 +8,7 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
 import type { Task } from './task.js'
 import type { RestoredVolumes } from './volume-backup.js'
-import type { MoveRequest, PlannedMove, VolumeMove } from './volume-move.js'
+import type { MoveRequest, PlannedMove, PlannedPromotion, PromotionRequest, VolumeMove } from './volume-move.js'
 import type { Volume, VolumeSpec } from './volume.js'
 
 /** Selects tasks that match all given fields. */
@@ -101,6 +101,10 @@ export interface Control {
   cancelVolumeMove(id: string): Promise<VolumeMove>
   /** What a drain of the node would move where. Changes nothing. */
   planDrain(nodeRef: string): Promise<PlannedMove[]>
+  /** What `promoteVolume` would do and lose. Changes nothing, and throws the same errors. */
+  planPromotion(request: PromotionRequest): Promise<PlannedPromotion>
+  /** Goes on with the standby copy of a volume. Throws `conflict` unless its node is down and the copy within reach. */
+  promoteVolume(request: PromotionRequest): Promise<VolumeMove>
   /** Leads the tasks that use these volumes to the node. Throws `conflict` if one of them runs, or cannot go there. */
   recordRestoredVolumes(restored: RestoredVolumes): Promise<void>
   /** Notes where the volume's last good backup is. */
@@ -143,8 +147,11 @@ export interface ServiceTaskCounts {
 /** A change of one object. Tasks are included only if `listTasks` asks for them. */
 export interface ClusterEvent {
   table: 'node' | 'service' | 'network' | 'secret' | 'config' | 'volume'
-  /** `move`: a move of a local volume has reached another phase. `backup`: one is done, has failed or is overdue. */
-  action: 'create' | 'update' | 'remove' | 'move' | 'backup'
+  /**
+   * `move`, `promote`: one has reached another phase. `set-aside`: the source of a takeover has returned. `backup`: one is
+   * done, has failed or is overdue.
+   */
+  action: 'create' | 'update' | 'remove' | 'move' | 'promote' | 'set-aside' | 'backup'
   id: string
   name: string
   timeMs: number

@@ -8,6 +8,8 @@ import type { TaskSpec } from './service.js'
 export const CopyLabel = {
   copies: 'skep.copies',
   every: 'skep.copy-every',
+  /** `auto` or `manual`. Only in the mount of a service. */
+  promote: 'skep.promote',
 } as const
 
 export const copyEveryMinMs = 1_000
@@ -16,7 +18,7 @@ const defaultEvery = '1m'
 
 /** True for a misspelt one too, so that it is refused instead of ignored. */
 export function isCopyLabel(key: string): boolean {
-  return /^skep[._-]cop(y|ies)/i.test(key)
+  return /^skep[._-](cop(y|ies)|promot)/i.test(key)
 }
 
 export function copyLabelsOf(labels: Labels | null | undefined): Record<string, string> {
@@ -41,6 +43,9 @@ export function parseCopyLabels(volume: string, labels: Labels = {}): number | u
     throw refuse(
       `invalid number of copies ${JSON.stringify(copies)} (label ${CopyLabel.copies}): use 2 for a standby copy, or 1 for none`,
     )
+  const { [CopyLabel.promote]: promote = 'manual' } = labels
+  if (promote !== 'auto' && promote !== 'manual')
+    throw refuse(`invalid value ${JSON.stringify(promote)} of the label ${CopyLabel.promote}: use auto or manual`)
   const everyMs = (parseDuration(every) ?? 0) / 1e6
   if (everyMs < copyEveryMinMs || everyMs > copyEveryMaxMs)
     throw refuse(

@@ -4,6 +4,19 @@ export const keptAsideLabel = 'skep.kept-aside'
 /** On a volume that was set aside: when its node removes it, in RFC 3339. Without the label, it stays. */
 export const keptUntilLabel = 'skep.kept-until'
 
+/** On a volume that was set aside after a takeover: the time of the copy that went on in its place, in RFC 3339. */
+export const supersededLabel = 'skep.superseded-as-of'
+
+/** Beside `supersededLabel`: `true` if the volume has changes from after that time, else `false`. */
+export const changedLaterLabel = 'skep.changed-later'
+
+/** A volume that was set aside after a takeover. */
+export interface KeptVolume {
+  name: string
+  /** Whether the times of its files show a change after the moment of the copy that went on. */
+  hasChanged: boolean
+}
+
 /** The name of a volume that a move has set aside. */
 export function asideName(name: string, moveId: string): string {
   return `${name.slice(0, 230)}.old-${moveId.slice(0, 12)}`

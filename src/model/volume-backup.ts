@@ -98,6 +98,8 @@ export interface RestoredVolumes {
   nodeId: string
   /** The node that has made the backup. */
   backupNodeId: string
+  /** The time of the backup. */
+  momentMs: number
 }
 
 /** Has the credentials in base64. Authorization plugins do not get it. */

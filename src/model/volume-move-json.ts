@@ -1,6 +1,6 @@
 import { humanSize } from '#base/byte-size.js'
 import { rfc3339 } from '#base/clock.js'
-import { hasEnded, type MovePhase, type VolumeMove } from './volume-move.js'
+import { hasEnded, lostSecondsOf, type MovePhase, type PlannedPromotion, type VolumeMove } from './volume-move.js'
 
 /** A `VolumeMove` in the API's JSON. Times are in RFC 3339. */
 export interface VolumeMoveJson {
@@ -21,6 +21,19 @@ export interface VolumeMoveJson {
   EndedAt?: string
   /** Whether the nodes have cleaned up after its end. */
   CleanedUp: boolean
+  /** Of a promotion or a restore. The target's data is as of `AsOf`. */
+  Takeover?: { AsOf: string; LostSeconds: number; KeptAside: { Name: string; ChangedLater: boolean }[] }
+}
+
+/** What a promotion would do. Seconds are rounded up. */
+export interface PromotionPlanJson
+  extends Pick<VolumeMoveJson, 'Volumes' | 'Services' | 'SourceID' | 'SourceName' | 'TargetID' | 'TargetName'> {
+  /** The copy has all writes from before this time. */
+  AsOf: string
+  /** From then until now. */
+  LostSeconds: number
+  /** From then until the source was found down. */
+  LostSecondsIfOff: number
 }
 
 /** The answer about one move. */
@@ -65,6 +78,27 @@ export function encodeVolumeMove(move: VolumeMove): VolumeMoveJson {
     ...(move.pausedAtMs !== undefined && { PausedAt: rfc3339(move.pausedAtMs) }),
     ...(move.endedAtMs !== undefined && { EndedAt: rfc3339(move.endedAtMs) }),
     CleanedUp: hasEnded(move) && move.uncleanNodeIds.length === 0,
+    ...(move.takeover && {
+      Takeover: {
+        AsOf: new Date(move.takeover.momentMs).toISOString(),
+        LostSeconds: lostSecondsOf(move),
+        KeptAside: move.takeover.keptAside.map(({ name, hasChanged }) => ({ Name: name, ChangedLater: hasChanged })),
+      },
+    }),
+  }
+}
+
+export function encodePromotionPlan(plan: PlannedPromotion): PromotionPlanJson {
+  return {
+    Volumes: plan.volumes,
+    Services: plan.services,
+    SourceID: plan.sourceId,
+    SourceName: plan.sourceName,
+    TargetID: plan.targetId,
+    TargetName: plan.targetName,
+    AsOf: new Date(plan.momentMs).toISOString(),
+    LostSeconds: Math.ceil(plan.lostMs / 1000),
+    LostSecondsIfOff: Math.ceil((plan.lostMs - plan.downForMs) / 1000),
   }
 }
 
@@ -78,12 +112,18 @@ export function latestMoves(moves: readonly VolumeMoveJson[]): VolumeMoveJson[] 
 }
 
 /** `the move of pgdata from h2 to h3`. */
-export function moveName({ Volumes, SourceName, TargetName }: VolumeMoveJson): string {
-  return `the move of ${Volumes.join(', ')} from ${SourceName}${TargetName === '' ? '' : ` to ${TargetName}`}`
+export function moveName({ Volumes, SourceName, TargetName, Cause }: VolumeMoveJson): string {
+  const kind = Cause === 'restore' ? 'restore' : Cause.endsWith('promote') ? 'promotion' : 'move'
+  return `the ${kind} of ${Volumes.join(', ')} from ${SourceName}${TargetName === '' ? '' : ` to ${TargetName}`}`
 }
 
-/** A sentence about a move that has failed or is under way. */
+/** A sentence about a move that has failed or is under way, or about a takeover whose source is not cleaned up. */
 export function describeMove(move: VolumeMoveJson): string {
+  if (move.Phase === 'done' && move.Takeover) {
+    const { AsOf, LostSeconds } = move.Takeover
+    const text = `${moveName(move)} has left up to ${LostSeconds} s of writes behind, those after ${AsOf}. ${move.SourceName} has yet to set its data aside`
+    return move.Error === '' ? text : `${text}: ${move.Error}`
+  }
   if (move.Phase === 'failed')
     return `${moveName(move)} has failed, and the data stays on ${move.SourceName}: ${move.Error}`
   const counts = moveCounts(move)
@@ -100,7 +140,7 @@ export function moveActivity(move: VolumeMoveJson): string {
     stopping: services === '' ? 'holding the volume' : `stopping ${services}`,
     finishing: 'copying what has changed',
     switched: `switching to ${move.TargetName}`,
-    done: `moved to ${move.TargetName}`,
+    done: move.Takeover ? `taken over by ${move.TargetName}` : `moved to ${move.TargetName}`,
     failed: 'failed',
     cancelled: 'cancelled',
   }

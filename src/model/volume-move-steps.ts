@@ -1,4 +1,5 @@
 import type { ContainerSpec } from './container-spec.js'
+import type { KeptVolume } from './kept-volume.js'
 
 /** The kind of the question that has a node do a step of a move. The body is a `MoveStep`, the answer a `StepReport`, in JSON. */
 export const volumeMoveQuestion = 'volume-move'
@@ -39,6 +40,10 @@ export type MoveStep = { moveId: string; volumes: string[] } & (
       step: 'setAside'
       departure?: Departure
     }
+  | /**
+   * Source of a takeover, as its only step: once no container has the volumes, they are kept aside for good. The copy
+   * that went on has the writes that are older than `ageMs`. Reports `keptAside`.
+   */ { step: 'supersede'; ageMs: number; departure?: Departure }
   | /** Source, if the move broke off: the volumes can be used again. */ { step: 'release' }
   | /** Target, if the move broke off: stops copying and deletes the incoming copies. */ { step: 'discard' }
 )
@@ -57,6 +62,8 @@ export interface StepReport {
   details?: unknown
   /** Of `copy`: how far the pass is. */
   copiedBytes?: number
+  /** Of `supersede`. */
+  keptAside?: KeptVolume[]
 }
 
 /** The kind of the question that has the target get an image before the pause. The answer comes when it is there. */

@@ -1,4 +1,5 @@
 import type { NodeId } from './ids.js'
+import type { KeptVolume } from './kept-volume.js'
 import type { Meta } from './object.js'
 
 /** The first release whose managers keep moves, and whose nodes answer `volumeMoveQuestion`. */
@@ -32,7 +33,9 @@ export interface VolumeMove {
   /** Empty if a drain found no target. Such a move is `failed` from the start. */
   targetId: NodeId | ''
   targetName: string
-  cause: 'user' | 'drain'
+  cause: 'user' | 'drain' | 'promote' | 'auto-promote' | 'restore'
+  /** Set for the last three causes. */
+  takeover?: Takeover
   phase: MovePhase
   /** Why it failed, was cancelled or waits, with the remedy. Otherwise empty. */
   error: string
@@ -48,6 +51,37 @@ export interface VolumeMove {
   uncleanNodeIds: NodeId[]
   /** The targets of the same drain's earlier attempts to move these volumes. */
   triedNodeIds: NodeId[]
+}
+
+/**
+ * A move without the source's help: the target goes on with an older copy. A promotion begins in `switched`, and a
+ * restore in `done`. The source sets its volumes aside when it returns, for good, because only they have the later writes.
+ */
+export interface Takeover {
+  /** The record of the standby copy. Empty for a restore. */
+  standbyId: string
+  /** The copy has all writes from before this time. */
+  momentMs: number
+  isSetAside: boolean
+  /** What the source has made of its volumes. */
+  keptAside: KeptVolume[]
+}
+
+/** A user's request to go on with a standby copy. */
+export interface PromotionRequest {
+  volume: string
+  /** The node that is down. Needed only if several had a volume of that name. */
+  source?: string
+}
+
+export interface PlannedPromotion
+  extends Pick<VolumeMove, 'volumes' | 'services' | 'sourceId' | 'sourceName' | 'targetName'>,
+    Pick<Takeover, 'standbyId' | 'momentMs'> {
+  targetId: NodeId
+  /** From the moment until now, because a source that is only cut off may still be writing. */
+  lostMs: number
+  /** For at least this part of `lostMs`, the source has been down. */
+  downForMs: number
 }
 
 /** A move as far as the store can tell. Only the nodes know about room and rsync. */
@@ -80,6 +114,16 @@ export function isBeforeSwitch(move: Pick<VolumeMove, 'phase'>): boolean {
  */
 export function keepsSourceInUse({ phase, targetId }: VolumeMove): boolean {
   return targetId !== '' && phase !== 'switched' && phase !== 'done'
+}
+
+/** Whether the source of a takeover has yet to set its volumes aside. It may have been removed from the swarm. */
+export function awaitsSource({ phase, takeover }: VolumeMove): boolean {
+  return phase === 'done' && takeover?.isSetAside === false
+}
+
+/** The time from the moment of a takeover's copy until the takeover, rounded up. */
+export function lostSecondsOf({ meta, takeover }: VolumeMove): number {
+  return takeover ? Math.max(0, Math.ceil((meta.createdAtMs - takeover.momentMs) / 1000)) : 0
 }
 
 /** Sorts the oldest first. A drain may make its next attempt in the same millisecond. */

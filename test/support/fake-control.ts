@@ -241,6 +241,12 @@ export class FakeControl implements Control {
   async moveVolume({ volume }: { volume: string }): Promise<VolumeMove> {
     throw notFound(`no node is known to have a volume ${volume}`)
   }
+  async planPromotion({ volume }: { volume: string }): Promise<never> {
+    throw notFound(`volume ${volume} has no standby copy`)
+  }
+  promoteVolume(request: { volume: string }): Promise<VolumeMove> {
+    return this.planPromotion(request)
+  }
   async listVolumeMoves(): Promise<VolumeMove[]> {
     return []
   }

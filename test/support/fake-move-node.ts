@@ -1,4 +1,5 @@
 import { conflict, notFound, unavailable } from '#base/errors.js'
+import { asideName, type KeptVolume } from '#model/kept-volume.js'
 import type { MoveStep, StepReport } from '#model/volume-move-steps.js'
 
 export interface FakeMoveNodeDeps {
@@ -13,6 +14,7 @@ interface MoveOnDisk {
   locked: string[]
   incoming: Map<string, number[]>
   hasEnded: boolean
+  keptAside?: KeptVolume[]
 }
 
 /**
@@ -53,6 +55,7 @@ export class FakeMoveNode {
       this.offers.delete(moveId)
       return { isDone: true }
     }
+    if (step === 'supersede') return this.supersede(question, move)
     if (move.hasEnded) throw conflict('the move has ended')
     if (question.step === 'copy') return this.copy(question, move)
     if (step === 'measure') {
@@ -84,6 +87,16 @@ export class FakeMoveNode {
     }
     this.passes.set(key, isDone ? 'done' : 'running')
     return { isDone, copiedBytes: isDone ? 1_000 : 500 }
+  }
+
+  private supersede({ moveId, volumes }: MoveStep, move: MoveOnDisk): StepReport {
+    if (!move.hasEnded) {
+      move.locked = volumes.filter((name) => this.volumes.has(name))
+      if (volumes.some((name) => this.deps.isInUse(name))) return { isDone: false }
+      move.keptAside = move.locked.map((name) => ({ name: asideName(name, moveId), hasChanged: true }))
+      this.end('setAside', move)
+    }
+    return { isDone: true, keptAside: move.keptAside ?? [] }
   }
 
   /** It does what it is told, so that a wrong order of the leader shows as lost writes. */

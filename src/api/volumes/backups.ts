@@ -106,7 +106,7 @@ class BackupExchange {
     const homeIds = (await cluster.locateVolume(request.volume)).map(({ id }) => id)
     const planned = await backups.restore({ ...request, takesOver: !homeIds.includes(nodeId), isDryRun: true })
     const volumes = planned.Volumes.map(({ Name }) => Name)
-    const restored = { volumes, nodeId, backupNodeId: planned.Backup.NodeID }
+    const restored = { volumes, nodeId, backupNodeId: planned.Backup.NodeID, momentMs: Date.parse(planned.Backup.Time) }
     const changesNode = cluster.checkTakeOver(restored)
     if (request.isDryRun) return planned
     const takesOver = changesNode && homeIds.includes(restored.backupNodeId)

@@ -1,4 +1,5 @@
 import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
+import { refuseAutoPromotion } from '#model/auto-promotion.js'
 import { asksForBackups, isBackupLabel } from '#model/backup-labels.js'
 import { describeBackupFault } from '#model/backup-status.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
@@ -100,6 +101,7 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend, schedules:
         `"${Name}" includes invalid characters for a local volume name, only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed`,
       )
     }
+    refuseAutoPromotion(Name, Labels)
     const hasBackupLabels = Object.keys(Labels).some(isBackupLabel)
     if (hasBackupLabels) await schedules.checkLabels(Name, Labels)
     const volume = await volumes.create({ Name, Driver: Driver === '' ? 'local' : Driver, DriverOpts, Labels })

@@ -7,6 +7,7 @@ import type { Task } from '#model/task.js'
 import { byCreation, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
 import {
   describeMove,
+  encodePromotionPlan,
   encodeVolumeMove,
   latestMoves,
   moveHasEnded,
@@ -24,6 +25,14 @@ export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     if (target === undefined) throw invalid('name the node that is to get the volume in the query parameter "node"')
     const request = { volume: exchange.param('name'), target, ...(source !== undefined && { source }) }
     exchange.json(201, encodeVolumeMove(await swarm.control().moveVolume(request)))
+  }
+
+  const promote: Handler = async (exchange) => {
+    const source = exchange.query.text('from')
+    const request = { volume: exchange.param('name'), ...(source !== undefined && { source }) }
+    if (exchange.query.flag('dryRun'))
+      exchange.json(200, encodePromotionPlan(await swarm.control().planPromotion(request)))
+    else exchange.json(201, encodeVolumeMove(await swarm.control().promoteVolume(request)))
   }
 
   const list: Handler = async (exchange) => {
@@ -48,6 +57,7 @@ export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
 
   const routes: Route[] = [
     { method: 'POST', path: '/skep/v1/volumes/:name/move', handle: start },
+    { method: 'POST', path: '/skep/v1/volumes/:name/promote', handle: promote },
     { method: 'GET', path: '/skep/v1/volume-moves', handle: list },
     { method: 'GET', path: '/skep/v1/volume-moves/:id', handle: inspect },
     { method: 'POST', path: '/skep/v1/volume-moves/:id/cancel', handle: cancel },
@@ -56,10 +66,15 @@ export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
   return routes.map((route) => ({ ...route, handle: explainingOldLeader(route.handle) }))
 }
 
-/** The moves that are under way or have failed, and that no later one has replaced. Empty under a leader of 0.1.0. */
+/**
+ * The moves that are under way or have failed, and takeovers that wait for their source, unless a later one has replaced
+ * them. Empty under a leader of 0.1.0.
+ */
 export async function unfinishedMoves(control: Control): Promise<VolumeMoveJson[]> {
   try {
-    return latestMoves(await listMoves(control)).filter((move) => !moveHasEnded(move) || move.Phase === 'failed')
+    return latestMoves(await listMoves(control)).filter(
+      (move) => !moveHasEnded(move) || move.Phase === 'failed' || (move.Takeover && !move.CleanedUp),
+    )
   } catch (thrown) {
     if (kindOf(thrown) !== 'unsupported') throw thrown
     return []

@@ -41,14 +41,11 @@ export async function followMoves(
   context: Context,
   isSelected: (move: VolumeMoveJson) => boolean,
   out: OutputStream | undefined,
+  afterInterrupt = 'The move goes on. "skep volume moves" shows it, and "skep volume move --cancel VOLUME" ends it.',
 ): Promise<MoveOutcome[]> {
   const { api, clock } = context
   const lines = new ProgressLines(out)
-  using _interrupt = onAbort(context.signal, () => {
-    context.stderr.write(
-      'The move goes on. "skep volume moves" shows it, and "skep volume move --cancel VOLUME" ends it.\n',
-    )
-  })
+  using _interrupt = onAbort(context.signal, () => void context.stderr.write(`${afterInterrupt}\n`))
   const outcomes = new Map<string, MoveOutcome>()
   const doneSinceMs = new Map<string, number>()
 
@@ -121,7 +118,10 @@ function describeBreak(move: VolumeMoveJson): string {
 
 /** Undefined while it is worth waiting for the tasks, or for the old copy to be set aside. */
 function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome | undefined {
-  const moved = `Moved ${move.Volumes.join(', ')} from ${move.SourceName} to ${move.TargetName}`
+  const { Takeover: takeover } = move
+  const moved = takeover
+    ? `Promoted ${move.Volumes.join(', ')} on ${move.TargetName}, as of ${takeover.AsOf}, with up to ${takeover.LostSeconds} s of writes lost`
+    : `Moved ${move.Volumes.join(', ')} from ${move.SourceName} to ${move.TargetName}`
   const tasks = [...new Map(move.Tasks.map((task) => [task.Name, task])).values()]
   const stopped = tasks.find(({ State }) => State !== 'running')
   if (stopped) {
@@ -134,7 +134,7 @@ function outcomeOfDone(move: VolumeMoveDetails, waitedMs: number): MoveOutcome |
     const remedy = `"skep service ps --no-trunc ${Name.replace(/\.\d+$/, '')}" shows more.`
     return { move, succeeded: false, text: `${moved}, but ${Name} ${state}. ${remedy}` }
   }
-  if (!move.CleanedUp && waitedMs < cleanUpMaxMs) return undefined
+  if (!takeover && !move.CleanedUp && waitedMs < cleanUpMaxMs) return undefined
   return { move, succeeded: true, text: `${moved}.${describePause(move, tasks)}` }
 }
 
@@ -148,6 +148,8 @@ function describePause({ PausedAt, Services }: VolumeMoveJson, tasks: VolumeMove
 /** Only the source knows how long it keeps old copies. */
 async function describeOldCopies({ api, clock }: Context, move: VolumeMoveJson): Promise<string> {
   const { SourceName: source } = move
+  if (move.Takeover)
+    return `When ${source} returns, it stops its tasks and keeps its data aside. "skep doctor" then names it.`
   const filter = `label=${keptAsideLabel}`
   const listing = api.onNode(move.SourceID).volumes.list({ label: [keptAsideLabel] })
   const kept = await withTimeout(clock, cleanUpMaxMs, listing, () => unavailable('no answer')).catch(() => [])

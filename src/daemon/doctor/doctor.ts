@@ -16,12 +16,12 @@ import { backupFindings } from './backup-findings.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
-import { moveFinding } from './move-findings.js'
+import { moveFinding, supersededFindings } from './move-findings.js'
 import { serviceFindings } from './service-findings.js'
 
 interface DoctorDeps {
   config: DaemonConfig
-  parts: Pick<HostParts, 'networks' | 'engine' | 'managedPlugins'>
+  parts: Pick<HostParts, 'networks' | 'engine' | 'managedPlugins' | 'volumes'>
   tools: HostTools
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
   schedules: Pick<DaemonBackupSchedules, 'listHere' | 'listOfSwarm'>
@@ -117,6 +117,7 @@ export class Doctor {
       ...firewallFindings(names, droppingChains, containerMark),
       ...startFindings('plugin', parts.managedPlugins.startFailures()),
       ...startFindings('container', unstarted),
+      ...supersededFindings(parts.volumes.listLabels()),
       ...backupFindings(this.deps.schedules.listHere(except)),
     ]
     const { membership } = swarm

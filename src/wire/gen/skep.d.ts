@@ -8029,6 +8029,196 @@ export namespace skep {
         }
 
         /**
+         * Properties of a PromotionRequest.
+         * @deprecated Use skep.v1.PromotionRequest.$Properties instead.
+         */
+        interface IPromotionRequest extends skep.v1.PromotionRequest.$Properties {
+        }
+
+        /** Represents a PromotionRequest. */
+        class PromotionRequest {
+
+            /**
+             * Constructs a new PromotionRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PromotionRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PromotionRequest volume. */
+            volume: string;
+
+            /** PromotionRequest source. */
+            source?: (string|null);
+
+            /**
+             * Creates a new PromotionRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PromotionRequest instance
+             */
+            static create(properties: skep.v1.PromotionRequest.$Shape): skep.v1.PromotionRequest & skep.v1.PromotionRequest.$Shape;
+            static create(properties?: skep.v1.PromotionRequest.$Properties): skep.v1.PromotionRequest;
+
+            /**
+             * Encodes the specified PromotionRequest message. Does not implicitly {@link skep.v1.PromotionRequest.verify|verify} messages.
+             * @param message PromotionRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PromotionRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PromotionRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PromotionRequest & skep.v1.PromotionRequest.$Shape} PromotionRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PromotionRequest & skep.v1.PromotionRequest.$Shape;
+        }
+
+        namespace PromotionRequest {
+
+            /** Properties of a PromotionRequest. */
+            interface $Properties {
+
+                /** PromotionRequest volume */
+                volume?: (string|null);
+
+                /** PromotionRequest source */
+                source?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PromotionRequest. */
+            type $Shape = skep.v1.PromotionRequest.$Properties;
+        }
+
+        /**
+         * Properties of a PlannedPromotion.
+         * @deprecated Use skep.v1.PlannedPromotion.$Properties instead.
+         */
+        interface IPlannedPromotion extends skep.v1.PlannedPromotion.$Properties {
+        }
+
+        /** Represents a PlannedPromotion. */
+        class PlannedPromotion {
+
+            /**
+             * Constructs a new PlannedPromotion.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PlannedPromotion.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PlannedPromotion volumes. */
+            volumes: string[];
+
+            /** PlannedPromotion services. */
+            services: string[];
+
+            /** PlannedPromotion sourceId. */
+            sourceId: string;
+
+            /** PlannedPromotion sourceName. */
+            sourceName: string;
+
+            /** PlannedPromotion targetId. */
+            targetId: string;
+
+            /** PlannedPromotion targetName. */
+            targetName: string;
+
+            /** PlannedPromotion standbyId. */
+            standbyId: string;
+
+            /** PlannedPromotion momentMs. */
+            momentMs: number;
+
+            /** PlannedPromotion lostMs. */
+            lostMs: number;
+
+            /** PlannedPromotion downForMs. */
+            downForMs: number;
+
+            /**
+             * Creates a new PlannedPromotion instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PlannedPromotion instance
+             */
+            static create(properties: skep.v1.PlannedPromotion.$Shape): skep.v1.PlannedPromotion & skep.v1.PlannedPromotion.$Shape;
+            static create(properties?: skep.v1.PlannedPromotion.$Properties): skep.v1.PlannedPromotion;
+
+            /**
+             * Encodes the specified PlannedPromotion message. Does not implicitly {@link skep.v1.PlannedPromotion.verify|verify} messages.
+             * @param message PlannedPromotion message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PlannedPromotion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PlannedPromotion message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PlannedPromotion & skep.v1.PlannedPromotion.$Shape} PlannedPromotion
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PlannedPromotion & skep.v1.PlannedPromotion.$Shape;
+        }
+
+        namespace PlannedPromotion {
+
+            /** Properties of a PlannedPromotion. */
+            interface $Properties {
+
+                /** PlannedPromotion volumes */
+                volumes?: (string[]|null);
+
+                /** PlannedPromotion services */
+                services?: (string[]|null);
+
+                /** PlannedPromotion sourceId */
+                sourceId?: (string|null);
+
+                /** PlannedPromotion sourceName */
+                sourceName?: (string|null);
+
+                /** PlannedPromotion targetId */
+                targetId?: (string|null);
+
+                /** PlannedPromotion targetName */
+                targetName?: (string|null);
+
+                /** PlannedPromotion standbyId */
+                standbyId?: (string|null);
+
+                /** PlannedPromotion momentMs */
+                momentMs?: (number|null);
+
+                /** PlannedPromotion lostMs */
+                lostMs?: (number|null);
+
+                /** PlannedPromotion downForMs */
+                downForMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PlannedPromotion. */
+            type $Shape = skep.v1.PlannedPromotion.$Properties;
+        }
+
+        /**
          * Properties of a ManualBackup.
          * @deprecated Use skep.v1.ManualBackup.$Properties instead.
          */
@@ -8133,6 +8323,9 @@ export namespace skep {
             /** RestoredVolumes backupNodeId. */
             backupNodeId: string;
 
+            /** RestoredVolumes momentMs. */
+            momentMs: number;
+
             /**
              * Creates a new RestoredVolumes instance using the specified properties.
              * @param [properties] Properties to set
@@ -8173,6 +8366,9 @@ export namespace skep {
 
                 /** RestoredVolumes backupNodeId */
                 backupNodeId?: (string|null);
+
+                /** RestoredVolumes momentMs */
+                momentMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13196,6 +13392,9 @@ export namespace skep {
             /** VolumeMove triedNodeIds. */
             triedNodeIds: string[];
 
+            /** VolumeMove takeover. */
+            takeover?: (skep.v1.Takeover.$Properties|null);
+
             /**
              * Creates a new VolumeMove instance using the specified properties.
              * @param [properties] Properties to set
@@ -13279,12 +13478,169 @@ export namespace skep {
                 /** VolumeMove triedNodeIds */
                 triedNodeIds?: (string[]|null);
 
+                /** VolumeMove takeover */
+                takeover?: (skep.v1.Takeover.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a VolumeMove. */
             type $Shape = skep.v1.VolumeMove.$Properties;
+        }
+
+        /**
+         * Properties of a Takeover.
+         * @deprecated Use skep.v1.Takeover.$Properties instead.
+         */
+        interface ITakeover extends skep.v1.Takeover.$Properties {
+        }
+
+        /** Represents a Takeover. */
+        class Takeover {
+
+            /**
+             * Constructs a new Takeover.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Takeover.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Takeover standbyId. */
+            standbyId: string;
+
+            /** Takeover momentMs. */
+            momentMs: number;
+
+            /** Takeover isSetAside. */
+            isSetAside: boolean;
+
+            /** Takeover keptAside. */
+            keptAside: skep.v1.KeptVolume.$Properties[];
+
+            /**
+             * Creates a new Takeover instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Takeover instance
+             */
+            static create(properties: skep.v1.Takeover.$Shape): skep.v1.Takeover & skep.v1.Takeover.$Shape;
+            static create(properties?: skep.v1.Takeover.$Properties): skep.v1.Takeover;
+
+            /**
+             * Encodes the specified Takeover message. Does not implicitly {@link skep.v1.Takeover.verify|verify} messages.
+             * @param message Takeover message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Takeover.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Takeover message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Takeover & skep.v1.Takeover.$Shape} Takeover
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Takeover & skep.v1.Takeover.$Shape;
+        }
+
+        namespace Takeover {
+
+            /** Properties of a Takeover. */
+            interface $Properties {
+
+                /** Takeover standbyId */
+                standbyId?: (string|null);
+
+                /** Takeover momentMs */
+                momentMs?: (number|null);
+
+                /** Takeover isSetAside */
+                isSetAside?: (boolean|null);
+
+                /** Takeover keptAside */
+                keptAside?: (skep.v1.KeptVolume.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Takeover. */
+            type $Shape = skep.v1.Takeover.$Properties;
+        }
+
+        /**
+         * Properties of a KeptVolume.
+         * @deprecated Use skep.v1.KeptVolume.$Properties instead.
+         */
+        interface IKeptVolume extends skep.v1.KeptVolume.$Properties {
+        }
+
+        /** Represents a KeptVolume. */
+        class KeptVolume {
+
+            /**
+             * Constructs a new KeptVolume.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.KeptVolume.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** KeptVolume name. */
+            name: string;
+
+            /** KeptVolume hasChanged. */
+            hasChanged: boolean;
+
+            /**
+             * Creates a new KeptVolume instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns KeptVolume instance
+             */
+            static create(properties: skep.v1.KeptVolume.$Shape): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
+            static create(properties?: skep.v1.KeptVolume.$Properties): skep.v1.KeptVolume;
+
+            /**
+             * Encodes the specified KeptVolume message. Does not implicitly {@link skep.v1.KeptVolume.verify|verify} messages.
+             * @param message KeptVolume message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.KeptVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeptVolume message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape} KeptVolume
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.KeptVolume & skep.v1.KeptVolume.$Shape;
+        }
+
+        namespace KeptVolume {
+
+            /** Properties of a KeptVolume. */
+            interface $Properties {
+
+                /** KeptVolume name */
+                name?: (string|null);
+
+                /** KeptVolume hasChanged */
+                hasChanged?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a KeptVolume. */
+            type $Shape = skep.v1.KeptVolume.$Properties;
         }
 
         /**

@@ -12407,6 +12407,306 @@ export const skep = $root.skep = (() => {
             return MoveVolumeRequest;
         })();
 
+        v1.PromotionRequest = (function() {
+
+            const PromotionRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PromotionRequest.prototype.volume = "";
+            PromotionRequest.prototype.source = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(PromotionRequest.prototype, "_source", {
+                get: $util.oneOfGetter($oneOfFields = ["source"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            PromotionRequest.create = function(properties) {
+                return new PromotionRequest(properties);
+            };
+
+            PromotionRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.volume != null && message.volume !== "")
+                    writer.uint32(10).string(message.volume);
+                if (message.source != null)
+                    writer.uint32(18).string(message.source);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PromotionRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PromotionRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.volume = value;
+                            else
+                                delete message.volume;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.source = reader.stringVerify();
+                            message._source = "source";
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PromotionRequest;
+        })();
+
+        v1.PlannedPromotion = (function() {
+
+            const PlannedPromotion = function (properties) {
+                this.volumes = [];
+                this.services = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PlannedPromotion.prototype.volumes = $util.emptyArray;
+            PlannedPromotion.prototype.services = $util.emptyArray;
+            PlannedPromotion.prototype.sourceId = "";
+            PlannedPromotion.prototype.sourceName = "";
+            PlannedPromotion.prototype.targetId = "";
+            PlannedPromotion.prototype.targetName = "";
+            PlannedPromotion.prototype.standbyId = "";
+            PlannedPromotion.prototype.momentMs = 0;
+            PlannedPromotion.prototype.lostMs = 0;
+            PlannedPromotion.prototype.downForMs = 0;
+
+            PlannedPromotion.create = function(properties) {
+                return new PlannedPromotion(properties);
+            };
+
+            PlannedPromotion.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        writer.uint32(10).string(message.volumes[i]);
+                if (message.services != null && message.services.length)
+                    for (let i = 0; i < message.services.length; ++i)
+                        writer.uint32(18).string(message.services[i]);
+                if (message.sourceId != null && message.sourceId !== "")
+                    writer.uint32(26).string(message.sourceId);
+                if (message.sourceName != null && message.sourceName !== "")
+                    writer.uint32(34).string(message.sourceName);
+                if (message.targetId != null && message.targetId !== "")
+                    writer.uint32(42).string(message.targetId);
+                if (message.targetName != null && message.targetName !== "")
+                    writer.uint32(50).string(message.targetName);
+                if (message.standbyId != null && message.standbyId !== "")
+                    writer.uint32(58).string(message.standbyId);
+                if (message.momentMs != null && !$Object.is(message.momentMs, 0))
+                    writer.uint32(65).double(message.momentMs);
+                if (message.lostMs != null && !$Object.is(message.lostMs, 0))
+                    writer.uint32(73).double(message.lostMs);
+                if (message.downForMs != null && !$Object.is(message.downForMs, 0))
+                    writer.uint32(81).double(message.downForMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PlannedPromotion.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PlannedPromotion();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.services && message.services.length))
+                                message.services = [];
+                            message.services.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.sourceId = value;
+                            else
+                                delete message.sourceId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.sourceName = value;
+                            else
+                                delete message.sourceName;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetId = value;
+                            else
+                                delete message.targetId;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetName = value;
+                            else
+                                delete message.targetName;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.standbyId = value;
+                            else
+                                delete message.standbyId;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.momentMs = value;
+                            else
+                                delete message.momentMs;
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.lostMs = value;
+                            else
+                                delete message.lostMs;
+                            continue;
+                        }
+                    case 10: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.downForMs = value;
+                            else
+                                delete message.downForMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PlannedPromotion;
+        })();
+
         v1.ManualBackup = (function() {
 
             const ManualBackup = function (properties) {
@@ -12527,6 +12827,7 @@ export const skep = $root.skep = (() => {
             RestoredVolumes.prototype.volumes = $util.emptyArray;
             RestoredVolumes.prototype.nodeId = "";
             RestoredVolumes.prototype.backupNodeId = "";
+            RestoredVolumes.prototype.momentMs = 0;
 
             RestoredVolumes.create = function(properties) {
                 return new RestoredVolumes(properties);
@@ -12546,6 +12847,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(18).string(message.nodeId);
                 if (message.backupNodeId != null && message.backupNodeId !== "")
                     writer.uint32(26).string(message.backupNodeId);
+                if (message.momentMs != null && !$Object.is(message.momentMs, 0))
+                    writer.uint32(33).double(message.momentMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -12603,6 +12906,15 @@ export const skep = $root.skep = (() => {
                                 message.backupNodeId = value;
                             else
                                 delete message.backupNodeId;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.momentMs = value;
+                            else
+                                delete message.momentMs;
                             continue;
                         }
                     }
@@ -20006,6 +20318,7 @@ export const skep = $root.skep = (() => {
             VolumeMove.prototype.endedAtMs = null;
             VolumeMove.prototype.uncleanNodeIds = $util.emptyArray;
             VolumeMove.prototype.triedNodeIds = $util.emptyArray;
+            VolumeMove.prototype.takeover = null;
 
             let $oneOfFields;
 
@@ -20070,6 +20383,8 @@ export const skep = $root.skep = (() => {
                 if (message.triedNodeIds != null && message.triedNodeIds.length)
                     for (let i = 0; i < message.triedNodeIds.length; ++i)
                         writer.uint32(138).string(message.triedNodeIds[i]);
+                if (message.takeover != null)
+                    $root.skep.v1.Takeover.encode(message.takeover, writer.uint32(146).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20245,6 +20560,12 @@ export const skep = $root.skep = (() => {
                             message.triedNodeIds.push(reader.stringVerify());
                             continue;
                         }
+                    case 18: {
+                            if (wireType !== 2)
+                                break;
+                            message.takeover = $root.skep.v1.Takeover.decode(reader, reader.size(), $undefined, _depth + 1, message.takeover);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -20263,6 +20584,227 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeMove;
+        })();
+
+        v1.Takeover = (function() {
+
+            const Takeover = function (properties) {
+                this.keptAside = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Takeover.prototype.standbyId = "";
+            Takeover.prototype.momentMs = 0;
+            Takeover.prototype.isSetAside = false;
+            Takeover.prototype.keptAside = $util.emptyArray;
+
+            Takeover.create = function(properties) {
+                return new Takeover(properties);
+            };
+
+            Takeover.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.standbyId != null && message.standbyId !== "")
+                    writer.uint32(10).string(message.standbyId);
+                if (message.momentMs != null && !$Object.is(message.momentMs, 0))
+                    writer.uint32(17).double(message.momentMs);
+                if (message.isSetAside != null && message.isSetAside !== false)
+                    writer.uint32(24).bool(message.isSetAside);
+                if (message.keptAside != null && message.keptAside.length)
+                    for (let i = 0; i < message.keptAside.length; ++i)
+                        $root.skep.v1.KeptVolume.encode(message.keptAside[i], writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Takeover.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Takeover();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.standbyId = value;
+                            else
+                                delete message.standbyId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.momentMs = value;
+                            else
+                                delete message.momentMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isSetAside = value;
+                            else
+                                delete message.isSetAside;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keptAside && message.keptAside.length))
+                                message.keptAside = [];
+                            message.keptAside.push($root.skep.v1.KeptVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Takeover;
+        })();
+
+        v1.KeptVolume = (function() {
+
+            const KeptVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            KeptVolume.prototype.name = "";
+            KeptVolume.prototype.hasChanged = false;
+
+            KeptVolume.create = function(properties) {
+                return new KeptVolume(properties);
+            };
+
+            KeptVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && message.name !== "")
+                    writer.uint32(10).string(message.name);
+                if (message.hasChanged != null && message.hasChanged !== false)
+                    writer.uint32(16).bool(message.hasChanged);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            KeptVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.KeptVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hasChanged = value;
+                            else
+                                delete message.hasChanged;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return KeptVolume;
         })();
 
         v1.VolumeStandby = (function() {

@@ -68,6 +68,8 @@ export function controlClient(client: Client<ControlMethods>): Control {
     cancelVolumeMove: (ref) => client.cancelVolumeMove({ ref }),
     recordBackup: (backup) => done(client.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(client.recordRestoredVolumes(restored)),
+    planPromotion: (request) => client.planPromotion(request),
+    promoteVolume: (request) => client.promoteVolume(request),
     planDrain: async (ref) => (await client.planDrain({ ref })).moves,
 
     watch: async function* (signal) {

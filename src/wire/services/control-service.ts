@@ -16,7 +16,7 @@ import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import type { RestoredVolumes } from '#model/volume-backup.js'
-import type { MoveRequest, PlannedMove, VolumeMove } from '#model/volume-move.js'
+import type { MoveRequest, PlannedMove, PlannedPromotion, PromotionRequest, VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'
@@ -119,6 +119,13 @@ export const controlService = service('Control', {
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
   recordBackup: unary(codec<ManualBackup>(skep.v1.ManualBackup), emptyCodec, managers),
   recordRestoredVolumes: unary(codec<RestoredVolumes>(skep.v1.RestoredVolumes), emptyCodec, managers),
+  planPromotion: unary(
+    codec<PromotionRequest>(skep.v1.PromotionRequest),
+    codec<PlannedPromotion>(skep.v1.PlannedPromotion),
+    managers,
+    readOnly,
+  ),
+  promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers, onceOnly),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
@@ -209,6 +216,8 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     cancelVolumeMove: ({ ref }) => control.cancelVolumeMove(ref),
     recordBackup: (backup) => done(control.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(control.recordRestoredVolumes(restored)),
+    planPromotion: (request) => control.planPromotion(request),
+    promoteVolume: (request) => control.promoteVolume(request),
     planDrain: async ({ ref }) => ({ moves: await control.planDrain(ref) }),
 
     listNetworks: () => parts(control.listNetworks()),

@@ -15,6 +15,7 @@ import { backup, backups, restore } from './backup.js'
 import { exportVerb, importVerb } from './archive.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
 import { move, moves } from './move.js'
+import { promote } from './promote.js'
 import { escapeInLines } from '../../terminal-text.js'
 import { withConfiguredFormat } from '../../options/configured.js'
 
@@ -200,6 +201,7 @@ export const volume = noun('volume', 'Manage volumes', [
   ls,
   move,
   moves,
+  promote,
   prune,
   restore,
   rm,

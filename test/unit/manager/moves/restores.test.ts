@@ -10,7 +10,7 @@ describe('volumes that were restored on another node', () => {
   async function restoreOn(nodeId: string, volumes = ['data']): Promise<void> {
     for (const name of volumes)
       swarm.node(nodeId).volumes.set(name, [...must(swarm.node('n1').volumes.get(name), 'n1 has it')])
-    await swarm.control.recordRestoredVolumes({ volumes, nodeId, backupNodeId: 'n1' })
+    await swarm.control.recordRestoredVolumes({ volumes, nodeId, backupNodeId: 'n1', momentMs: 0 })
     await swarm.settle()
   }
   async function loseFirstNode(): Promise<void> {

@@ -120,7 +120,7 @@ describe("the scheduled backups of a service's volume", () => {
     assert.deepEqual([counts(), record()?.schedule?.isOverdue], [[0, 0, 0], true])
     for await (const { action, attributes } of events)
       if (action === 'backup' && attributes['result'] === 'overdue') break
-    await swarm.control.recordRestoredVolumes({ volumes: ['data'], nodeId: 'n3', backupNodeId: 'n1' })
+    await swarm.control.recordRestoredVolumes({ volumes: ['data'], nodeId: 'n3', backupNodeId: 'n1', momentMs: 0 })
     await swarm.setState('n1', 'ready')
     await pass(2)
     assert.deepEqual([counts().map(Boolean), record()?.schedule?.isOverdue], [[false, false, true], false])

@@ -1,0 +1,54 @@
+import { notFound } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import type { PromotionPlanJson } from '#model/volume-move-json.js'
+import { verb } from '../../command.js'
+import { ExitError } from '../../errors.js'
+import { followMoves } from '../../progress/volume-moves.js'
+import { askYesNo } from '../../prune.js'
+import { escapeInLines } from '../../terminal-text.js'
+
+export const promote = verb({
+  name: 'promote',
+  summary: 'Go on with the standby copy of a volume whose node is down',
+  details: [
+    'Says what will be lost, and asks before it goes on. Ends with 0 once the tasks run on the standby node.',
+    'If the first node returns, it stops its tasks and keeps its data aside.',
+  ].join('\n'),
+  usage: 'VOLUME',
+  minArgs: 1,
+  maxArgs: 1,
+  flags: {
+    detach: flag.bool('Exit once the promotion is decided, instead of waiting for the tasks', { short: 'd' }),
+    force: flag.bool('Do not prompt for confirmation', { short: 'f' }),
+    from: flag.string('The node that is down, if several had a volume of that name'),
+    plan: flag.bool('Say what would be lost, and change nothing'),
+  },
+  async run({ context, args: [volume = ''], flags }) {
+    const { api, stdout } = context
+    const plan = await api.volumes.moves.planPromotion(volume, flags.from)
+    stdout.write(escapeInLines(describePlan(plan)))
+    if (flags.plan) return
+    if (!flags.force && !(await askYesNo(context, `Go on with the copy on ${escapeInLines(plan.TargetName)}?`)))
+      throw new ExitError(1, `${volume} was not promoted. Answer "y", or give --force`)
+    // The answer is about this node. The volume may have got another one while the user was thinking.
+    const { ID: id } = await api.volumes.moves.promote(volume, plan.SourceID)
+    if (flags.detach) return
+    const [outcome] = await followMoves(context, ({ ID }) => ID === id, stdout, 'The promotion goes on.')
+    if (!outcome)
+      throw notFound(
+        `the managers no longer know the promotion of ${volume}: "skep service ps" shows where its tasks are`,
+      )
+    if (!outcome.succeeded) throw new ExitError(1, escapeInLines(outcome.text))
+    stdout.write(escapeInLines(`${outcome.text}\n`))
+  },
+})
+
+function describePlan(plan: PromotionPlanJson): string {
+  const { SourceName: source, LostSeconds: lost, LostSecondsIfOff: ifOff } = plan
+  const less = ifOff < lost ? ` (${ifOff} s if ${source} has been off since it was found down)` : ''
+  return [
+    `${source} is down. The standby copy of ${plan.Volumes.join(', ')} on ${plan.TargetName} is as of ${plan.AsOf}.`,
+    `Up to ${lost} s of writes will be lost${less}.`,
+    '',
+  ].join('\n')
+}
