@@ -154,7 +154,7 @@ describe('images between the nodes of a swarm', function () {
       ['for all other blobs once a node was silent for four in a row', [0, 1, 2, 3], [0, 1, 2, 3, 4, 5]],
     ] as const) {
       it(`come from it ${what}`, async () => {
-        const six = publish('six', { layers: [...'abcdef'].map((name) => [{ name, content: name }]) })
+        const six = publish('six', { layers: Array.from('abcdef').map((name) => [{ name, content: name }]) })
         const silentBlobs = silent.map((at) => six.layers[at] ?? '')
         await a.pull(six.name)
         registry.seen.length = 0
