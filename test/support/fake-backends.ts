@@ -532,7 +532,7 @@ export function fakeDeps(): FakeDeps {
       },
       cluster: () => undefined,
     },
-    standbys: { list: () => [], statusOf: () => undefined, checkLabels: () => undefined, applyLabels: noContent },
+    standbys: { list: () => [], statusOf: () => undefined, checkLabels: noContent, applyLabels: noContent },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
     serviceImages: {

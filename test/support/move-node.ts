@@ -2,14 +2,17 @@ import { cpSync } from 'node:fs'
 import { Duplex, PassThrough } from 'node:stream'
 import { NodeMoves } from '#agent/moves/node-moves.js'
 import type { VolumeUser } from '#agent/moves/move-records.js'
+import { NodeStandbys } from '#agent/standby/node-standbys.js'
 import type { Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { idSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
+import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import type { MoveStep, StepReport } from '#model/volume-move-steps.js'
+import type { StandbyReport, StandbyStep } from '#model/volume-standby-steps.js'
 import { systemClock } from '#sys/system-clock.js'
 import { HostPeers, type PeerRequest } from '#wire/peer/peers.js'
 import { MemoryKeyValue } from './memory-key-value.js'
@@ -63,7 +66,7 @@ export class MortalStore implements KeyValueStore {
   }
 }
 
-/** The parts of a node that take part in a move, with real volumes and the real rsync. */
+/** The parts of a node that take part in a move or a standby copy, with real volumes and the real rsync. */
 export class MoveNode {
   readonly store = new MortalStore()
   /** The containers that run, by volume. */
@@ -71,8 +74,11 @@ export class MoveNode {
   /** These two apply from the next start. */
   environment = process.env
   keepMs = 3600_000
+  /** Called with the size of each chunk that this node gets from another. */
+  onReceived: (bytes: number) => void = () => undefined
   volumes!: VolumeStore
   moves!: NodeMoves
+  standbys!: NodeStandbys
   peers!: HostPeers
 
   constructor(
@@ -87,6 +93,7 @@ export class MoveNode {
   /** Starts its daemon, or the next one. */
   async start(): Promise<this> {
     await (this.moves as NodeMoves | undefined)?.end()
+    await (this.standbys as NodeStandbys | undefined)?.end()
     const { store, clock, environment, keepMs } = this
     store.momentsLeft = Infinity
     this.volumes = new VolumeStore(this.root, store, idSource(seededRng(1)), clock, { users: () => new Map() })
@@ -99,6 +106,15 @@ export class MoveNode {
       runningUsers: (volume) => this.running.get(volume) ?? [],
     })
     this.moves.begin()
+    const moments = new VolumeMoments({
+      ...{ volumes: this.volumes, environment, clock, ids: idSource(seededRng(2)), log: nullLogger },
+      engine: { findVolumesBeside: (name) => [name], whileWritersFrozen: (_names, _signal, work) => work(0) },
+    })
+    await moments.recover()
+    this.standbys = new NodeStandbys({
+      ...{ volumes: this.volumes, moments, peers: this.peers, environment, clock },
+      records: store.bucket('volume-standbys'),
+    })
     return this
   }
 
@@ -118,8 +134,20 @@ export class MoveNode {
     }
   }
 
+  async finishStandbyStep(step: StandbyStep): Promise<StandbyReport> {
+    for (;;) {
+      const report = JSON.parse(String(await this.standbys.answer(Buffer.from(JSON.stringify(step))))) as StandbyReport
+      if (report.isDone) return report
+    }
+  }
+
   private open({ nodeId, service, request }: PeerRequest): Promise<Duplex> {
     const [ours, theirs] = connectedStreams()
+    const push = ours.push.bind(ours)
+    ours.push = (chunk: Buffer | null): boolean => {
+      this.onReceived(chunk?.length ?? 0)
+      return push(chunk)
+    }
     const handler = this.swarm.get(nodeId)?.peers.findHandler(service)
     if (!handler) return Promise.reject(unavailable(`node ${nodeId} is down`))
     return new Promise((resolve, reject) => {

@@ -7,7 +7,7 @@ export interface StandbysBackend {
   /** Of this host's volume. */
   statusOf(volume: string): StandbyStatus | undefined
   /** Throws unless a volume of this host can have these labels. `isPlain` is about a volume that does not exist yet. */
-  checkLabels(volume: string, labels: Labels, isPlain: boolean): void
+  checkLabels(volume: string, labels: Labels, isPlain: boolean): Promise<void>
   /** Replaces the labels of the volume that are about copies. */
   applyLabels(volume: string, labels: Labels): Promise<void>
 }

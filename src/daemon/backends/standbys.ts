@@ -32,12 +32,12 @@ export function standbysBackend({ volumes, swarm, agent, clock }: StandbysDeps):
       listStatuses((view) => view.standbysOfVolume(volume)).find(
         ({ primary }) => primary.id === swarm.membership?.identity?.nodeId,
       )?.status,
-    checkLabels(volume, labels, isPlain) {
+    async checkLabels(volume, labels, isPlain) {
       if (parseCopyLabels(volume, labels) === undefined) return
       const refuse = (reason: string): Error => invalid(`volume ${volume}: ${reason}`)
       if (!(volumes.has(volume) ? volumes.isPlainFolder(volume) : isPlain))
         throw refuse('only a local volume without mount options can have a standby copy')
-      if (!swarm.isInSwarm())
+      if (!(await swarm.isInSwarm()))
         throw refuse(
           'a standby copy needs a swarm with a second node: run "skep swarm init", or use "skep volume backup"',
         )

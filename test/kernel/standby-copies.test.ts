@@ -1,0 +1,212 @@
+import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { momentService } from '#agent/standby/standby-deps.js'
+import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
+import type { StandbyReport } from '#model/volume-standby-steps.js'
+import { mountDisk } from '../lab/lab-disk.js'
+import { ManualClock } from '../support/manual-clock.js'
+import { MoveNode } from '../support/move-node.js'
+import { describeTree, writeVariedTree } from '../support/tree-facts.js'
+
+describe('a standby copy on its nodes', function () {
+  this.timeout(120_000)
+  const standbyId = 'standby1'
+  const volumes = ['data', 'logs']
+  let root: string
+  let clock: ManualClock
+  let swarm: Map<string, MoveNode>
+  let primary: MoveNode
+  let standby: MoveNode
+  let rounds: number
+
+  beforeEach(async () => {
+    root = mkdtempSync('/tmp/skep-standby-')
+    clock = new ManualClock()
+    swarm = new Map()
+    rounds = 0
+    primary = await new MoveNode('primary', join(root, 'primary'), swarm, clock).start()
+    standby = await new MoveNode('standby', join(root, 'standby'), swarm, clock).start()
+    for (const name of volumes) await primary.volumes.ensure({ name, labels: { of: name } })
+    writeAll('one')
+  })
+
+  afterEach(async () => {
+    for (const node of swarm.values()) await Promise.all([node.moves.end(), node.standbys.end()])
+    for (const mount of mountsBelow(root)) unmountAll(mount.target)
+    rmSync(root, { recursive: true, force: true })
+  })
+
+  const pathOf = (node: MoveNode, volume: string, file = 'file'): string => join(node.volumes.folder(volume), file)
+  const writeAll = (content: string): void => volumes.forEach((name) => writeFileSync(pathOf(primary, name), content))
+  const read = (volume: string): string => readFileSync(pathOf(standby, volume), 'utf8')
+  const listNames = async (): Promise<string[]> => (await standby.volumes.list({ usage: false })).map(({ Name = '' }) => Name)
+  const adopt = (): Promise<StandbyReport> => standby.finishStandbyStep({ standbyId, step: 'adopt', moveId: 'promotion' })
+  const inspect = async () => (await primary.finishStandbyStep({ standbyId, step: 'inspect', volumes })).originals ?? []
+
+  /** Returns the rest of the round. */
+  async function capture(): Promise<() => Promise<StandbyReport>> {
+    const round = { standbyId, roundId: `round${++rounds}` }
+    await standby.finishStandbyStep({ ...round, step: 'prepare' })
+    const { afterMs = 0, details } = await primary.finishStandbyStep({ ...round, step: 'capture', volumes, targetId: 'standby' })
+    const originals = await inspect()
+    return () => standby.finishStandbyStep({ ...round, step: 'receive', primaryId: 'primary', afterMs, details, originals })
+  }
+
+  const copy = async (): Promise<StandbyReport> => (await capture())()
+
+  async function recreateData(): Promise<void> {
+    await primary.volumes.remove('data', false)
+    await clock.advance(10)
+    await primary.volumes.ensure({ name: 'data' })
+    writeAll('new')
+  }
+
+  async function assertPromotes(content: string): Promise<void> {
+    await adopt()
+    assert.deepEqual(volumes.map(read), [content, content])
+  }
+
+  for (const fileSystem of ['ext4', 'xfs'] as const)
+    it(`sends only changes, also those that times do not show, and keeps all attributes on ${fileSystem}`, async () => {
+      mountDisk(join(root, 'disk'), standby.root, { fileSystem, bytes: 320 * 2 ** 20 })
+      await writeVariedTree(primary.volumes.folder('logs'))
+      const [large, content] = [pathOf(primary, 'data', 'large'), randomBytes(8 * 2 ** 20)]
+      let receivedBytes = 0
+      standby.onReceived = (bytes) => (receivedBytes += bytes)
+      for (let round = 0; round < 3; round++) {
+        writeFileSync(large, content.fill(round, round * 100_000, round * 100_000 + 100))
+        utimesSync(large, 1_000, 1_000)
+        receivedBytes = 0
+        await copy()
+        assert.equal(receivedBytes < content.length / 4, round > 0, `${receivedBytes} bytes in round ${round}`)
+      }
+      assert.deepEqual(await listNames(), [])
+      await adopt()
+      assert.ok(readFileSync(pathOf(standby, 'data', 'large')).equals(content))
+      assert.deepEqual(await describeTree(standby.volumes.folder('logs')), await describeTree(primary.volumes.folder('logs')))
+      assert.deepEqual(standby.volumes.labelsOf('data'), { of: 'data' })
+      assert.equal(standby.volumes.createdMsOf('data'), primary.volumes.createdMsOf('data'))
+      assert.deepEqual(readdirSync(join(standby.root, '.standby')), [])
+    })
+
+  it('shows the moment of the capture, and its age', async () => {
+    const receive = await capture()
+    writeAll('two')
+    await clock.advance(5_000)
+    await receive()
+    assert.deepEqual((await standby.finishStandbyStep({ standbyId, step: 'describe' })).copy, { volumes, ageMs: 5_000 })
+    await assertPromotes('one')
+  })
+
+  it('keeps the last good copy if the primary dies after the first of two volumes', async () => {
+    await copy()
+    writeAll('two')
+    await copy()
+    writeAll('three')
+    const receive = await capture()
+    const spare = join(standby.root, '.standby', standbyId, 'a/data/_data/file')
+    standby.onReceived = () => existsSync(spare) && readFileSync(spare, 'utf8') === 'three' && swarm.delete('primary')
+    await assert.rejects(receive(), /primary is down/)
+    swarm.set('primary', primary)
+    await standby.start()
+    await assertPromotes('two')
+  })
+
+  it('loses no copy if the standby dies at any write of a round that replaces a volume', async () => {
+    await copy()
+    await recreateData()
+    const original = standby
+    for (let moments = 0, isDone = false; !isDone; moments++) {
+      standby = await original.clone(join(root, `clone${moments}`))
+      const receive = await capture()
+      standby.store.momentsLeft = moments
+      isDone = await receive().then(() => true, () => false)
+      await standby.start()
+      await adopt()
+      const kept = (await listNames()).filter((name) => !volumes.includes(name))
+      assert.deepEqual([...volumes, ...kept].map(read), moments === 0 ? ['one', 'one'] : ['new', 'new', 'one'])
+      await standby.moves.end()
+    }
+  })
+
+  it('takes all volumes into use, and sets aside one that is in the way, if the standby dies at any write', async () => {
+    await copy()
+    await standby.volumes.ensure({ name: 'logs' })
+    writeFileSync(pathOf(standby, 'logs'), 'other')
+    const original = standby
+    for (let moments = 0, isDone = false; !isDone; moments++) {
+      standby = await original.clone(join(root, `clone${moments}`))
+      standby.store.momentsLeft = moments
+      isDone = await adopt().then(() => true, () => false)
+      await standby.start()
+      await assertPromotes('one')
+      assert.equal(read('logs.old-promotion'), 'other')
+      await standby.moves.end()
+    }
+  })
+
+  it('names the copy that it has kept aside until somebody removes it', async () => {
+    await copy()
+    await recreateData()
+    assert.deepEqual((await copy()).kept, ['data.old-round1'])
+    assert.deepEqual(standby.volumes.labelsOf('data.old-round1'), { 'skep.kept-aside': 'data' })
+    assert.deepEqual((await copy()).kept, ['data.old-round1'])
+    await standby.volumes.remove('data.old-round1', false)
+    assert.deepEqual((await copy()).kept, [])
+  })
+
+  it('refuses a volume that has become empty', async () => {
+    await copy()
+    rmSync(pathOf(primary, 'logs'))
+    await assert.rejects(copy(), /volume logs has become empty, so the last good copy stays/)
+    await assertPromotes('one')
+  })
+
+  it('keeps the last good copy, and frees the spare one, if there is no room', async () => {
+    mkdirSync(standby.root)
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'tmpfs', standby.root])
+    writeFileSync(pathOf(primary, 'data', 'large'), randomBytes(3 * 2 ** 20))
+    await assert.rejects(copy(), /no room for the copy: it needs 6/)
+    rmSync(pathOf(primary, 'data', 'large'))
+    await copy()
+    writeFileSync(pathOf(primary, 'data', 'large'), randomBytes(2 * 2 ** 20))
+    const receive = await capture()
+    const filler = join(standby.root, 'filler')
+    standby.onReceived = () => existsSync(filler) || writeFileSync(filler, Buffer.alloc(3 * 2 ** 20, 1))
+    await assert.rejects(receive(), /the disk became full/)
+    assert.equal(statSync(join(standby.root, '.standby', standbyId, 'b'), { throwIfNoEntry: false }), undefined)
+    await assertPromotes('one')
+  })
+
+  it('deletes only the copies whose originals are there', async () => {
+    await copy()
+    await primary.volumes.remove('logs', false)
+    const { kept } = await standby.finishStandbyStep({ standbyId, step: 'discard', originals: await inspect() })
+    assert.deepEqual([kept, await listNames()], [['logs.old-round1'], ['logs.old-round1']])
+    assert.equal(read('logs.old-round1'), 'one')
+    assert.deepEqual(readdirSync(join(standby.root, '.standby')), [])
+    await assert.rejects(adopt(), /no standby copy/)
+  })
+
+  it('keeps its copies aside when the node leaves the swarm', async () => {
+    await copy()
+    await standby.standbys.clear()
+    assert.deepEqual((await listNames()).map(read), ['one', 'one'])
+  })
+
+  it('offers a moment only to the standby, and removes it when the round ends', async () => {
+    const listMoments = (): string[] => readdirSync(join(primary.root, '.moments'))
+    const other = await new MoveNode('other', join(root, 'other'), swarm, clock).start()
+    await capture()
+    const request = { standbyId, roundId: 'round1', volume: 'data' }
+    await assert.rejects(other.peers.open({ nodeId: 'primary', service: momentService, request }, new AbortController().signal), /not offered/)
+    await capture()
+    await primary.finishStandbyStep({ standbyId, step: 'release', roundId: 'round1' })
+    assert.equal(listMoments().length, 1)
+    await primary.finishStandbyStep({ standbyId, step: 'release', roundId: 'round2' })
+    assert.deepEqual(listMoments(), [])
+  })
+})
