@@ -25,6 +25,7 @@ import { startOrderLoop } from './orchestrator/start-order/loop.js'
 import { taskReaperLoop } from './orchestrator/task-reaper.js'
 import { roleManagerLoop, type RaftMembership } from './role-manager.js'
 import { schedulerLoop } from './scheduler/scheduler.js'
+import { standbyLoop } from './standby/standby-loop.js'
 import type { LoopDeps } from './store/store-loop.js'
 import { backupLoop } from './volumes/backup-loop.js'
 import { locationCheckerLoop } from './volumes/location-checker.js'
@@ -85,6 +86,11 @@ export function leaderLoops({
     }),
     moveLoop({ ...orchestration, askNode: askInJson, allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id) }),
     failoverLoop({ ...orchestration, askNode: askInJson }),
+    standbyLoop({
+      ...orchestration,
+      askNode: askInJson,
+      allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id),
+    }),
     backupLoop({
       ...orchestration,
       sendOrders: (nodeId, orders, signal) => askInJson(nodeId, backupSchedulesQuestion, orders, signal),

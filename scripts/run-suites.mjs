@@ -161,7 +161,7 @@ const endToEndBesideOthers = [
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
-    ...['build-cache', 'usage', 'own-images'],
+    ...['build-cache', 'usage', 'own-images', 'standby-copy'],
     ...[
       'network-subnets',
       'rootless',

@@ -7,7 +7,9 @@ import { checkRsync, programEnvironment } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
 import { receiveTree } from '#engine/volume/tree-copy.js'
 import { checkRoom, isEmptyFolder, measureTree, NoRoomError, type TreeSize } from '#engine/volume/tree-size.js'
+import { asksForBackups } from '#model/backup-labels.js'
 import { asideName, keptAsideLabel } from '#model/kept-volume.js'
+import { backupSeriesLabel } from '#model/volume-backup.js'
 import type { StandbyReport, VolumeMark } from '#model/volume-standby-steps.js'
 import { exec } from '#sys/exec.js'
 import { removeTree } from '#sys/remove-tree.js'
@@ -127,8 +129,9 @@ export class StandbyCopies {
         const untilMs = (await isEmptyFolder(volumes.folder(name))) ? clock.nowMs() : undefined
         await volumes.setAside(name, asideName(name, adoption.moveId), untilMs)
       }
-      await volumes.adopt(name, this.sourceOf(good, name), labels, createdMs)
+      await volumes.adopt(name, this.sourceOf(good, name), withoutOwnSeries(labels), createdMs)
     }
+    await this.deps.onAdopted(good.volumes.map(({ name }) => name))
     await this.save({ kept, adoption: { ...adoption, isDone: true } })
     await removeTree(this.pathOf())
   }
@@ -237,6 +240,12 @@ export class StandbyCopies {
   private pathOf(...parts: string[]): string {
     return join(this.deps.volumes.root, standbyFolder, this.id, ...parts)
   }
+}
+
+/** A primary that is only cut off goes on with the backups that the volume's own labels ask for, in its series. */
+function withoutOwnSeries(labels: Record<string, string>): Record<string, string> {
+  const { [backupSeriesLabel]: _, ...others } = labels
+  return asksForBackups(labels) ? others : labels
 }
 
 function sumOf(sizes: readonly TreeSize[]): TreeSize {

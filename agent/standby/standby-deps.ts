@@ -48,6 +48,8 @@ export interface StandbyDeps {
   moments: Pick<VolumeMoments, 'capture'>
   records: Bucket<CopyRecord>
   peers: Peers
+  /** Called when copies have become volumes. */
+  onAdopted(volumes: readonly string[]): Promise<void>
   environment: NodeJS.ProcessEnv
   clock: Clock
 }

@@ -7,7 +7,9 @@ import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
+import { standbyEventsOf } from '#model/standby-status.js'
 import { moveEvents } from '../moves/events.js'
+import type { VolumeStandby } from '#model/volume-standby.js'
 import type { Store, StoreEvent, TableName } from '../store/store.js'
 
 const tables: readonly string[] = [
@@ -18,6 +20,7 @@ const tables: readonly string[] = [
   'config',
   'volumeMove',
   'volumeBackup',
+  'volumeStandby',
 ] satisfies TableName[]
 
 /** Changes of the cluster's objects as Docker's event stream shows them, from now on until the signal is aborted. */
@@ -41,6 +44,7 @@ async function* clusterEvents(
       if (found) yield found
       if (event.table === 'volumeMove' && event.action !== 'remove') yield* moveEvents(event.old, event.object)
       if (event.table === 'volumeBackup' && event.action !== 'remove') yield* backupEvents(event.old, event.object)
+      if (event.table === 'volumeStandby' && event.action !== 'remove') yield* standbyEvents(event.old, event.object)
     }
   } finally {
     end()
@@ -96,6 +100,16 @@ function backupEvents(old: BackupRecord | undefined, record: BackupRecord): Clus
     timeMs: meta.updatedAtMs,
     attributes: { ...attributes, node },
   }))
+}
+
+function standbyEvents(old: VolumeStandby | undefined, record: VolumeStandby): ClusterEvent[] {
+  return standbyEventsOf(old, record).flatMap((attributes) =>
+    record.volumes.map((name) => ({
+      ...{ table: 'volume', action: 'copy', id: name, name },
+      timeMs: record.meta.updatedAtMs,
+      attributes: { ...attributes, node: record.primaryName },
+    })),
+  )
 }
 
 function eventOf(

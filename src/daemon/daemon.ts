@@ -193,7 +193,7 @@ export async function startDaemon(
         if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
       }),
     )
-    const doctor = new Doctor({ config, parts, tools, swarm, schedules, clock })
+    const doctor = new Doctor({ config, parts, tools, swarm, schedules, standbys, clock })
     for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))

@@ -148,10 +148,10 @@ export interface ServiceTaskCounts {
 export interface ClusterEvent {
   table: 'node' | 'service' | 'network' | 'secret' | 'config' | 'volume'
   /**
-   * `move`, `promote`: one has reached another phase. `set-aside`: the source of a takeover has returned. `backup`: one is
-   * done, has failed or is overdue.
+   * `move`, `promote`: one has reached another phase. `set-aside`: the source of a takeover has returned. `backup`,
+   * `copy`: a backup or a standby copy is done, has failed or is overdue.
    */
-  action: 'create' | 'update' | 'remove' | 'move' | 'promote' | 'set-aside' | 'backup'
+  action: 'create' | 'update' | 'remove' | 'move' | 'promote' | 'set-aside' | 'backup' | 'copy'
   id: string
   name: string
   timeMs: number

@@ -166,6 +166,7 @@ export class LocalAgent implements AgentSide {
       volumes: deps.parts.volumes,
       moments: deps.moments,
       records: db.bucket('volume-standbys'),
+      onAdopted: (volumes) => this.moves.departures.forget(volumes),
       peers: this.peers,
       environment: process.env,
       clock: deps.clock,

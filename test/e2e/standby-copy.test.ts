@@ -18,9 +18,8 @@ describe('a standby copy', function () {
   })
   after(() => lab?.close())
 
-  const findFolder = (host: LabHost, volume: string): Promise<string> => host.docker('volume', 'inspect', '-f', '{{.Mountpoint}}', volume)
-  const waitFor = (what: string, check: () => boolean | Promise<boolean>): Promise<unknown> =>
-    eventually(async () => assert.ok(await check(), what), 60_000)
+  const findFolder = (host: LabHost, volume: string): Promise<string> =>
+    host.docker('volume', 'inspect', '-f', '{{.Mountpoint}}', volume)
 
   it("follows a worker's volume through a move to its standby, shows a fault, and ends with its label", async () => {
     const [manager, worker] = [lab.host(1), lab.host(2)]
@@ -31,32 +30,41 @@ describe('a standby copy', function () {
     }
     const listCopies = (host: LabHost): string[] => {
       const folder = standbyFolders.get(host) ?? ''
-      const paths = (existsSync(folder) ? readdirSync(folder) : []).flatMap((id) => ['a', 'b'].map((name) => join(folder, id, name, 'data/_data/file')))
+      const paths = (existsSync(folder) ? readdirSync(folder) : []).flatMap((id) =>
+        ['a', 'b'].map((name) => join(folder, id, name, 'data/_data/file')),
+      )
       return paths.filter(existsSync).map((path) => readFileSync(path, 'utf8'))
     }
-    const readStatus = (): Promise<string> => manager.docker('volume', 'inspect', '-f', '{{.Status.Standby.State}} {{.Status.Standby.LastNode}}', 'data')
+    const readStatus = (): Promise<string> =>
+      manager.docker('volume', 'inspect', '-f', '{{.Status.Standby.State}} {{.Status.Standby.LastNode}}', 'data')
 
     await assert.rejects(worker.skep('volume', 'create', '--copies', '3', 'data'), /use 2 for a standby copy/)
     await worker.skep('volume', 'create', '--copies', '2', '--copy-every', '1h', 'data')
     writeFileSync(join(await findFolder(worker, 'data'), 'file'), 'one')
     await manager.skep('volume', 'update', '--copy-every', '1s', 'data')
-    await waitFor('the manager has a copy', () => listCopies(manager).includes('one'))
+    await eventually('the manager has a copy', () => listCopies(manager).includes('one'))
     await manager.docker('volume', 'prune', '-af')
     assert.equal(await manager.docker('volume', 'ls', '-q'), '')
 
     await manager.skep('volume', 'move', 'data', 'h1')
-    await waitFor('the copy has changed sides', async () => listCopies(manager).length === 0 && (await readStatus()) === 'ok h2')
+    await eventually(
+      'the copy has changed sides',
+      async () => listCopies(manager).length === 0 && (await readStatus()) === 'ok h2',
+    )
     assert.ok(listCopies(worker).includes('one'))
     assert.equal(await manager.docker('volume', 'ls', '-q'), 'data')
 
     await manager.docker('node', 'update', '--availability', 'drain', 'h2')
-    await waitFor('it has failed', async () => (await readStatus()) === 'failed h2')
+    await eventually('it has failed', async () => (await readStatus()) === 'failed h2')
     const report = await manager.skep('doctor').catch(String)
-    assert.match(report, /the standby copy of volume data on h1 has failed \(the last good one, on h2, is \w+ old\): no node can take/)
+    assert.match(
+      report,
+      /the standby copy of volume data on h1 has failed \(the last good one, on h2, is \w+ old\): no node can take/,
+    )
     const events = await manager.docker('events', '--since', '10m', '--until', '0s', '--filter', 'event=copy')
     assert.match(events, /volume copy data .*result=done[^]*result=failed/)
 
     await manager.skep('volume', 'update', '--copies', '1', 'data')
-    await waitFor('the copy is gone', () => listCopies(worker).length === 0)
+    await eventually('the copy is gone', () => listCopies(worker).length === 0)
   })
 })

@@ -1,7 +1,17 @@
 import { strict as assert } from 'node:assert'
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { momentService } from '#agent/standby/standby-deps.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
@@ -42,17 +52,25 @@ describe('a standby copy on its nodes', function () {
   const pathOf = (node: MoveNode, volume: string, file = 'file'): string => join(node.volumes.folder(volume), file)
   const writeAll = (content: string): void => volumes.forEach((name) => writeFileSync(pathOf(primary, name), content))
   const read = (volume: string): string => readFileSync(pathOf(standby, volume), 'utf8')
-  const listNames = async (): Promise<string[]> => (await standby.volumes.list({ usage: false })).map(({ Name = '' }) => Name)
-  const adopt = (): Promise<StandbyReport> => standby.finishStandbyStep({ standbyId, step: 'adopt', moveId: 'promotion' })
+  const listNames = async (): Promise<string[]> =>
+    (await standby.volumes.list({ usage: false })).map(({ Name = '' }) => Name)
+  const adopt = (): Promise<StandbyReport> =>
+    standby.finishStandbyStep({ standbyId, step: 'adopt', moveId: 'promotion' })
   const inspect = async () => (await primary.finishStandbyStep({ standbyId, step: 'inspect', volumes })).originals ?? []
 
   /** Returns the rest of the round. */
   async function capture(): Promise<() => Promise<StandbyReport>> {
     const round = { standbyId, roundId: `round${++rounds}` }
     await standby.finishStandbyStep({ ...round, step: 'prepare' })
-    const { afterMs = 0, details } = await primary.finishStandbyStep({ ...round, step: 'capture', volumes, targetId: 'standby' })
+    const { afterMs = 0, details } = await primary.finishStandbyStep({
+      ...round,
+      step: 'capture',
+      volumes,
+      targetId: 'standby',
+    })
     const originals = await inspect()
-    return () => standby.finishStandbyStep({ ...round, step: 'receive', primaryId: 'primary', afterMs, details, originals })
+    return () =>
+      standby.finishStandbyStep({ ...round, step: 'receive', primaryId: 'primary', afterMs, details, originals })
   }
 
   const copy = async (): Promise<StandbyReport> => (await capture())()
@@ -72,7 +90,7 @@ describe('a standby copy on its nodes', function () {
   for (const fileSystem of ['ext4', 'xfs'] as const)
     it(`sends only changes, also those that times do not show, and keeps all attributes on ${fileSystem}`, async () => {
       mountDisk(join(root, 'disk'), standby.root, { fileSystem, bytes: 320 * 2 ** 20 })
-      await writeVariedTree(primary.volumes.folder('logs'))
+      writeVariedTree(primary.volumes.folder('logs'))
       const [large, content] = [pathOf(primary, 'data', 'large'), randomBytes(8 * 2 ** 20)]
       let receivedBytes = 0
       standby.onReceived = (bytes) => (receivedBytes += bytes)
@@ -86,7 +104,7 @@ describe('a standby copy on its nodes', function () {
       assert.deepEqual(await listNames(), [])
       await adopt()
       assert.ok(readFileSync(pathOf(standby, 'data', 'large')).equals(content))
-      assert.deepEqual(await describeTree(standby.volumes.folder('logs')), await describeTree(primary.volumes.folder('logs')))
+      assert.deepEqual(describeTree(standby.volumes.folder('logs')), describeTree(primary.volumes.folder('logs')))
       assert.deepEqual(standby.volumes.labelsOf('data'), { of: 'data' })
       assert.equal(standby.volumes.createdMsOf('data'), primary.volumes.createdMsOf('data'))
       assert.deepEqual(readdirSync(join(standby.root, '.standby')), [])
@@ -123,7 +141,10 @@ describe('a standby copy on its nodes', function () {
       standby = await original.clone(join(root, `clone${moments}`))
       const receive = await capture()
       standby.store.momentsLeft = moments
-      isDone = await receive().then(() => true, () => false)
+      isDone = await receive().then(
+        () => true,
+        () => false,
+      )
       await standby.start()
       await adopt()
       const kept = (await listNames()).filter((name) => !volumes.includes(name))
@@ -140,7 +161,10 @@ describe('a standby copy on its nodes', function () {
     for (let moments = 0, isDone = false; !isDone; moments++) {
       standby = await original.clone(join(root, `clone${moments}`))
       standby.store.momentsLeft = moments
-      isDone = await adopt().then(() => true, () => false)
+      isDone = await adopt().then(
+        () => true,
+        () => false,
+      )
       await standby.start()
       await assertPromotes('one')
       assert.equal(read('logs.old-promotion'), 'other')
@@ -202,7 +226,10 @@ describe('a standby copy on its nodes', function () {
     const other = await new MoveNode('other', join(root, 'other'), swarm, clock).start()
     await capture()
     const request = { standbyId, roundId: 'round1', volume: 'data' }
-    await assert.rejects(other.peers.open({ nodeId: 'primary', service: momentService, request }, new AbortController().signal), /not offered/)
+    await assert.rejects(
+      other.peers.open({ nodeId: 'primary', service: momentService, request }, new AbortController().signal),
+      /not offered/,
+    )
     await capture()
     await primary.finishStandbyStep({ standbyId, step: 'release', roundId: 'round1' })
     assert.equal(listMoments().length, 1)

@@ -38,6 +38,9 @@ const copyArguments = [
   '--hard-links',
   '--acls',
   '--xattrs',
+  // xfs shows ACLs under these names too, and removing one removes the ACL. A rule replaces the default for `system.*`.
+  '--filter=-x trusted.SGI_ACL_*',
+  '--filter=-x system.*',
   '--atimes',
   '--open-noatime',
   '--numeric-ids',

@@ -2,8 +2,10 @@ import { invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
 import { refuseAutoPromotion } from '#model/auto-promotion.js'
 import { asksForBackups, isBackupLabel } from '#model/backup-labels.js'
 import { describeBackupFault } from '#model/backup-status.js'
+import { isCopyLabel } from '#model/copy-labels.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { keptAsideLabel } from '#model/kept-volume.js'
+import { describeStandbyFault } from '#model/standby-status.js'
 import type { Filters } from '../filters.js'
 import { mapOf, orNull, shape, text } from '#model/json-check.js'
 import type { Handler, Route } from '../route.js'
@@ -14,9 +16,15 @@ import type { VolumesBackend } from './backend.js'
 import type { BackupSchedules } from './backups-backend.js'
 import { clusterVolumeSpec, decodeVolume, encodeVolume, volumeUpdate } from './cluster-volume.js'
 import { moveWarnings, volumeMoveRoutes } from './moves.js'
+import type { StandbysBackend } from './standbys-backend.js'
 
-export function volumeRoutes({ volumes, swarm, backups }: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups'>): Route[] {
-  const handlers = volumeHandlers(volumes, swarm, backups.schedules)
+export function volumeRoutes({
+  volumes,
+  swarm,
+  backups,
+  standbys,
+}: Pick<ApiDeps, 'volumes' | 'swarm' | 'backups' | 'standbys'>): Route[] {
+  const handlers = volumeHandlers(volumes, swarm, backups.schedules, standbys)
   return [
     { method: 'GET', path: '/volumes', handle: handlers.list },
     { method: 'POST', path: '/volumes/create', handle: handlers.create },
@@ -43,10 +51,19 @@ const createBody = shape<VolumeCreateOptions>({
 /** Older clients do not know cluster volumes. */
 const clusterVolumesSince = '1.42'
 
-function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend, schedules: BackupSchedules) {
-  const withBackups = (volume: Volume): Volume => {
-    const status = schedules.statusOf(volume.Name ?? '')
-    return status ? { ...volume, Status: { ...volume.Status, Backup: status } } : volume
+function volumeHandlers(
+  volumes: VolumesBackend,
+  swarm: SwarmBackend,
+  schedules: BackupSchedules,
+  standbys: StandbysBackend,
+) {
+  const withStatus = (volume: Volume): Volume => {
+    const [backup, standby] = [schedules.statusOf(volume.Name ?? ''), standbys.statusOf(volume.Name ?? '')]
+    if (!backup && !standby) return volume
+    return {
+      ...volume,
+      Status: { ...volume.Status, ...(backup && { Backup: backup }), ...(standby && { Standby: standby }) },
+    }
   }
   const knowsCluster = (exchange: Parameters<Handler>[0]): boolean =>
     atLeast(exchange.version, clusterVolumesSince) && swarm.localInfo().ControlAvailable === true
@@ -61,7 +78,7 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend, schedules:
       knowsCluster(exchange) ? moveWarnings(() => swarm.control()) : [],
       dangling === undefined ? new Map<string, readonly string[]>() : volumes.users(),
     ])
-    const kept = [...found.map(withBackups), ...ofCluster].filter((volume) => {
+    const kept = [...found.map(withStatus), ...ofCluster].filter((volume) => {
       const used = volume.ClusterVolume
         ? volume.ClusterVolume.PublishStatus !== undefined
         : (users.get(volume.Name ?? '')?.length ?? 0) > 0
@@ -73,13 +90,14 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend, schedules:
       )
     })
     const backupFaults = schedules.list().flatMap((one) => describeBackupFault(one) ?? [])
-    exchange.json(200, { Volumes: kept, Warnings: [...warnings, ...moves, ...backupFaults] })
+    const copyFaults = standbys.list().flatMap((one) => [describeStandbyFault(one) ?? [], one.notice || []].flat())
+    exchange.json(200, { Volumes: kept, Warnings: [...warnings, ...moves, ...backupFaults, ...copyFaults] })
   }
 
   const inspect: Handler = async (exchange) => {
     const name = exchange.param('name')
     try {
-      exchange.json(200, withBackups(await volumes.inspect(name)))
+      exchange.json(200, withStatus(await volumes.inspect(name)))
     } catch (thrown) {
       // As in Docker, this host's volumes come first.
       if (kindOf(thrown) !== 'notFound' || !knowsCluster(exchange)) throw thrown
@@ -92,6 +110,7 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend, schedules:
     if (body.ClusterVolumeSpec && atLeast(exchange.version, clusterVolumesSince)) {
       if (asksForBackups(body.Labels))
         throw invalid('only local volumes can have backups: use the snapshots of the storage')
+      if (Object.keys(body.Labels ?? {}).some(isCopyLabel)) throw invalid('only local volumes can have a standby copy')
       exchange.json(201, encodeVolume(await swarm.control().createVolume(decodeVolume(body))))
       return
     }
@@ -104,11 +123,15 @@ function volumeHandlers(volumes: VolumesBackend, swarm: SwarmBackend, schedules:
     refuseAutoPromotion(Name, Labels)
     const hasBackupLabels = Object.keys(Labels).some(isBackupLabel)
     if (hasBackupLabels) await schedules.checkLabels(Name, Labels)
+    const hasCopyLabels = Object.keys(Labels).some(isCopyLabel)
+    if (hasCopyLabels)
+      await standbys.checkLabels(Name, Labels, ['', 'local'].includes(Driver) && Object.keys(DriverOpts).length === 0)
     const volume = await volumes.create({ Name, Driver: Driver === '' ? 'local' : Driver, DriverOpts, Labels })
-    if (!hasBackupLabels) return exchange.json(201, volume)
+    if (!hasBackupLabels && !hasCopyLabels) return exchange.json(201, volume)
     // An existing volume keeps its other labels, as in Docker.
-    await schedules.applyLabels(volume.Name ?? '', Labels)
-    exchange.json(201, withBackups(await volumes.inspect(volume.Name ?? '')))
+    if (hasBackupLabels) await schedules.applyLabels(volume.Name ?? '', Labels)
+    if (hasCopyLabels) await standbys.applyLabels(volume.Name ?? '', Labels)
+    exchange.json(201, withStatus(await volumes.inspect(volume.Name ?? '')))
   }
 
   const remove: Handler = async (exchange) => {

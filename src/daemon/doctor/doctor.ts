@@ -8,6 +8,7 @@ import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { containerMark } from '#engine/network/firewall/host-ruleset.js'
 import type { SwarmNode } from '#node/swarm-node.js'
+import type { StandbysBackend } from '#api/volumes/standbys-backend.js'
 import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
@@ -16,6 +17,7 @@ import { backupFindings } from './backup-findings.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
+import { standbyFindings } from './standby-findings.js'
 import { moveFinding, supersededFindings } from './move-findings.js'
 import { serviceFindings } from './service-findings.js'
 
@@ -25,6 +27,7 @@ interface DoctorDeps {
   tools: HostTools
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
   schedules: Pick<DaemonBackupSchedules, 'listHere' | 'listOfSwarm'>
+  standbys: Pick<StandbysBackend, 'list'>
   clock: Clock
 }
 
@@ -79,6 +82,7 @@ export class Doctor {
     const found = (await Promise.all(services.map((service) => turns.run(() => examine(service), signal)))).flat()
     found.push(...(await unfinishedMoves(swarm.control())).map(moveFinding))
     found.push(...backupFindings(this.deps.schedules.listOfSwarm()))
+    found.push(...standbyFindings(this.deps.standbys.list()))
     if (found.length > 0 || services.length === 0) return found
     return [{ Check: 'tasks', Level: 'ok', Message: 'every service runs as it should' }]
   }

@@ -14,6 +14,7 @@ import { labelsText } from '../container/ls.js'
 import { backup, backups, restore } from './backup.js'
 import { exportVerb, importVerb } from './archive.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
+import { copyFlags, copyLabelsFrom, updateCopies } from './copies.js'
 import { move, moves } from './move.js'
 import { promote } from './promote.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -29,6 +30,7 @@ const create = verb({
     label: flag.list('Set metadata for a volume'),
     name: flag.string('Specify volume name', { hidden: true }),
     opt: flag.list('Set driver specific options', { short: 'o', valueName: 'map' }),
+    ...copyFlags,
     ...clusterFlags,
   },
   async run({ context, args: [name], flags, given }) {
@@ -36,7 +38,7 @@ const create = verb({
       throw invalid('conflicting options: cannot specify a volume-name through both --name and as a positional arg')
     const volume = await context.api.volumes.create({
       Driver: flags.driver,
-      Labels: labelsOf(flags.label),
+      Labels: { ...labelsOf(flags.label), ...copyLabelsFrom(flags) },
       DriverOpts: optionsOf(flags.opt, 'driver option'),
       ...((name ?? flags.name) !== undefined && { Name: name ?? flags.name ?? '' }),
       ...(Object.keys(clusterFlags).some((one) => given.has(one)) && { ClusterVolumeSpec: clusterSpecOf(flags) }),
@@ -47,12 +49,17 @@ const create = verb({
 
 const update = verb({
   name: 'update',
-  summary: 'Update a volume (cluster volumes only)',
+  summary: "Update a cluster volume, or a local volume's standby copy",
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
-  flags: { availability: flag.string(availabilityHelp, { default: 'active' }) },
+  flags: { availability: flag.string(availabilityHelp, { default: 'active' }), ...copyFlags },
   async run({ context, args: [name = ''], flags, given }) {
+    if (given.has('copies') || given.has('copy-every')) {
+      if (given.has('availability'))
+        throw invalid('conflicting options: --availability is for cluster volumes, --copies for local ones')
+      return updateCopies(context, name, flags)
+    }
     const { ClusterVolume: cluster } = await context.api.volumes.inspect(name)
     if (!cluster) throw invalid('can only update cluster volumes')
     const availability = choice('availability', flags.availability, availabilities)
