@@ -13,6 +13,9 @@ export const BackupLabel = {
   credentialsFile: 'skep.backup.credentials-file',
 } as const
 
+/** For how many seconds a copy of the volume may pause containers. It can be changed on an existing volume. */
+export const maxPauseLabel = 'skep.max-pause-seconds'
+
 /** The schedule that stands for none, whatever the other labels say. */
 export const scheduleOff = 'off'
 

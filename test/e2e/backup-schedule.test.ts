@@ -20,13 +20,16 @@ describe('backups that labels schedule', function () {
     eventually(what, check, { timeoutMs: 90_000 })
 
   /** Writes a file with one service, whose volume has these labels after `skep.backup.`. */
-  function writeFile(labels: Record<string, string>, isStack: boolean): string {
+  function writeFile(labels: Record<string, string>, isStack: boolean, others = {}): string {
     const app = { image: 'app', volumes: ['data:/data'] }
     const file = {
       services: { db: isStack ? { ...app, deploy: { placement: { constraints: ['node.role==worker'] } } } : app },
       volumes: {
         data: {
-          labels: Object.fromEntries(Object.entries(labels).map(([key, value]) => [`skep.backup.${key}`, value])),
+          labels: {
+            ...Object.fromEntries(Object.entries(labels).map(([key, value]) => [`skep.backup.${key}`, value])),
+            ...others,
+          },
         },
       },
       ...(isStack && { secrets: { restic: { file: pathOf('credentials') } } }),
@@ -78,14 +81,15 @@ describe('backups that labels schedule', function () {
   })
 
   it('changes the labels of an existing volume with Compose, and keeps its data', async () => {
-    const up = (labels: Record<string, string>) =>
-      worker.skep('compose', '-p', 'solo', '-f', writeFile(labels, false), 'create', '--yes')
+    const up = (labels: Record<string, string>, others = {}) =>
+      worker.skep('compose', '-p', 'solo', '-f', writeFile(labels, false, others), 'create', '--yes')
     const createdAt = () => worker.docker('volume', 'inspect', '-f', '{{.CreatedAt}}', 'solo_data')
     await up({})
     const before = await createdAt()
     await up({ schedule: '@every 2s', to: pathOf('solo'), 'credentials-file': pathOf('credentials') })
     await waitFor('a backup is made', async () => (await statusOf(worker, 'solo_data'))?.State === 'ok')
-    await up({})
+    await up({}, { 'skep.max-pause-seconds': '90' })
+    assert.match(await worker.docker('volume', 'inspect', 'solo_data'), /"skep.max-pause-seconds": "90"/)
     assert.deepEqual([await statusOf(worker, 'solo_data'), await createdAt()], [null, before])
   })
 })

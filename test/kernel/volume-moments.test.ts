@@ -222,6 +222,8 @@ describe('a moment of volumes', function () {
         /cancelled/,
       )
       await assert.rejects(openMoments().capture('brief', never), /given up after a pause of 1ms/)
+      await volumes.ensure({ name: 'brief', labels: { 'skep.max-pause-seconds': '60', other: 'ignored' } })
+      assert.deepEqual(volumes.labelsOf('brief'), { 'skep.max-pause-seconds': '60' })
       const beforePause = (): Promise<void> => volumes.lock('brief', { owner: 'move', reason: 'is being moved' })
       await assert.rejects(openMoments({ beforePause }).capture('data', never), /volume brief is being moved/)
       await volumes.unlock('brief', 'move')

@@ -6,6 +6,7 @@ import { conflict, invalid } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
+import { maxPauseLabel } from '#model/backup-labels.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
@@ -16,8 +17,6 @@ import { copyTreeLocally } from './tree-copy.js'
 import { checkRoom, measureTree, type TreeSize } from './tree-size.js'
 import type { VolumeStore } from './volume-store.js'
 
-/** A volume's label: for how many seconds a capture may pause containers. */
-export const maxPauseLabel = 'skep.max-pause-seconds'
 const defaultPauseMaxMs = 30_000
 const lockCheckEveryMs = 100
 

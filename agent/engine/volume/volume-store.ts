@@ -4,6 +4,7 @@ import { conflict, internal, invalid, kindOf, messageOf, notFound, StatusError, 
 import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { maxPauseLabel } from '#model/backup-labels.js'
 import { parseBackupLabels } from '#model/backup-settings.js'
 import { parseCopyLabels } from '#model/copy-labels.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
@@ -137,6 +138,10 @@ export class VolumeStore {
           known.driver === driver ||
           (driver !== localDriver && (await this.pluginOf(driver, `create ${name}`)).name === known.driver)
         if (!same) throw conflict(`create ${name}: conflict: volume name must be unique`)
+        // Only a volume that has grown needs a longer pause.
+        const maxPause = request.labels?.[maxPauseLabel]
+        if (maxPause !== undefined && maxPause !== known.labels[maxPauseLabel])
+          await this.saveLabels(name, { ...known.labels, [maxPauseLabel]: maxPause })
         return { name, driver: known.driver, mountpoint: known.driver === localDriver ? this.folder(name) : '' }
       }
       this.checkUnlocked(name)
@@ -381,12 +386,7 @@ export class VolumeStore {
 
   /** Throws `notFound`. */
   changeLabels(name: string, change: (labels: Record<string, string>) => Record<string, string>): Promise<void> {
-    return this.changes.run(name, async () => {
-      const record = this.record(name)
-      const changed = { ...record, labels: change(record.labels) }
-      await this.bucket.put(name, changed)
-      this.records.set(name, changed)
-    })
+    return this.changes.run(name, async () => this.saveLabels(name, change(this.record(name).labels)))
   }
 
   /**
@@ -559,6 +559,12 @@ export class VolumeStore {
       if (kindOf(thrown) !== 'deadline') throw thrown
       return -1
     })
+  }
+
+  private async saveLabels(name: string, labels: Record<string, string>): Promise<void> {
+    const changed = { ...this.record(name), labels }
+    await this.bucket.put(name, changed)
+    this.records.set(name, changed)
   }
 
   private async saveHolders(name: string): Promise<void> {

@@ -2,7 +2,14 @@ import { kindOf, messageOf } from '#base/errors.js'
 import { own } from '#base/own.js'
 import type { Project } from '#compose/project.js'
 import type { Network as NetworkSpec, Volume as VolumeSpec } from '#compose/specification.js'
-import { asksForBackups, BackupLabel, backupLabelsOf, scheduleOff, withoutBackupLabels } from '#model/backup-labels.js'
+import {
+  asksForBackups,
+  BackupLabel,
+  backupLabelsOf,
+  maxPauseLabel,
+  scheduleOff,
+  withoutBackupLabels,
+} from '#model/backup-labels.js'
 import { CopyLabel, copyLabelsOf, parseCopyLabels, withoutCopyLabels } from '#model/copy-labels.js'
 import { deepEqual } from '#model/equality.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
@@ -195,6 +202,9 @@ export class Resources {
 
   /** The daemon changes the labels for backups on the existing volume. Those of another project's volume stay. */
   private async updateBackups(name: string, present: Labels, { labels, driver = 'local' }: VolumeSpec): Promise<void> {
+    const maxPause = labels?.[maxPauseLabel]
+    if (maxPause !== undefined && maxPause !== present?.[maxPauseLabel])
+      await this.context.api.volumes.create({ Name: name, Driver: driver, Labels: { [maxPauseLabel]: maxPause } })
     const wanted = asksForBackups(labels) ? backupLabelsOf(labels) : {}
     if (deepEqual(wanted, backupLabelsOf(present)) || !(asksForBackups(wanted) || this.owns(present))) return
     const Labels = asksForBackups(wanted) ? wanted : { [BackupLabel.schedule]: scheduleOff }
@@ -240,7 +250,7 @@ export class Resources {
 /** A change of the labels for backups or copies must not replace the volume, so its hash leaves them out. */
 function withoutSchedules(volume: VolumeSpec): VolumeSpec {
   const { labels: all, ...rest } = volume
-  const labels = withoutCopyLabels(withoutBackupLabels(all))
+  const { [maxPauseLabel]: _, ...labels } = withoutCopyLabels(withoutBackupLabels(all))
   return { ...rest, ...(Object.keys(labels).length > 0 && { labels }) }
 }
 
