@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { delay } from '#base/clock.js'
 import { conflict, internal, invalid, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
@@ -9,6 +10,7 @@ import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { asksForBackups } from '#model/backup-labels.js'
 import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
 import {
+  backedUpWithLabel,
   backupSeriesLabel,
   type BackupCall,
   type BackupRequest,
@@ -45,6 +47,9 @@ export interface HostBackupsDeps extends ResticDeps, RestorerDeps {
 
 /** Keeps a command far below the kernel's limit. */
 const idsPerCommandMax = 1_000
+
+/** Two restics that create a repository within a second or two damage it, and hosts' schedules often have the same time. */
+const creationSpreadMs = 120_000
 
 const manifestShape = shape<{ volumes?: Partial<ManifestVolume>[] }>({
   volumes: listOf(
@@ -83,9 +88,9 @@ export class HostBackups implements VolumeBackups {
     if (repository.name.startsWith('/') && `${resolve(repository.name)}/`.startsWith(`${volumes.root}/${volume}/`))
       throw invalid(`the repository is inside volume ${volume}: use a directory on another disk`)
     return this.writes.run(repository.name, async () => {
-      await this.ensureExists(repository, request.forceInit === true)
+      await this.ensureExists(repository, request)
       request.onProgress?.({ phase: 'capturing' })
-      await using moment = await this.deps.moments.capture(volume, request.signal)
+      await using moment = await this.deps.moments.capture(volume, request.signal, this.findIdleCompanions(request))
       return await this.save(repository, moment, request)
     })
   }
@@ -101,14 +106,12 @@ export class HostBackups implements VolumeBackups {
     const repository = await this.prepare(request)
     return this.writes.run(repository.name, async () => {
       const series = this.labelsOf(volume)[backupSeriesLabel]
-      const own = (await this.listStored(repository, volume)).filter(
-        ({
-          backup: {
-            Foreign,
-            Volumes: [first],
-          },
-        }) => !Foreign && first?.Name === volume && first.Series === series,
-      )
+      const own = (await this.listStored(repository, volume)).filter(({ backup }) => {
+        const [first] = backup.Volumes
+        // What a wrong clock has dated in the future must not push out the backup that was just made.
+        const isPast = Date.parse(backup.Time) <= this.deps.clock.nowMs()
+        return isPast && !backup.Foreign && first?.Name === volume && first.Series === series
+      })
       const expired = own.filter((one) => isComplete(one) && one.backup.Scheduled).slice(0, -keep)
       const lastAt = own.findLastIndex(isComplete)
       const failed = own.filter((one, at) => !isComplete(one) && at < lastAt)
@@ -126,7 +129,9 @@ export class HostBackups implements VolumeBackups {
     const repository = await this.prepare(request)
     this.restorer.checkReplaceable(volume)
     const all = (await this.listStored(repository, volume)).filter(isComplete)
-    const chosen = chooseBackup(all, request, this.labelsOf(volume)[backupSeriesLabel])
+    // A volume that is here already is outdated if this host takes over, and may be of an earlier series.
+    const ownSeries = request.takesOver ? undefined : this.labelsOf(volume)[backupSeriesLabel]
+    const chosen = chooseBackup(all, request, ownSeries, this.deps.clock.nowMs())
     const { backup } = chosen
     const names = request.isAlone ? [volume] : backup.Volumes.map(({ Name }) => Name)
     const isSuccessor =
@@ -161,15 +166,25 @@ export class HostBackups implements VolumeBackups {
     return repository
   }
 
-  private async ensureExists(repository: ResticRepository, isForced: boolean): Promise<void> {
-    const { usedRepositories } = this.deps
+  /** The volumes that belong to a backup for which no running container names them. */
+  private findIdleCompanions({ volume, beside = [] }: BackupRequest): string[] {
+    if (this.deps.runningUsers(volume).length > 0) return []
+    const earlier = this.labelsOf(volume)[backedUpWithLabel]?.split(',') ?? []
+    return [...beside, ...earlier].filter((name) => this.deps.volumes.has(name))
+  }
+
+  private async ensureExists(repository: ResticRepository, request: BackupRequest): Promise<void> {
+    const { usedRepositories, clock, ids } = this.deps
+    const isForced = request.forceInit === true
     const wasUsed = usedRepositories.get(repository.name) !== undefined
     if (!(await repository.exists())) {
       if (wasUsed && !isForced)
         throw unavailable(
           `the repository ${repository.name} is gone, though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"`,
         )
-      await repository.create(isForced)
+      const mayRace = request.isScheduled === true && repository.isOnServer
+      if (mayRace) await delay(clock, Number.parseInt(ids.hexId().slice(0, 8), 16) % creationSpreadMs, request.signal)
+      if (!mayRace || !(await repository.exists())) await repository.create(isForced)
     }
     if (!wasUsed) await usedRepositories.put(repository.name, true)
   }
@@ -177,6 +192,8 @@ export class HostBackups implements VolumeBackups {
   private async save(repository: ResticRepository, moment: Moment, request: BackupRequest): Promise<VolumeBackup> {
     const { volumes: sources, signal } = moment
     const manifest: Manifest = { volumes: [] }
+    const names = sources.map(({ name }) => name)
+    for (const name of names) await this.labelVolume(name, names)
     for (const source of sources) manifest.volumes.push(await this.describe(source, signal))
     const identity = await this.deps.identity()
     const backup: VolumeBackup = {
@@ -190,18 +207,15 @@ export class HostBackups implements VolumeBackups {
     const command = ['backup', '--json', ...tagFlags(this.deps.ids.hexId().slice(0, 16), backup, identity.engineId)]
     request.onProgress?.({ phase: 'saving', doneBytes: 0, totalBytes: backup.Bytes })
     // `--force` reads every file: restic would trust the times, which a write through mmap may not change.
-    const end = await repository.attemptUnlocked(
-      [...command, '--force', '--cleanup-cache', ...sources.map(({ name }) => name)],
-      {
-        sources,
-        signal,
-        onJson(value) {
-          const { snapshot_id: id, bytes_done: doneBytes } = value as { snapshot_id?: string; bytes_done?: number }
-          if (id !== undefined) backup.ID = id
-          if (doneBytes !== undefined) request.onProgress?.({ phase: 'saving', doneBytes, totalBytes: backup.Bytes })
-        },
+    const end = await repository.attemptUnlocked([...command, '--force', '--cleanup-cache', ...names], {
+      sources,
+      signal,
+      onJson(value) {
+        const { snapshot_id: id, bytes_done: doneBytes } = value as { snapshot_id?: string; bytes_done?: number }
+        if (id !== undefined) backup.ID = id
+        if (doneBytes !== undefined) request.onProgress?.({ phase: 'saving', doneBytes, totalBytes: backup.Bytes })
       },
-    )
+    })
     if (end.code === 3)
       throw internal(
         `some files cannot be read, so the backup does not count: ${end.messages}. Check the volume's disk`,
@@ -219,13 +233,22 @@ export class HostBackups implements VolumeBackups {
     return backup
   }
 
+  private async labelVolume(name: string, namesInBackup: readonly string[]): Promise<void> {
+    const { volumes } = this.deps
+    const labels = volumes.labelsOf(name)
+    if (!/^\w+$/.test(labels[backupSeriesLabel] ?? ''))
+      await volumes.setLabel(name, backupSeriesLabel, this.newSeries())
+    const others = namesInBackup.filter((other) => other !== name).join(',')
+    // The backups of a volume that only rides along may have other volumes.
+    if (name !== namesInBackup[0] && backedUpWithLabel in labels) return
+    if (others !== (labels[backedUpWithLabel] ?? '')) await volumes.setLabel(name, backedUpWithLabel, others)
+  }
+
   private async describe(
     { name, folder }: { name: string; folder: string },
     signal: AbortSignal,
   ): Promise<ManifestVolume> {
     const { volumes, environment } = this.deps
-    if (!/^\w+$/.test(volumes.labelsOf(name)[backupSeriesLabel] ?? ''))
-      await volumes.setLabel(name, backupSeriesLabel, this.newSeries())
     const size = await measureTree(folder, environment, signal)
     const apparentBytes = await measureApparentBytes(folder, environment, signal)
     const { Driver: driver = 'local', Options: options = {} } = await volumes.inspect(name)

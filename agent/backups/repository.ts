@@ -21,6 +21,9 @@ const absentPattern =
 /** Answers of S3 after which restic 0.18 tries again, though they will not change. */
 const finalAnswerPattern = /retrying after .*(bucket does not exist|signature|access denied|access key).*\n/i
 
+/** restic stops at the first key that the password opens, even if it belongs to another `init` than the config does. */
+const damagedKeyPattern = /config or key \w+ is damaged/
+
 type RunOptions = Partial<ResticOptions>
 
 /** A repository for the time of one request. Exit codes are those of "Scripting" in restic's manual. */
@@ -43,6 +46,10 @@ export class ResticRepository {
     return this.access.repository.text
   }
 
+  get isOnServer(): boolean {
+    return this.access.repository.kind !== 'directory'
+  }
+
   /** False only if it is surely absent. Throws for a wrong password, and without an answer. */
   async exists(): Promise<boolean> {
     const tooSlow = (): Error =>
@@ -56,6 +63,7 @@ export class ResticRepository {
     if (absentPattern.test(end.messages)) return false
     if (/wrong password or no key found/.test(end.messages))
       throw invalid(`wrong password for the repository ${this.name}: correct RESTIC_PASSWORD in the credentials`)
+    if (damagedKeyPattern.test(end.messages)) throw this.explain('open the repository', end)
     const suspects = this.access.repository.kind === 'sftp' ? 'SSH_KNOWN_HOSTS and SSH_PRIVATE_KEY' : 'the credentials'
     throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. Check its address, and ${suspects}`)
   }
@@ -101,6 +109,10 @@ export class ResticRepository {
     const cause = `cannot ${goal}: ${messages || (code === null ? 'restic was killed' : `restic has ended with ${code}`)}`
     if (/no space left on device|quota exceeded/i.test(messages))
       return new StatusError('exhausted', `${cause}. Free space on that disk, or enlarge it`)
+    if (damagedKeyPattern.test(messages))
+      return internal(
+        `${cause}. If two hosts have created ${this.name} at the same time, it has two files in keys/: move the named one out of it`,
+      )
     return internal(`${cause}. If ${this.name} can be reached, look for damage with "restic check --read-data"`)
   }
 }

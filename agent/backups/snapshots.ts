@@ -12,6 +12,9 @@ import type { ResticRepository } from './repository.js'
 export const manifestFile = 'skep-manifest.json'
 export const manifestTag = 'skep-manifest'
 
+/** The clocks of hosts may differ by this much. */
+const clockSkewMaxMs = 10 * 60_000
+
 /** What a restore needs to know beside the data. */
 export interface Manifest {
   volumes: ManifestVolume[]
@@ -120,6 +123,7 @@ export function chooseBackup(
   all: readonly StoredBackup[],
   { volume, id, atMs = Infinity, allowForeign }: Pick<RestoreRequest, 'volume' | 'id' | 'atMs' | 'allowForeign'>,
   ownSeries: string | undefined,
+  nowMs: number,
 ): StoredBackup {
   const listing = `"skep volume backups ${volume}"`
   const named = all.filter(({ backup }) => backup.ID.startsWith(id ?? ''))
@@ -145,6 +149,10 @@ export function chooseBackup(
       `the repository has backups of ${seriesCount} different volumes named ${volume}: choose one from ${listing} with --id`,
     )
   const chosen = candidates.findLast(({ backup }) => Date.parse(backup.Time) <= atMs)
+  if (chosen && id === undefined && atMs === Infinity && Date.parse(chosen.backup.Time) > nowMs + clockSkewMaxMs)
+    throw conflict(
+      `backup ${chosen.backup.ID.slice(0, 8)} is dated ${chosen.backup.Time}, in the future, so it may not be the last: check the hosts' clocks, or choose one from ${listing} with --id`,
+    )
   if (chosen) return chosen
   throw notFound(
     `volume ${volume} has no backup up to ${new Date(atMs).toISOString()}: its first is of ${candidates[0]?.backup.Time}. See ${listing}`,

@@ -3,7 +3,7 @@ import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js
 import type { ManualBackup } from '#model/backup-record.js'
 import { newerBackup } from '#model/backup-schedule.js'
 import type { ServiceId } from '#model/ids.js'
-import { slotCountOf } from '#model/local-volumes.js'
+import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/local-volumes.js'
 import { nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
 import { volumeLocationId } from '#model/volume-location.js'
@@ -56,6 +56,22 @@ export function recordBackup(tx: WriteTx, { nodeId, volume, last }: ManualBackup
     if (!old) tx.create('volumeBackup', { id, ...place, last, problem: '' })
     else if (newerBackup(last, old.last) === last) tx.update('volumeBackup', { ...old, ...place, last })
   }
+}
+
+/** The other local volumes that the services with this volume on that node write to, even if they have no tasks. */
+export function findVolumesBeside(tx: ReadTx, volume: string, nodeId: string): string[] {
+  const names = tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity).flatMap((location) => {
+    const service = location.nodeId === nodeId ? tx.get('service', location.serviceId) : undefined
+    const mounted = service ? localVolumesOf(volumeUserOf(service, location.slot)) : []
+    const written = mounted.filter(({ readOnly }) => !readOnly).map(({ name }) => name)
+    return written.includes(volume) ? written : []
+  })
+  return [...new Set(names)].filter((name) => name !== volume)
+}
+
+/** Whether the last recorded backup of a volume of this name is of that series. */
+export function hasSeries(tx: ReadTx, volume: string, series: string): boolean {
+  return tx.byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity).some(({ last }) => last?.series === series)
 }
 
 /** For each node with a volume of this name, the repository and secret of its schedule, or else of its last backup. */

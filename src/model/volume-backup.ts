@@ -4,6 +4,12 @@
  */
 export const backupSeriesLabel = 'skep.backup-series'
 
+/**
+ * A label with the other volumes of a volume's last backup, separated by commas. A service at 0 replicas, or a project
+ * that is down, has no container that would name them.
+ */
+export const backedUpWithLabel = 'skep.backed-up-with'
+
 /** A repository of restic, and what opens it. See `parseRepository` and `parseCredentials`. */
 export interface RepositoryAccess {
   repository: string
@@ -48,6 +54,8 @@ export interface BackupCall extends RepositoryAccess {
 
 export interface BackupRequest extends BackupCall {
   isScheduled?: boolean
+  /** The other volumes of the volume's services. They count while no container runs with the volume. */
+  beside?: readonly string[]
   /** Creates a missing repository even if this host has used one there before, or the disk seems not to be mounted. */
   forceInit?: boolean
 }
@@ -85,7 +93,7 @@ export interface VolumeBackups {
   list(request: BackupCall): Promise<VolumeBackup[]>
   /**
    * Removes all but the last `keep` scheduled backups that were made for this very volume, and frees their space.
-   * Returns the removed ones.
+   * Backups that are dated in the future neither count nor go. Returns the removed ones.
    */
   forget(request: BackupCall & { keep: number }): Promise<VolumeBackup[]>
   /** Replaces or creates all the volumes or none. Throws `conflict` while a container runs with one of them. */
@@ -113,7 +121,7 @@ export function backupPath(volume: string, verb: BackupVerb): string {
 
 /** The query parameters of the routes, which docs/api.md explains. */
 export type BackupQuery = Partial<
-  Record<'repository' | 'secret' | 'node' | 'at' | 'id', string | undefined> &
+  Record<'repository' | 'secret' | 'node' | 'at' | 'id' | 'beside', string | undefined> &
     Record<'init' | 'alone' | 'allowForeign' | 'takeOver' | 'dryRun', boolean | undefined>
 >
 

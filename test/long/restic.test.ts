@@ -2,17 +2,7 @@ import { strict as assert } from 'node:assert'
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
@@ -241,14 +231,6 @@ for (const version of ["the machine's", 'a current'])
       assert.equal(host.read('share'), 'shared')
     })
 
-    it('names the remedy if restic is missing', async () => {
-      rmSync(join(root, 'bin/restic'))
-      for (const name of ['setpriv', 'nice', 'ionice', 'unshare'])
-        symlinkSync(shell(`command -v ${name}`, '/').trim(), join(root, 'bin', name))
-      host.environment['PATH'] = join(root, 'bin')
-      await assert.rejects(host.backups.backUp(call), /restic is not installed: .*"apt install restic"/)
-    })
-
     it('begins a new series when it takes over a volume that backs itself up', async () => {
       await host.volumes.setLabel('data', 'skep.backup.schedule', '@daily')
       await host.backups.backUp(call)
@@ -283,6 +265,22 @@ for (const version of ["the machine's", 'a current'])
       await host.backups.backUp({ ...call, repository: `${call.repository}2` })
       servers.pop()?.kill('SIGKILL')
       await assertRefused(s3Credentials)
+    })
+
+    it('waits before a scheduled backup creates a repository, which another host may be creating', async function () {
+      mkdirSync(join(root, 's3'))
+      const port = await serve(backupToolOrSkip(this, 'rclone'), s3ServerArguments(join(root, 's3'), '127.0.0.1:0'))
+      call = { ...call, repository: `s3:http://127.0.0.1:${port}/bucket`, credentials: s3Credentials }
+      const clock = new ManualClock()
+      const late = await (await startHost('two', 'ours')).start(clock)
+      await late.write('data', 'late')
+      const scheduled = late.backups.backUp({ ...call, isScheduled: true })
+      await host.backups.backUp(call)
+      clock.jump(120_000)
+      await clock.advance(0)
+      await scheduled
+      assert.equal(readdirSync(join(root, 's3/bucket/keys')).length, 1)
+      assert.equal((await host.backups.list(call)).length, 2)
     })
 
     it('uses sftp with a key that never reaches the disk, and only with a known host', async function () {

@@ -15,6 +15,8 @@ import { MortalStore } from './move-node.js'
 export class BackupHost {
   readonly store = new MortalStore()
   readonly running = new Map<string, string[]>()
+  /** The volumes of its task. Empty while it has no container. */
+  mounted = ['data', 'wal']
   volumes!: VolumeStore
   backups!: HostBackups
 
@@ -32,7 +34,7 @@ export class BackupHost {
     const volumes = new VolumeStore(join(this.folder, 'volumes'), store, ids, clock, { users: () => new Map() })
     await volumes.recover()
     const engine: ConstructorParameters<typeof VolumeMoments>[0]['engine'] = {
-      findVolumesBeside: (name) => [name, ...['data', 'wal'].filter((other) => other !== name && volumes.has(other))],
+      findVolumesBeside: (name) => [name, ...this.mounted.filter((other) => other !== name && volumes.has(other))],
       whileWritersFrozen: (_names, _signal, work) => work(0),
     }
     this.volumes = volumes

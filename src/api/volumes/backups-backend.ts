@@ -11,6 +11,10 @@ export interface ClusterBackups {
   nameSecret(ref: string): string
   /** The repositories and secrets of the schedules of volumes of this name, or else of their last backups. */
   findRepositories(volume: string): { nodeId: string; repository: string; secret: string }[]
+  /** The other local volumes that the services with this volume on that node write to. */
+  findVolumesBeside(volume: string, nodeId: string): string[]
+  /** Whether the last recorded backup of a volume of this name is of that series. */
+  hasSeries(volume: string, series: string): boolean
   /** Throws `notFound`. */
   findNode(ref: string): VolumeNode
   /** The nodes on which services use the volume, else this one if it has the volume, else those that have it. */

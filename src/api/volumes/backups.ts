@@ -45,8 +45,12 @@ class BackupExchange {
     const { call, secret } = await this.prepareCall()
     const node = await this.chooseNode()
     const forceInit = this.exchange.query.flag('init')
+    const beside =
+      this.cluster?.findVolumesBeside(this.volume, node?.id ?? this.cluster.ownNodeId) ??
+      this.exchange.query.text('beside')?.split(',') ??
+      []
     await this.stream(async (onProgress) => {
-      const made = await this.backupsOn(node).backUp({ ...call, forceInit, onProgress })
+      const made = await this.backupsOn(node).backUp({ ...call, forceInit, beside, onProgress })
       if (this.cluster && secret !== undefined)
         await this.record(made, node?.id ?? this.cluster.ownNodeId, call.repository, this.cluster.nameSecret(secret))
       return made
@@ -109,7 +113,11 @@ class BackupExchange {
     const restored = { volumes, nodeId, backupNodeId: planned.Backup.NodeID, momentMs: Date.parse(planned.Backup.Time) }
     const changesNode = cluster.checkTakeOver(restored)
     if (request.isDryRun) return planned
-    const takesOver = changesNode && homeIds.includes(restored.backupNodeId)
+    // The volume may have moved since the backup.
+    const isOfThisVolume =
+      homeIds.includes(restored.backupNodeId) ||
+      planned.Backup.Volumes.some(({ Name, Series }) => cluster.hasSeries(Name, Series))
+    const takesOver = changesNode && isOfThisVolume
     const result = await backups.restore({ ...request, id: planned.Backup.ID, takesOver })
     if (!changesNode) return result
     try {

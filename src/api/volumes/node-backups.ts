@@ -33,7 +33,7 @@ export function nodeBackups(name: string, connect: () => Promise<Duplex>): Backu
     }
   }
   return {
-    backUp: (request) => send('backup', request, { init: request.forceInit }),
+    backUp: (request) => send('backup', request, { init: request.forceInit, beside: request.beside?.join(',') }),
     list: (request) => send('backups', request),
     restore: (request) =>
       send('restore', request, {

@@ -6,7 +6,7 @@ import type { Clock } from '#base/clock.js'
 import { invalid, notFound, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
-import { findRepositories } from '#manager/control/backups.js'
+import { findRepositories, findVolumesBeside, hasSeries } from '#manager/control/backups.js'
 import { findNodesWithVolume } from '#manager/control/present-volumes.js'
 import { findVolumeHomes, planTakeOver } from '#manager/control/restored-volumes.js'
 import { resolve } from '#manager/store/resolve.js'
@@ -81,6 +81,8 @@ export function backupsBackend(
         readSecret: (ref) => readSecretText(store.view(), ref),
         nameSecret: (ref) => currentNameOf(resolve(store.view(), 'secret', ref).spec.name),
         findRepositories: (volume) => findRepositories(store.view(), volume),
+        findVolumesBeside: (volume, nodeId) => findVolumesBeside(store.view(), volume, nodeId),
+        hasSeries: (volume, series) => hasSeries(store.view(), volume, series),
         findNode: (ref) =>
           describeNode(store.view(), ref === 'self' ? identity.nodeId : resolve(store.view(), 'node', ref).id),
         async locateVolume(volume) {

@@ -61,13 +61,18 @@ describe('the backup that a restore takes', () => {
     manifestId: 'm',
   })
   const all = [stored('a1', 10, 'a'), stored('a2', 12, 'a'), stored('b1', 13, 'b'), stored('f1', 14, 'a', true)]
-  const choose = (request: { id?: string; atMs?: number }, series?: string): string =>
-    chooseBackup(all, { volume: 'data', ...request }, series).backup.ID
+  const choose = (request: { id?: string; atMs?: number }, series?: string, now = '15:00Z'): string =>
+    chooseBackup(all, { volume: 'data', ...request }, series, Date.parse(`2026-03-01T${now}`)).backup.ID
 
   it('is the last of that very volume up to the time', () => {
     const at = (time: string): string => choose({ atMs: Date.parse(`2026-03-01T${time}`) }, 'a')
     assert.deepEqual([choose({}, 'a'), at('14:00+02:00'), at('13:59+02:00')], ['a2', 'a2', 'a1'])
     assert.throws(() => at('09:00Z'), /no backup up to 2026-03-01T09:00:00.000Z: its first is of 2026-03-01T10:00/)
+  })
+
+  it('has to be named if the last is dated in the future', () => {
+    assert.throws(() => choose({}, 'a', '11:00Z'), /backup a2 is dated .* in the future/)
+    assert.deepEqual([choose({ id: 'a2' }, 'a', '11:00Z'), choose({}, 'a', '11:59Z')], ['a2', 'a2'])
   })
 
   it('has to be named if several volumes have the name', () => {

@@ -1,0 +1,94 @@
+import { strict as assert } from 'node:assert'
+import { execFileSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import type { BackupCall, VolumeBackup } from '#model/volume-backup.js'
+import { systemClock } from '#sys/system-clock.js'
+import { BackupHost } from '../support/backup-host.js'
+
+const shell = (script: string): string => execFileSync('sh', ['-ec', script], { encoding: 'utf8' }).trim()
+const dayMs = 24 * 3_600_000
+
+// Each start of restic takes half a second, so each test goes on with the repository of the one before.
+describe('faults of backups with restic', function () {
+  this.timeout(120_000)
+  let root: string
+  let host: BackupHost
+  let call: BackupCall
+  let clockAheadMs = 0
+  let last: VolumeBackup
+  const readBoth = (): string[] => ['data', 'wal'].map((name) => host.read(name))
+
+  before(async () => {
+    root = mkdtempSync('/tmp/skep-backups-')
+    mkdirSync(join(root, 'bin'))
+    const environment = { PATH: [join(root, 'bin'), process.env['PATH']].join(delimiter) }
+    const clock = Object.create(systemClock, {
+      nowMs: { value: () => systemClock.nowMs() + clockAheadMs },
+    }) as typeof systemClock
+    host = await new BackupHost(join(root, 'host'), { engineId: 'one', hostname: 'one' }, environment).start(clock)
+    const { signal } = new AbortController()
+    call = {
+      volume: 'data',
+      repository: join(root, 'repository'),
+      credentials: 'RESTIC_PASSWORD=correct horse',
+      signal,
+    }
+    for (const name of ['data', 'wal']) await host.write(name, `first ${name}`)
+    clockAheadMs = dayMs
+    await host.backups.backUp({ ...call, isScheduled: true })
+    clockAheadMs = 0
+  })
+  after(() => rmSync(root, { recursive: true, force: true }))
+
+  it("goes on with all of a task's volumes when it has no container", async () => {
+    host.mounted = []
+    await host.write('data', 'second data')
+    await host.write('wal', randomBytes(500_000).toString('base64'))
+    last = await host.backups.backUp({ ...call, isScheduled: true })
+    assert.deepEqual(
+      last.Volumes.map(({ Name }) => Name),
+      ['data', 'wal'],
+    )
+  })
+
+  it('keeps the last good backup after one with an unreadable file, and one from a wrong clock', async () => {
+    const [file, wrapper] = [join(host.volumes.folder('data'), 'file'), join(root, 'bin/restic')]
+    const weakRestic = `setpriv --bounding-set -dac_override,-dac_read_search ${shell('command -v restic')}`
+    writeFileSync(wrapper, `#!/bin/sh\nexec ${weakRestic} "$@"\n`, { mode: 0o755 })
+    chmodSync(file, 0)
+    await assert.rejects(host.backups.backUp({ ...call, isScheduled: true }), /the backup does not count: .*file/)
+    rmSync(wrapper)
+    assert.deepEqual(await host.backups.forget({ ...call, keep: 1 }), [])
+  })
+
+  it('replaces both volumes if the daemon dies after the first', async () => {
+    const saved = readBoth()
+    for (const name of ['data', 'wal']) await host.write(name, 'present')
+    host.store.momentsLeft = 17
+    await assert.rejects(host.backups.restore({ ...call, id: last.ID }), /the daemon died/)
+    await host.start()
+    assert.deepEqual([readBoth(), host.leftovers()], [saved, []])
+    const keptAside = [...host.volumes.listLabels().keys()].filter((name) => name.includes('.old-'))
+    assert.deepEqual(
+      keptAside.map((name) => host.read(name)),
+      ['present', 'present'],
+    )
+  })
+
+  it('changes nothing if the backup is damaged', async () => {
+    for (const name of ['data', 'wal']) await host.write(name, 'present')
+    const pack = shell(`find ${call.repository}/data -type f -size +400k`)
+    writeFileSync(pack, readFileSync(pack).fill(0, 200_000, 200_100))
+    await assert.rejects(host.backups.restore({ ...call, id: last.ID }), /so nothing was changed: .*restic check/)
+    assert.deepEqual([readBoth(), host.leftovers()], [['present', 'present'], []])
+  })
+
+  it('names the remedy if restic is missing', async () => {
+    for (const name of ['setpriv', 'nice', 'ionice', 'unshare'])
+      symlinkSync(shell(`command -v ${name}`), join(root, 'bin', name))
+    host.environment['PATH'] = join(root, 'bin')
+    await assert.rejects(host.backups.backUp(call), /restic is not installed: .*"apt install restic"/)
+  })
+})
