@@ -1,3 +1,5 @@
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
 import { withTimeout } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
@@ -5,7 +7,7 @@ import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
 import { stepAnswerWithinMs } from '#model/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/volume-standby-steps.js'
-import { StandbyCopies } from './standby-copies.js'
+import { StandbyCopies, standbyFolder } from './standby-copies.js'
 import { momentService, type CopyDetails, type StandbyDeps } from './standby-deps.js'
 import { StandbySource } from './standby-source.js'
 
@@ -54,8 +56,10 @@ export class NodeStandbys {
   /** For a node that has left its swarm. It cannot know whether its copies are the only ones, so they are kept aside. */
   async clear(): Promise<void> {
     await this.end()
-    const { records } = this.deps
-    for (const id of new Set([...this.copies.keys(), ...records.list().map(({ key }) => key)])) {
+    const { records, volumes } = this.deps
+    // A first copy has no record until it is complete.
+    const folders = await readdir(join(volumes.root, standbyFolder)).catch(() => [])
+    for (const id of new Set([...folders, ...records.list().map(({ key }) => key)])) {
       await this.turns.run(id, () => this.copiesOf(id).discard([]))
       await records.delete(id)
     }

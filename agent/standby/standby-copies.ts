@@ -24,7 +24,7 @@ import {
 } from './standby-deps.js'
 
 /** Beside the volumes, so that a rename makes a volume of a copy. No volume's name begins with a dot. */
-const standbyFolder = '.standby'
+export const standbyFolder = '.standby'
 
 export interface Incoming {
   roundId: string
@@ -70,7 +70,7 @@ export class StandbyCopies {
     )
     if (emptied)
       throw invalid(
-        `volume ${emptied.name} has become empty, so the last good copy stays. "skep volume promote ${emptied.name}" goes back to it. If the volume is meant to be empty, put a file into it`,
+        `volume ${emptied.name} has become empty, so the last good copy stays. Setting the copies to 1 makes a volume of that copy. If the volume is meant to be empty, put a file into it`,
       )
     await this.fillSpare(signal, (guarded) => this.receiveAll(incoming, prepared.canShare, guarded))
     const next = { name: this.spare, volumes: details, momentMs: prepared.timeMs + incoming.afterMs, roundId }

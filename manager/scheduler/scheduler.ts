@@ -215,6 +215,8 @@ export class Scheduler implements LoopHandler {
   private startsLater(task: Task): string | undefined {
     const view = this.deps.store.view()
     const service = task.serviceId === '' ? undefined : view.get('service', task.serviceId)
+    // Without its service, the task no longer stays with its volume, and would start elsewhere with an empty one.
+    if (!service && task.serviceId !== '' && localVolumeMounts(task.spec).length > 0) return 'its service was removed'
     if (!service || mayStart(service, task.specVersion)) return waitForMove(view, task)
     return service.startOrder?.waitsFor || 'waits for other services'
   }

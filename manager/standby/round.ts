@@ -10,7 +10,7 @@ import {
   type StandbyStep,
   type VolumeMark,
 } from '#model/volume-standby-steps.js'
-import { goodCopyOf, type VolumeStandby } from '#model/volume-standby.js'
+import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/volume-standby.js'
 import type { StepDeps } from '../moves/steps.js'
 import type { WriteTx } from '../store/store.js'
 import { changeStandby } from './records.js'
@@ -67,7 +67,14 @@ export class StandbyRound {
     }
     const last = { nodeId: targetId as NodeId, nodeName: targetName, volumes, momentMs }
     const notice = describeKept(targetName, received)
-    await this.change((tx) => changeStandby(tx, id, () => ({ last, notice, error: readError(), isOverdue: false })))
+    await this.change((tx) =>
+      changeStandby(tx, id, (record) => ({
+        last,
+        notice,
+        error: readError(),
+        isOverdue: clock.nowMs() >= copyOverdueAtMs({ ...record, last }),
+      })),
+    )
     for (const nodeId of this.record.holderIds)
       if (nodeId !== targetId)
         // The next round tries again.

@@ -62,7 +62,7 @@ export function standbyEventsOf(old: VolumeStandby | undefined, record: VolumeSt
   const copy: Record<string, string> = last
     ? { standby: last.nodeName, moment: new Date(last.momentMs).toISOString() }
     : {}
-  const wasWell = old?.last?.nodeId === last?.nodeId && old?.error === error && !old.isOverdue
+  const wasWell = old?.last?.nodeId === last?.nodeId && old?.error === error && old.isOverdue === isOverdue
   if (last && last.momentMs !== old?.last?.momentMs && !wasWell) events.push({ result: 'done', ...copy })
   if (error !== '' && error !== old?.error) events.push({ result: 'failed', error, ...copy })
   if (isOverdue && !old?.isOverdue) events.push({ result: 'overdue', ...copy })

@@ -56,6 +56,10 @@ describe('a standby copy', function () {
 
     await manager.docker('node', 'update', '--availability', 'drain', 'h2')
     await eventually('it has failed', async () => (await readStatus()) === 'failed h2')
+    assert.match(
+      JSON.stringify(await manager.api('GET', '/volumes')),
+      /the standby copy of volume data on h1 has failed/,
+    )
     const report = await manager.skep('doctor').catch(String)
     assert.match(
       report,

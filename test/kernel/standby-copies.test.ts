@@ -21,6 +21,9 @@ import { ManualClock } from '../support/manual-clock.js'
 import { MoveNode } from '../support/move-node.js'
 import { describeTree, writeVariedTree } from '../support/tree-facts.js'
 
+/** xfs shows ACLs under these names too. */
+const aclAliases = /^trusted\.SGI_ACL_.*\n/gm
+
 describe('a standby copy on its nodes', function () {
   this.timeout(120_000)
   const standbyId = 'standby1'
@@ -104,7 +107,10 @@ describe('a standby copy on its nodes', function () {
       assert.deepEqual(await listNames(), [])
       await adopt()
       assert.ok(readFileSync(pathOf(standby, 'data', 'large')).equals(content))
-      assert.deepEqual(describeTree(standby.volumes.folder('logs')), describeTree(primary.volumes.folder('logs')))
+      assert.deepEqual(
+        describeTree(standby.volumes.folder('logs')).replace(aclAliases, ''),
+        describeTree(primary.volumes.folder('logs')),
+      )
       assert.deepEqual(standby.volumes.labelsOf('data'), { of: 'data' })
       assert.equal(standby.volumes.createdMsOf('data'), primary.volumes.createdMsOf('data'))
       assert.deepEqual(readdirSync(join(standby.root, '.standby')), [])
