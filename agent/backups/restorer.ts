@@ -5,6 +5,7 @@ import { conflict, internal, invalid } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { checkRoom } from '#engine/volume/tree-size.js'
+import { isCapture } from '#engine/volume/volume-moments.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asideName } from '#model/kept-volume.js'
 import type { RestoreRequest, RestoreResult } from '#model/volume-backup.js'
@@ -41,14 +42,16 @@ export class Restorer {
     }
   }
 
-  checkReplaceable(name: string): void {
+  /** A capture for a backup or a standby copy counts only in the last check: the restore's lock ends it. */
+  checkReplaceable(name: string, isLast = false): void {
     const { volumes } = this.deps
     if (volumes.has(name) && !volumes.isPlainFolder(name))
       throw invalid(`volume ${name} is a mount or belongs to a plugin: remove it, and it is restored as a local volume`)
     const path = join(volumes.root, name)
     if (!volumes.has(name) && existsSync(path)) throw conflict(`${path} is no volume: move the directory away`)
     const running = this.deps.runningUsers(name)
-    const users = running.length > 0 ? running : volumes.holdersOf(name)
+    const users =
+      running.length > 0 ? running : volumes.holdersOf(name).filter((holder) => isLast || !isCapture(holder))
     if (users.length > 0)
       throw conflict(
         `volume ${name} is in use by container ${users.join(', ')}: stop it with "skep stop", or its service with "skep service scale SERVICE=0", and restore again`,
@@ -70,7 +73,7 @@ export class Restorer {
       }
       await this.download(id, source, request)
       // The lock does not keep a container from binding the directory.
-      for (const { name } of record.volumes) this.checkReplaceable(name)
+      for (const { name } of record.volumes) this.checkReplaceable(name, true)
       request.signal.throwIfAborted()
     } catch (thrown) {
       await this.cleanUp(id, record)

@@ -13,10 +13,12 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { Restorer } from '#agent/backups/restorer.js'
 import { momentService } from '#agent/standby/standby-deps.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import type { StandbyReport } from '#model/volume-standby-steps.js'
 import { mountDisk } from '../lab/lab-disk.js'
+import { eventually } from '../support/eventually.js'
 import { ManualClock } from '../support/manual-clock.js'
 import { MoveNode } from '../support/move-node.js'
 import { describeTree, writeVariedTree } from '../support/tree-facts.js'
@@ -186,6 +188,25 @@ describe('a standby copy on its nodes', function () {
     assert.deepEqual((await copy()).kept, ['data.old-round1'])
     await standby.volumes.remove('data.old-round1', false)
     assert.deepEqual((await copy()).kept, [])
+  })
+
+  it('does not keep a restore from beginning while it captures the volume', async () => {
+    const restorer = new Restorer({
+      volumes: primary.volumes,
+      restores: primary.store.bucket('restores'),
+      runningUsers: () => [],
+    })
+    const captured = capture()
+    await eventually(
+      'the capture has the volume',
+      () => {
+        if (primary.volumes.holdersOf('data').length === 0) return false
+        restorer.checkReplaceable('data')
+        return true
+      },
+      { everyMs: 0 },
+    )
+    await captured
   })
 
   it('refuses a volume that has become empty', async () => {

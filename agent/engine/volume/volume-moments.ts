@@ -233,6 +233,8 @@ export class VolumeMoments {
 }
 
 const holderOf = (id: string): string => `backup-${id}`
+/** Whether a holder of a volume is a capture, which gives way to a lock. */
+export const isCapture = (holder: string): boolean => holder.startsWith(holderOf(''))
 const copyOf = ({ folder }: Capture, name: string): string => join(folder, name, '_data')
 
 function parsePauseMax(name: string, labels: Record<string, string>): number {
