@@ -65,8 +65,12 @@ describe('a standby copy', function () {
       report,
       /the standby copy of volume data on h1 has failed \(the last good one, on h2, is \w+ old\): no node can take/,
     )
-    const events = await manager.docker('events', '--since', '10m', '--until', '0s', '--filter', 'event=copy')
-    assert.match(events, /volume copy data .*result=done[^]*result=failed/)
+    // The client rounds the end down to a second.
+    await eventually('the events show it', async () =>
+      /volume copy data .*result=done[^]*result=failed/.test(
+        await manager.docker('events', '--since', '10m', '--until', '0s', '--filter', 'event=copy'),
+      ),
+    )
 
     await manager.skep('volume', 'update', '--copies', '1', 'data')
     await eventually('the copy is gone', () => listCopies(worker).length === 0)
