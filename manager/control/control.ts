@@ -2,6 +2,7 @@ import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { planDrain } from '../moves/plan.js'
 import { resolve } from '../store/resolve.js'
+import { setScheduleHold } from '../store/schedule-hold.js'
 import { recordBackup } from './backups.js'
 import { ClusterControl } from './clusters.js'
 import type { ControlDeps } from './deps.js'
@@ -89,6 +90,7 @@ export function createControl(deps: ControlDeps): Control {
     cancelVolumeMove: (id) => moves.cancel(id),
     planPromotion: (request) => previewPromotion(deps, request),
     promoteVolume: (request) => promoteVolume(deps, request),
+    resumeSchedules: () => deps.store.update((tx) => setScheduleHold(tx, false, deps.clock.nowMs())),
     recordBackup: (backup) => deps.store.update((tx) => recordBackup(tx, backup)),
     recordRestoredVolumes: (restored) => deps.store.update((tx) => recordRestoredVolumes(tx, deps, restored)),
     planDrain: async (ref) => planDrain(deps.store.view(), nodes.get(ref).id),

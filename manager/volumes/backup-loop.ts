@@ -10,6 +10,7 @@ import { hasEnded } from '#model/volume-move.js'
 import { planBackups, type BackupPlan } from '../store/backup-plans.js'
 import { batch } from '../store/batch.js'
 import { managersBefore, useRelease } from '../store/releases.js'
+import { holdsSchedules, withoutHeldTime } from '../store/schedule-hold.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { readReports, type Report } from './backup-reports.js'
@@ -69,6 +70,9 @@ class BackupLoop implements LoopHandler {
       this.arePlansStale ||= this.serviceIds.has(task.serviceId) && old?.status.state !== task.status.state
     } else if (change.table === 'secret' || change.table === 'volumeLocation') {
       this.arePlansStale = true
+    } else if (change.table === 'cluster') {
+      if (change.old?.scheduleHold?.isHeld !== change.object.scheduleHold?.isHeld)
+        for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
     } else if (change.table === 'node' && canAnswer(change.object) && !canAnswer(change.old)) {
       if (this.deps.store.view().count('volumeBackup') > 0) this.askAtMs.set(change.object.id, 0)
     }
@@ -147,7 +151,8 @@ class BackupLoop implements LoopHandler {
   /** In the background, so that a slow node delays no other. */
   private async askNode(view: ReadTx, nodeId: string): Promise<void> {
     const { clock, log } = this.deps
-    const plans = this.plans.get(nodeId) ?? []
+    // Without orders, a node neither starts a backup nor finds one overdue.
+    const plans = holdsSchedules(view) ? [] : (this.plans.get(nodeId) ?? [])
     this.asked.add(nodeId)
     let answer: { reports: Map<string, Report>; idleMs: BackupReports['idleMs'] }
     try {
@@ -178,7 +183,8 @@ class BackupLoop implements LoopHandler {
     if (!state) return undefined
     const isFree = (this.writers.get(settings.repository) ?? nodeId) === nodeId
     // The source of a move is copied and then set aside, and the target has the volume only at the end.
-    const mayStart = isFree && problem === '' && view.movesOfVolume(volume).every(hasEnded)
+    const isAtRest = view.movesOfVolume(volume).every(hasEnded) && !view.get('volumeLocation', id)?.restore
+    const mayStart = isFree && problem === '' && isAtRest
     if (mayStart) this.writers.set(settings.repository, nodeId)
     return { volume, state, ...(last && { last }), ...(mayStart && { credentials }) }
   }
@@ -204,7 +210,7 @@ function nextRecord(
   const old = tx.get('volumeBackup', id)
   const isNews = old?.schedule && report && report.progress.endedMs > old.schedule.endedMs
   const known: ScheduleState | undefined = old?.schedule && { ...old.schedule, ...(isNews && report.progress) }
-  const state = applySettings(known, plan, nowMs)
+  const state = withoutHeldTime(tx, applySettings(known, plan, nowMs))
   // A node must not choose the secret that a later restore sends to it, nor the repository.
   const made: LastBackup | undefined =
     report?.last?.repository === settings.repository ? { ...report.last, secret: settings.credentialsFrom } : undefined
@@ -213,7 +219,7 @@ function nextRecord(
   const isTooOld = node?.description !== undefined && !runsAtLeast(node, backupSchedulesSince)
   return {
     ...{ id, volume, nodeId, nodeName, ...(last && { last }) },
-    schedule: { ...state, isOverdue: nowMs >= overdueAtMs(state) },
+    schedule: { ...state, isOverdue: !holdsSchedules(tx) && nowMs >= overdueAtMs(state) },
     problem: isTooOld ? `${nodeName} makes no backups: upgrade it to skep ${backupSchedulesSince}` : plan.problem,
   }
 }

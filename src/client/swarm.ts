@@ -47,6 +47,11 @@ export class SwarmClient {
     return this.client.json('POST', '/swarm/update', { query: { version, ...rotate }, body: spec })
   }
 
+  /** Not in Docker's API: lets a swarm that was restored from a backup run its schedules. */
+  resume(): Promise<void> {
+    return this.client.json('POST', '/skep/v1/swarm/resume')
+  }
+
   async unlockKey(): Promise<string> {
     return (await this.client.json<{ UnlockKey: string }>('GET', '/swarm/unlockkey')).UnlockKey
   }

@@ -230,6 +230,7 @@ export async function startDaemon(
         engineId: id,
         clock,
         doctor,
+        areSchedulesHeld: () => schedules.areHeld(),
         authorization,
         metrics: () => metrics.read(),
       }),

@@ -3,8 +3,8 @@ import { missedSinceMs, nextRunMs, overdueAtMs } from './backup-schedule.js'
 
 /** How the scheduled backups of a volume fare. The API shows it as `Status.Backup` of the volume. */
 export interface BackupStatus {
-  /** `failed` comes before `overdue`. `waiting` is before the first backup. */
-  State: 'waiting' | 'ok' | 'failed' | 'overdue'
+  /** `failed` comes before `overdue`. `waiting` is before the first backup, and `held` until a restored swarm resumes. */
+  State: 'held' | 'waiting' | 'ok' | 'failed' | 'overdue'
   /** Absent if the labels are invalid. */
   Schedule?: string
   Repository?: string

@@ -97,6 +97,8 @@ export interface Cluster {
   fipsEnabled: boolean
   /** The newest release whose features the swarm has used. Older nodes cannot be managers. Absent for the first. */
   managerReleaseMin?: string
+  /** Set once the swarm was restored from a backup: whether it holds its schedules, and since when it does or does not. */
+  scheduleHold?: { isHeld: boolean; changedAtMs: number }
 }
 
 export interface RootCa {

@@ -105,6 +105,8 @@ export interface Control {
   planPromotion(request: PromotionRequest): Promise<PlannedPromotion>
   /** Goes on with the standby copy of a volume. Throws `conflict` unless its node is down and the copy within reach. */
   promoteVolume(request: PromotionRequest): Promise<VolumeMove>
+  /** Ends the hold on the schedules of a swarm that was restored from a backup, if there is one. */
+  resumeSchedules(): Promise<void>
   /** Leads the tasks that use these volumes to the node. Throws `conflict` if one of them runs, or cannot go there. */
   recordRestoredVolumes(restored: RestoredVolumes): Promise<void>
   /** Notes where the volume's last good backup is. */

@@ -1,5 +1,6 @@
 import type { NodeId, ServiceId } from './ids.js'
 import type { Meta } from './object.js'
+import type { PendingRestore } from './volume-restore.js'
 
 /**
  * The node on which a service uses a named local volume. The record outlives the service and the node, because the data
@@ -22,6 +23,7 @@ export interface VolumeLocation {
    * service's spec need not show. Its data is then not bound to the node.
    */
   kind: 'unchecked' | 'local' | 'mounted'
+  restore?: PendingRestore
 }
 
 /** The first release whose managers keep these records, and whose nodes answer `volumeKindsQuestion`. */

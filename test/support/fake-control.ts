@@ -253,6 +253,7 @@ export class FakeControl implements Control {
   async cancelVolumeMove(id: string): Promise<VolumeMove> {
     throw notFound(`move ${id} not found`)
   }
+  async resumeSchedules(): Promise<void> {}
   async recordBackup(): Promise<void> {}
   async recordRestoredVolumes(): Promise<void> {}
   async planDrain(): Promise<PlannedMove[]> {

@@ -17,6 +17,7 @@ export function swarmRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     { method: 'POST', path: '/swarm/update', handle: handlers.update },
     { method: 'GET', path: '/swarm/unlockkey', handle: handlers.unlockKey },
     { method: 'POST', path: '/swarm/unlock', handle: handlers.unlock },
+    { method: 'POST', path: '/skep/v1/swarm/resume', handle: handlers.resume },
   ]
 }
 
@@ -101,7 +102,12 @@ function swarmHandlers(swarm: SwarmBackend) {
     exchange.empty(200)
   }
 
-  return { inspect, init, join, leave, update, unlockKey, unlock }
+  const resume: Handler = async (exchange) => {
+    await swarm.control().resumeSchedules()
+    exchange.empty(200)
+  }
+
+  return { inspect, init, join, leave, update, unlockKey, unlock, resume }
 }
 
 function listenAddress(given: string | undefined): string {

@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { BackupScheduler, type SchedulerDeps } from '#agent/backups/scheduler.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import { invalid, messageOf } from '#base/errors.js'
+import { holdsSchedules, withoutHeldTime } from '#manager/store/schedule-hold.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { BackupLabel, backupLabelsOf, asksForBackups, withoutBackupLabels, type Labels } from '#model/backup-labels.js'
 import type { BackupOrder } from '#model/backup-record.js'
@@ -67,6 +68,12 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
     return view ? listRecorded(view, this.deps.clock.nowMs()) : []
   }
 
+  /** Whether this host is a manager of a swarm that holds its schedules. */
+  areHeld(): boolean {
+    const view = this.deps.swarm.membership?.manager?.store.view()
+    return view !== undefined && holdsSchedules(view)
+  }
+
   list(): VolumeBackupStatus[] {
     return this.deps.swarm.membership?.manager ? [...this.listHere('services'), ...this.listOfSwarm()] : this.listHere()
   }
@@ -106,7 +113,11 @@ function listRecorded(view: ReadTx, nowMs: number): VolumeBackupStatus[] {
   return view.list('volumeBackup').flatMap(({ volume, nodeId, nodeName: name, schedule, last, problem }) => {
     if (!schedule) return []
     const isDown = (view.get('node', nodeId)?.status.state ?? NodeState.down) === NodeState.down
-    const status = backupStatusOf(schedule, last, nowMs)
+    const status = backupStatusOf(withoutHeldTime(view, schedule), last, nowMs)
+    if (holdsSchedules(view)) {
+      const { NextTime: _next, OverdueSince: _overdue, Error: _error, ...known } = status
+      return { volume, node: { name, isDown }, status: { ...known, State: 'held' } }
+    }
     return { volume, node: { name, isDown }, status: problem ? { ...status, State: 'failed', Error: problem } : status }
   })
 }

@@ -3,6 +3,7 @@ import { hostname, release } from 'node:os'
 import { rfc3339, type Clock } from '#base/clock.js'
 import type { SystemBackend } from '#api/system/backend.js'
 import { apiVersionMax, apiVersionMin } from '#api/versions.js'
+import { scheduleHoldRemedy, scheduleHoldText } from '#manager/store/schedule-hold.js'
 import { isSubnet } from '#model/address-text.js'
 import type { FirewallInfo, SystemInfo, SystemVersion } from '#model/engine-api/system.js'
 import type { CdiDevices } from '#engine/containers/cdi/registry.js'
@@ -32,6 +33,7 @@ export interface SystemDeps {
   engineId: string
   clock: Clock
   doctor: Doctor
+  areSchedulesHeld: () => boolean
   authorization: AuthorizationPlugins
   metrics: () => Promise<MetricsText>
 }
@@ -64,7 +66,7 @@ export function systemBackend(deps: SystemDeps): SystemBackend {
 }
 
 function systemInfo(
-  { parts, tools, config, isRootless, engineId, clock, authorization }: SystemDeps,
+  { parts, tools, config, isRootless, engineId, clock, authorization, areSchedulesHeld }: SystemDeps,
   drivers: { volume: string[]; network: string[] },
   cdi: CdiDevices,
 ): Omit<SystemInfo, 'Swarm'> {
@@ -156,6 +158,7 @@ function systemInfo(
       ...tools.warnings,
       ...(isRootless ? missingLimits(tools.cgroupMode, limits) : []),
       ...remoteApiWarnings(config),
+      ...(areSchedulesHeld() ? [`WARNING: ${scheduleHoldText}: ${scheduleHoldRemedy}`] : []),
       ...cdi.problems.map(({ path, reason }) => `CDI: Error associated with spec file ${path}: ${reason}`),
     ],
   }

@@ -1,5 +1,13 @@
+import { scheduleHoldRemedy, scheduleHoldText } from '#manager/store/schedule-hold.js'
 import { describeBackupFault, type VolumeBackupStatus } from '#model/backup-status.js'
 import type { Finding } from '#model/doctor-report.js'
+
+export const scheduleHoldFinding: Finding = {
+  Check: 'schedules',
+  Level: 'warning',
+  Message: scheduleHoldText,
+  Remedy: scheduleHoldRemedy,
+}
 
 /** One finding for each scheduled backup that has failed or is overdue. */
 export function backupFindings(all: readonly VolumeBackupStatus[]): Finding[] {

@@ -13,7 +13,7 @@ import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
-import { backupFindings } from './backup-findings.js'
+import { backupFindings, scheduleHoldFinding } from './backup-findings.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
 import { hostReport } from './host-report.js'
@@ -26,7 +26,7 @@ interface DoctorDeps {
   parts: Pick<HostParts, 'networks' | 'engine' | 'managedPlugins' | 'volumes'>
   tools: HostTools
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
-  schedules: Pick<DaemonBackupSchedules, 'listHere' | 'listOfSwarm'>
+  schedules: Pick<DaemonBackupSchedules, 'listHere' | 'listOfSwarm' | 'areHeld'>
   standbys: Pick<StandbysBackend, 'list'>
   clock: Clock
 }
@@ -124,6 +124,7 @@ export class Doctor {
       ...supersededFindings(parts.volumes.listLabels()),
       ...backupFindings(this.deps.schedules.listHere(except)),
     ]
+    if (this.deps.schedules.areHeld()) findings.push(scheduleHoldFinding)
     const { membership } = swarm
     if (swarm.locked) findings.push(problem('this manager is locked after its restart', 'skep swarm unlock'))
     else if (swarm.error !== '') findings.push(problem(`this node cannot take part in its swarm: ${swarm.error}`))

@@ -12750,6 +12750,9 @@ export namespace skep {
             /** Cluster managerReleaseMin. */
             managerReleaseMin?: (string|null);
 
+            /** Cluster scheduleHold. */
+            scheduleHold?: (skep.v1.ScheduleHold.$Properties|null);
+
             /**
              * Creates a new Cluster instance using the specified properties.
              * @param [properties] Properties to set
@@ -12815,12 +12818,86 @@ export namespace skep {
                 /** Cluster managerReleaseMin */
                 managerReleaseMin?: (string|null);
 
+                /** Cluster scheduleHold */
+                scheduleHold?: (skep.v1.ScheduleHold.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Cluster. */
             type $Shape = skep.v1.Cluster.$Properties;
+        }
+
+        /**
+         * Properties of a ScheduleHold.
+         * @deprecated Use skep.v1.ScheduleHold.$Properties instead.
+         */
+        interface IScheduleHold extends skep.v1.ScheduleHold.$Properties {
+        }
+
+        /** Represents a ScheduleHold. */
+        class ScheduleHold {
+
+            /**
+             * Constructs a new ScheduleHold.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ScheduleHold.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ScheduleHold isHeld. */
+            isHeld: boolean;
+
+            /** ScheduleHold changedAtMs. */
+            changedAtMs: number;
+
+            /**
+             * Creates a new ScheduleHold instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ScheduleHold instance
+             */
+            static create(properties: skep.v1.ScheduleHold.$Shape): skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape;
+            static create(properties?: skep.v1.ScheduleHold.$Properties): skep.v1.ScheduleHold;
+
+            /**
+             * Encodes the specified ScheduleHold message. Does not implicitly {@link skep.v1.ScheduleHold.verify|verify} messages.
+             * @param message ScheduleHold message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ScheduleHold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ScheduleHold message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape} ScheduleHold
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ScheduleHold & skep.v1.ScheduleHold.$Shape;
+        }
+
+        namespace ScheduleHold {
+
+            /** Properties of a ScheduleHold. */
+            interface $Properties {
+
+                /** ScheduleHold isHeld */
+                isHeld?: (boolean|null);
+
+                /** ScheduleHold changedAtMs */
+                changedAtMs?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ScheduleHold. */
+            type $Shape = skep.v1.ScheduleHold.$Properties;
         }
 
         /**
@@ -12868,6 +12945,9 @@ export namespace skep {
 
             /** VolumeLocation kind. */
             kind: string;
+
+            /** VolumeLocation restore. */
+            restore?: (skep.v1.PendingRestore.$Properties|null);
 
             /**
              * Creates a new VolumeLocation instance using the specified properties.
@@ -12928,12 +13008,92 @@ export namespace skep {
                 /** VolumeLocation kind */
                 kind?: (string|null);
 
+                /** VolumeLocation restore */
+                restore?: (skep.v1.PendingRestore.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a VolumeLocation. */
             type $Shape = skep.v1.VolumeLocation.$Properties;
+        }
+
+        /**
+         * Properties of a PendingRestore.
+         * @deprecated Use skep.v1.PendingRestore.$Properties instead.
+         */
+        interface IPendingRestore extends skep.v1.PendingRestore.$Properties {
+        }
+
+        /** Represents a PendingRestore. */
+        class PendingRestore {
+
+            /**
+             * Constructs a new PendingRestore.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.PendingRestore.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PendingRestore backupTimeMs. */
+            backupTimeMs: number;
+
+            /** PendingRestore targetId. */
+            targetId: string;
+
+            /** PendingRestore status. */
+            status: string;
+
+            /**
+             * Creates a new PendingRestore instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PendingRestore instance
+             */
+            static create(properties: skep.v1.PendingRestore.$Shape): skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape;
+            static create(properties?: skep.v1.PendingRestore.$Properties): skep.v1.PendingRestore;
+
+            /**
+             * Encodes the specified PendingRestore message. Does not implicitly {@link skep.v1.PendingRestore.verify|verify} messages.
+             * @param message PendingRestore message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.PendingRestore.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PendingRestore message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape} PendingRestore
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PendingRestore & skep.v1.PendingRestore.$Shape;
+        }
+
+        namespace PendingRestore {
+
+            /** Properties of a PendingRestore. */
+            interface $Properties {
+
+                /** PendingRestore backupTimeMs */
+                backupTimeMs?: (number|null);
+
+                /** PendingRestore targetId */
+                targetId?: (string|null);
+
+                /** PendingRestore status */
+                status?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PendingRestore. */
+            type $Shape = skep.v1.PendingRestore.$Properties;
         }
 
         /**

@@ -19312,6 +19312,7 @@ export const skep = $root.skep = (() => {
             Cluster.prototype.dataPathPort = 0;
             Cluster.prototype.fipsEnabled = false;
             Cluster.prototype.managerReleaseMin = null;
+            Cluster.prototype.scheduleHold = null;
 
             let $oneOfFields;
 
@@ -19359,6 +19360,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(80).bool(message.fipsEnabled);
                 if (message.managerReleaseMin != null)
                     writer.uint32(90).string(message.managerReleaseMin);
+                if (message.scheduleHold != null)
+                    $root.skep.v1.ScheduleHold.encode(message.scheduleHold, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19505,6 +19508,12 @@ export const skep = $root.skep = (() => {
                             message._managerReleaseMin = "managerReleaseMin";
                             continue;
                         }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.scheduleHold = $root.skep.v1.ScheduleHold.decode(reader, reader.size(), $undefined, _depth + 1, message.scheduleHold);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -19525,6 +19534,104 @@ export const skep = $root.skep = (() => {
             return Cluster;
         })();
 
+        v1.ScheduleHold = (function() {
+
+            const ScheduleHold = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            ScheduleHold.prototype.isHeld = false;
+            ScheduleHold.prototype.changedAtMs = 0;
+
+            ScheduleHold.create = function(properties) {
+                return new ScheduleHold(properties);
+            };
+
+            ScheduleHold.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.isHeld != null && message.isHeld !== false)
+                    writer.uint32(8).bool(message.isHeld);
+                if (message.changedAtMs != null && !$Object.is(message.changedAtMs, 0))
+                    writer.uint32(17).double(message.changedAtMs);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            ScheduleHold.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.ScheduleHold();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isHeld = value;
+                            else
+                                delete message.isHeld;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.changedAtMs = value;
+                            else
+                                delete message.changedAtMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return ScheduleHold;
+        })();
+
         v1.VolumeLocation = (function() {
 
             const VolumeLocation = function (properties) {
@@ -19543,6 +19650,7 @@ export const skep = $root.skep = (() => {
             VolumeLocation.prototype.nodeId = "";
             VolumeLocation.prototype.nodeName = "";
             VolumeLocation.prototype.kind = "";
+            VolumeLocation.prototype.restore = null;
 
             VolumeLocation.create = function(properties) {
                 return new VolumeLocation(properties);
@@ -19573,6 +19681,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(66).string(message.nodeName);
                 if (message.kind != null && message.kind !== "")
                     writer.uint32(74).string(message.kind);
+                if (message.restore != null)
+                    $root.skep.v1.PendingRestore.encode(message.restore, writer.uint32(82).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -19684,6 +19794,12 @@ export const skep = $root.skep = (() => {
                                 delete message.kind;
                             continue;
                         }
+                    case 10: {
+                            if (wireType !== 2)
+                                break;
+                            message.restore = $root.skep.v1.PendingRestore.decode(reader, reader.size(), $undefined, _depth + 1, message.restore);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -19702,6 +19818,116 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeLocation;
+        })();
+
+        v1.PendingRestore = (function() {
+
+            const PendingRestore = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PendingRestore.prototype.backupTimeMs = 0;
+            PendingRestore.prototype.targetId = "";
+            PendingRestore.prototype.status = "";
+
+            PendingRestore.create = function(properties) {
+                return new PendingRestore(properties);
+            };
+
+            PendingRestore.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.backupTimeMs != null && !$Object.is(message.backupTimeMs, 0))
+                    writer.uint32(9).double(message.backupTimeMs);
+                if (message.targetId != null && message.targetId !== "")
+                    writer.uint32(18).string(message.targetId);
+                if (message.status != null && message.status !== "")
+                    writer.uint32(26).string(message.status);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PendingRestore.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PendingRestore();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.backupTimeMs = value;
+                            else
+                                delete message.backupTimeMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.targetId = value;
+                            else
+                                delete message.targetId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.status = value;
+                            else
+                                delete message.status;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PendingRestore;
         })();
 
         v1.BackupRecord = (function() {

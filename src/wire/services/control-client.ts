@@ -66,6 +66,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     moveVolume: (request) => client.moveVolume(request),
     listVolumeMoves: () => all(client.listVolumeMoves({})),
     cancelVolumeMove: (ref) => client.cancelVolumeMove({ ref }),
+    resumeSchedules: () => done(client.resumeSchedules({})),
     recordBackup: (backup) => done(client.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(client.recordRestoredVolumes(restored)),
     planPromotion: (request) => client.planPromotion(request),

@@ -117,6 +117,7 @@ export const controlService = service('Control', {
   moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers, onceOnly),
   listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
+  resumeSchedules: unary(emptyCodec, emptyCodec, managers),
   recordBackup: unary(codec<ManualBackup>(skep.v1.ManualBackup), emptyCodec, managers),
   recordRestoredVolumes: unary(codec<RestoredVolumes>(skep.v1.RestoredVolumes), emptyCodec, managers),
   planPromotion: unary(
@@ -214,6 +215,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     moveVolume: (request) => control.moveVolume(request),
     listVolumeMoves: () => parts(control.listVolumeMoves()),
     cancelVolumeMove: ({ ref }) => control.cancelVolumeMove(ref),
+    resumeSchedules: () => done(control.resumeSchedules()),
     recordBackup: (backup) => done(control.recordBackup(backup)),
     recordRestoredVolumes: (restored) => done(control.recordRestoredVolumes(restored)),
     planPromotion: (request) => control.planPromotion(request),

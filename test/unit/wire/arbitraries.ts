@@ -425,4 +425,5 @@ export const anyCluster = record<Cluster>({
   dataPathPort: small,
   fipsEnabled: flag,
   managerReleaseMin: text,
+  scheduleHold: record<NonNullable<Cluster['scheduleHold']>>({ isHeld: flag, changedAtMs: timeMs }),
 })

@@ -3,6 +3,7 @@ import type { SwarmSpec } from '#model/engine-api/swarm.js'
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
 import { ca } from './ca.js'
+import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
@@ -95,4 +96,14 @@ const join = verb({
   },
 })
 
-export const swarm = noun('swarm', 'Manage Swarm', [init, join, joinToken, leave, update, unlock, unlockKey, ca])
+export const swarm = noun('swarm', 'Manage Swarm', [
+  init,
+  join,
+  joinToken,
+  leave,
+  update,
+  unlock,
+  unlockKey,
+  ca,
+  resume,
+])

@@ -1,0 +1,48 @@
+/** The first release whose managers restore a swarm's volumes, and whose nodes answer `volumeRestoreQuestion`. */
+export const volumeRestoresSince = '0.2.0'
+
+/** On the location of a volume in a swarm that was restored, until a node is known to have its data. */
+export interface PendingRestore {
+  /** When the swarm's backup was made. */
+  backupTimeMs: number
+  /** The node that was asked for the volume last. Empty before the first. */
+  targetId: string
+  /** Why the volume's tasks wait, with the remedy if there is a fault. */
+  status: string
+}
+
+/**
+ * The leader's question to a node, in JSON: a `RestoreOrder`. The answer is a `RestoreReport`, and comes after a second
+ * at most. The leader repeats the question until the node is done. The node gives up if it is no longer asked.
+ */
+export const volumeRestoreQuestion = 'volume-restore'
+
+/** Has a node provide volumes that tasks use together. */
+export interface RestoreOrder {
+  volumes: string[]
+  /** The node that had the volumes when the swarm's backup was made, and the time of that backup. */
+  sourceId: string
+  backupTimeMs: number
+  /** Whether the node that is asked is that node. */
+  isSource: boolean
+  sources: BackupSource[]
+}
+
+/** Where a volume has backups. They may hold other volumes of the order too. */
+export interface BackupSource {
+  volume: string
+  repository: string
+  credentials: string
+  /** Absent if the swarm knew of no backup yet. */
+  series?: string
+  /** Set for a repository that no schedule writes to: the time of the last backup that the swarm knew there. */
+  lastMs?: number
+}
+
+export interface RestoreReport {
+  isDone: boolean
+  /** Once done: the volumes that the node neither has nor finds a backup of. */
+  lacking?: string[]
+  /** Once done: the node has all writes from before this time. */
+  momentMs?: number
+}
