@@ -2,13 +2,14 @@ import { TimeLimit } from '#base/clock.js'
 import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { volumeUserOf } from '#model/local-volumes.js'
 import { Availability, NodeState, nodeName } from '#model/node.js'
+import { volumeLocationId } from '#model/volume-location.js'
 import { hasEnded, volumeMovesSince, type PlannedPromotion, type VolumeMove } from '#model/volume-move.js'
 import { volumeStandbyQuestion, type StandbyReport, type StandbyStep } from '#model/volume-standby-steps.js'
 import { goodCopyOf, type VolumeStandby } from '#model/volume-standby.js'
 import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
-import { groupsOn, groupWith } from './groups.js'
+import { groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
 import { relocateVolumes, type MoveDeps } from './transitions.js'
@@ -62,6 +63,12 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     throw refuse(
       `its standby copy is on ${targetName}, which the constraints of ${excluded.service.spec.name} exclude. Change them`,
     )
+  const isUsedThere = (name: string): boolean =>
+    tx
+      .byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)
+      .some(({ nodeId, serviceId }) => nodeId === target.id && tx.get('service', serviceId))
+  if (volumes.some(isUsedThere) || tasksUsingVolumes(tx, target.id, volumes).length > 0)
+    throw refuse(`a service uses another volume of that name on ${targetName}. Remove that service, or its mount`)
   const unclean = findUncleanTarget(tx, volumes, target.id)
   if (unclean !== undefined) throw refuse(unclean)
   const lostMs = Math.max(0, nowMs - copy.momentMs)

@@ -102,6 +102,7 @@ export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
 /** The nodes have done all steps of the move's phase. */
 export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
   const nowMs = deps.clock.nowMs()
+  if (move.takeover) forgetPromotedCopy(tx, move.takeover.standbyId)
   if (move.phase === 'switched')
     return tx.update('volumeMove', {
       ...move,
@@ -116,6 +117,14 @@ export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): vo
   else if (move.phase === 'copying')
     tx.update('volumeMove', { ...move, phase: 'stopping', pausedAtMs: nowMs, copiedBytes: move.totalBytes })
   else if (move.phase === 'finishing') switchToTarget(tx, move)
+}
+
+/** The standby copy has become the volumes. */
+function forgetPromotedCopy(tx: WriteTx, standbyId: string): void {
+  const standby = tx.get('volumeStandby', standbyId)
+  if (!standby) return
+  const { last: _, ...withoutCopy } = standby
+  tx.update('volumeStandby', withoutCopy)
 }
 
 /** The one transaction after which the target counts. It relies on nothing but a complete copy there. */
