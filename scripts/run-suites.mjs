@@ -171,6 +171,7 @@ const endToEndBesideOthers = [
       'compose-data',
       'local-volumes',
       'volume-move',
+      'volume-promote',
       'volume-backup',
       'backup-schedule',
     ],

@@ -9,6 +9,7 @@ import type { LabHost } from '../lab/lab-host.js'
 import { backupToolOrSkip, s3Credentials, s3ServerArguments } from '../support/backup-tools.js'
 import { DatabaseLab } from '../support/database-lab.js'
 import { eventually } from '../support/eventually.js'
+import { waitUntilSetAside } from '../support/promotions.js'
 
 /** The second test goes on with the database of the first. */
 describe('backups to S3, with PostgreSQL under pgbench', function () {
@@ -66,12 +67,12 @@ describe('backups to S3, with PostgreSQL under pgbench', function () {
     await load.assertIntact({ lostSinceMs: Date.parse(time) })
     // The host returns with its outdated volume.
     await home.startDaemon()
+    await waitUntilSetAside(home)
     await allWell(manager, 60_000)
     await database.assertIntactOn(other)
   }
 
   it('restores on xfs what a killed host had on ext4', () => loseAndRestore(database.lab.host(2), database.lab.host(3)))
 
-  it('restores on ext4, over the outdated volume, what a killed host had on xfs', () =>
-    loseAndRestore(database.lab.host(3), database.lab.host(2)))
+  it('restores on ext4 what a killed host had on xfs', () => loseAndRestore(database.lab.host(3), database.lab.host(2)))
 })

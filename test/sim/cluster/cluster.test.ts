@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
-import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
+import { promotesAfterStop, restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
 import { live, shortLife, shortSeeds } from './life.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
 import { allocatesAtNewLeader } from './reused-addresses.js'
@@ -19,9 +19,20 @@ describe('a simulated swarm', () => {
   it('loses no write while volumes move in trouble', async () => {
     let moved = 0
     const print = (line: string): void => void (moved += Number(/from n\d to n\d: done/.test(line)))
-    for (let seed = 1; seed <= 10 && moved < 4; seed++) await live(seed, { turns: 20, managers: 1, moves: true, print })
+    for (let seed = 1; seed <= 10 && moved < 4; seed++)
+      await live(seed, { turns: 20, managers: 1, moves: true, promotions: false, print })
     assert.ok(moved >= 4)
   })
+
+  it('has one writer in reach, and loses only what it has stated, when standby copies are promoted', async () => {
+    let promoted = 0
+    const print = (line: string): void => void (promoted += Number(/: done \(.*promote\)/.test(line)))
+    for (let seed = 1; seed <= 10 && promoted === 0; seed++)
+      await live(seed, { turns: 6, managers: 1, promotions: true, print })
+    assert.ok(promoted > 0)
+  })
+
+  it('promotes a copy by itself only after the node that is cut off has stopped its task', promotesAfterStop)
 
   it('shows an acknowledged change on every manager, or fails on a leader that was replaced', readsAtReplacedLeader)
 

@@ -12,6 +12,7 @@ import { EventLog } from './event-log.js'
 import { hostResources, SimHost, type HostWorld } from './host.js'
 import { updateAt } from './leader-update.js'
 import { OneWriter } from './one-writer.js'
+import { PromotionsAreSafe } from './promotions.js'
 import { RunningContainers } from './running-containers.js'
 import { isInZoneA } from './specs.js'
 import { stateReport } from './state-report.js'
@@ -61,9 +62,15 @@ export class SimCluster {
       isStranded: (taskId) => this.state.stranded.has(taskId),
       started: (young, others) => oneWriter.started(young, others),
     })
+    const findHost = (name: string): SimHost | undefined => this.hosts.find((host) => host.name === name)
     const writes = new NoWriteIsLost({
       ...{ violation, log, running: () => this.containers.all },
-      host: (name) => this.hosts.find((host) => host.name === name),
+      host: findHost,
+      nowMs: () => this.clock.nowMs(),
+    })
+    const promotions = new PromotionsAreSafe({
+      ...{ violation, clock: this.clock, host: findHost, running: () => this.containers.all },
+      isReachable: (name) => this.isReachable(name),
     })
     const note = (line: string): void => this.log.note(line)
     this.state = new CommittedState({
@@ -72,7 +79,7 @@ export class SimCluster {
       note,
       violation,
       observe: (event, view) => {
-        for (const check of [oneWriter, staysWithVolume, writes]) check.observe(event, view)
+        for (const check of [oneWriter, staysWithVolume, writes, promotions]) check.observe(event, view)
       },
     })
     this.world = {
@@ -98,6 +105,9 @@ export class SimCluster {
       log,
       note,
       violation,
+      write: (name) => {
+        for (const { host, container } of this.containers.all) if (host === name) writes.write(host, container)
+      },
       follow: (host, manager, process) => this.state.follow(host.name, manager.store, () => !process.dead),
     }
   }

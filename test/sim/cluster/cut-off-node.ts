@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import type { ContainerSpec } from '#model/container-spec.js'
+import { CopyLabel, mountsWithCopies } from '#model/copy-labels.js'
 import type { RestartPolicy } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
@@ -21,6 +22,8 @@ async function cutOff(
     void cluster.leader?.control.createService(serviceSpec('db', { task }))
     await cluster.until('the task runs', 10_000, () => runsOn() !== '')
     await cluster.run(1_000)
+    const isCopied = (): boolean => cluster.leader?.store.view().list('volumeStandby')[0]?.last !== undefined
+    if (mountsWithCopies(task).length > 0) await cluster.until('the first standby copy', 30_000, isCopied)
     const host = must(
       cluster.hosts.find(({ name }) => name === runsOn()),
       'a host has the task',
@@ -54,6 +57,26 @@ export function stopsOnDisconnect(): Promise<void> {
     await cluster.run(40_000)
     host.kill()
     await cluster.until('the task runs elsewhere', 120_000, () => runsOn() !== '' && runsOn() !== host.name)
+  })
+}
+
+/** Throws unless the standby copy takes over after the task has stopped, and the node then sets its data aside. */
+export function promotesAfterStop(): Promise<void> {
+  const labels = { [CopyLabel.copies]: '2', [CopyLabel.promote]: 'auto' }
+  const mounts: ContainerSpec['mounts'] = [
+    {
+      type: 'volume',
+      source: 'db-1',
+      target: '/data',
+      readOnly: false,
+      consistency: '',
+      volume: { noCopy: false, subpath: '', labels },
+    },
+  ]
+  return cutOff({ mounts, labels: { [stopOnDisconnectLabel]: '30s' } }, async (cluster, host, runsOn) => {
+    await cluster.until('the task runs elsewhere', 120_000, () => runsOn() !== '' && runsOn() !== host.name)
+    cluster.wire.heal()
+    await cluster.until('the old data is set aside', 60_000, () => host.volumes.keptAside.length === 1)
   })
 }
 

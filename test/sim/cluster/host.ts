@@ -18,10 +18,12 @@ import type { ManagerStart } from '#manager/open-raft.js'
 import { newestContainerField } from '#model/container-spec.js'
 import type { NodeDescription, NodeRole } from '#model/node.js'
 import { moveImageQuestion, volumeMoveQuestion, type MoveStep } from '#model/volume-move-steps.js'
+import { volumeStandbyQuestion, type StandbyStep } from '#model/volume-standby-steps.js'
 import type { ManagerDisk } from '#node/manager-disk.js'
 import { ManagerRole } from '#node/manager-role.js'
 import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
 import { FakeMoveNode } from '#test/support/fake-move-node.js'
+import { FakeStandbyNode } from '#test/support/fake-standby-node.js'
 import { mortalDisk } from '../host-disk.js'
 import { MemoryDisk } from '../memory-disk.js'
 import type { SimClock } from '../sim-clock.js'
@@ -59,6 +61,8 @@ export interface HostWorld {
   log(line: string): void
   note(line: string): void
   violation(what: string): void
+  /** The containers that run on the host write to their volumes. */
+  write(host: string): void
   /** A manager has begun to follow the cluster's state. */
   follow(host: SimHost, manager: Manager, process: Process): void
 }
@@ -68,14 +72,15 @@ export class SimHost {
   readonly engine: SimEngine
   readonly tables = new HostTables()
   readonly files = new SimTaskFiles()
-  readonly volumes = new FakeMoveNode({
-    peer: (name) => {
-      const { hosts, wire } = this.world
-      const isCut = wire.isCut(this.name, name) || wire.isCut(name, this.name)
-      return hosts.find((host) => host.name === name && host.process && !isCut)?.volumes
-    },
+  readonly volumes: FakeMoveNode = new FakeMoveNode({
+    peer: (name) => this.findPeer(name)?.volumes,
     isInUse: (volume) =>
       [...this.engine.containers.values()].some((one) => one.state.Running && volumesOf(one).includes(volume)),
+  })
+  readonly standby: FakeStandbyNode = new FakeStandbyNode({
+    disk: this.volumes,
+    peer: (name) => this.findPeer(name)?.standby,
+    nowMs: () => this.world.clock.nowMs(),
   })
   process: Process | undefined
   /** How far the wall clock is ahead. */
@@ -258,14 +263,23 @@ export class SimHost {
     void session.run(this.ending.signal)
   }
 
-  /** Only the steps of moves are simulated. They take long enough for troubles to hit them. */
+  private findPeer(name: string): SimHost | undefined {
+    const { hosts, wire } = this.world
+    const isCut = wire.isCut(this.name, name) || wire.isCut(name, this.name)
+    return hosts.find((host) => host.name === name && host.process && !isCut)
+  }
+
+  /** Only the steps of moves and standby copies are simulated. They take long enough for troubles to hit them. */
   private async answer(process: Process, kind: string, body: Uint8Array): Promise<Uint8Array> {
     if (kind === moveImageQuestion) return Buffer.from('{}')
-    if (kind !== volumeMoveQuestion) throw new StatusError('unsupported', `there are no questions of kind ${kind}`)
-    const step = JSON.parse(Buffer.from(body).toString()) as MoveStep
+    if (kind !== volumeMoveQuestion && kind !== volumeStandbyQuestion)
+      throw new StatusError('unsupported', `there are no questions of kind ${kind}`)
+    const step = JSON.parse(Buffer.from(body).toString()) as MoveStep | StandbyStep
     await this.wait(1 + this.world.rng.below(step.step === 'copy' ? 1_000 : 200))
     if (process.dead) return new Promise(() => undefined)
-    return Buffer.from(JSON.stringify(this.volumes.answer(step)))
+    if (!('standbyId' in step)) return Buffer.from(JSON.stringify(this.volumes.answer(step)))
+    this.world.write(this.name)
+    return Buffer.from(JSON.stringify(this.standby.answer(step)))
   }
 
   /** The manager runs while the certificate says so, as on a real host. */
@@ -366,6 +380,7 @@ export class SimHost {
     this.world.wire.ended(process, silently)
     this.records.crash()
     this.volumes.restart()
+    this.standby.restart()
   }
 
   /** The daemon restarts in an orderly way. Containers run on. */

@@ -1,4 +1,5 @@
 import { SimCluster } from './cluster.js'
+import { losePrimary } from './promotions.js'
 import { settle } from './settle.js'
 import { trouble } from './troubles.js'
 import { Users } from './users.js'
@@ -12,6 +13,8 @@ export interface LifeOptions {
   settleMs?: number
   /** Whether users move volumes all the time. They do in every second life of the usual length. */
   moves?: boolean
+  /** Whether volumes have standby copies, and their nodes are lost often. So it is in two of five lives of that length. */
+  promotions?: boolean
   /** Called with each event. */
   print?: ((line: string) => void) | undefined
 }
@@ -41,24 +44,27 @@ export interface LifeResult {
  */
 export async function live(
   seed: number,
-  { turns, managers, settleMs = 400_000, moves = turns >= turnsDefault && seed % 2 === 0, print }: LifeOptions,
+  { turns, managers, settleMs = 400_000, print, ...options }: LifeOptions,
 ): Promise<LifeResult> {
+  const isUsual = turns >= turnsDefault
+  const { moves = isUsual && seed % 2 === 0, promotions = isUsual && seed % 5 < 2 } = options
   const cluster = new SimCluster(seed, print)
   const { rng } = cluster
   try {
     // Most faults do not need several managers, which take longer to simulate.
     await cluster.found(managers ?? (rng.below(4) === 0 ? 3 : 1), 2 + rng.below(2))
-    const users = new Users(cluster)
+    const users = new Users(cluster, promotions)
     await users.begin()
-    if (moves) await users.runDatabase()
+    if (moves || promotions) await users.runDatabase()
     for (let turn = 0; turn < turns; turn++) {
       if (rng.below(100) < 55) for (let i = rng.below(3); i >= 0; i--) users.act()
       else trouble(cluster)
       if (moves) users.moveVolumes()
+      if (promotions && turn % 4 === 1) await losePrimary(cluster, users)
       await cluster.run(20 + rng.below(rng.below(8) === 0 ? 12_000 : 1_500))
     }
     // Long enough for nodes that are cut off to act alone, and for the managers to give up waiting for them.
-    if (turns >= turnsDefault && rng.below(6) === 0) await cluster.run(60_000)
+    if (isUsual && rng.below(6) === 0) await cluster.run(60_000)
     await settle(cluster, users, settleMs)
     return { digest: cluster.log.digest(), events: cluster.log.count, virtualMs: cluster.clock.nowMs() }
   } finally {

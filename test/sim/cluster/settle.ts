@@ -7,6 +7,7 @@ import type { SimCluster } from './cluster.js'
 import { goodLuck } from './engine.js'
 import { nameOf } from './committed-state.js'
 import { freeze } from './process.js'
+import { withCopies } from './promotions.js'
 import { isInZoneA, isInZoneOf } from './specs.js'
 import { unsettledReason, wrongRole } from './unsettled.js'
 import { withImage, type Users } from './users.js'
@@ -67,7 +68,7 @@ function makeServicesRunnable(cluster: SimCluster, corrected: Set<string>): Prom
       const spec = corrected.has(service.id) ? undefined : correctionOf(cluster, service)
       if (!spec && waitsForVolumeInVain(cluster, service)) {
         const labels = { ...service.spec.labels, [volumePolicyLabel]: 'fresh' }
-        await control.updateService(service.id, service.meta.version, { ...service.spec, labels }, false)
+        await control.updateService(service.id, service.meta.version, { ...withCopies(service.spec, 1), labels }, false)
       }
       if (!spec) continue
       await control.updateService(service.id, service.meta.version, spec, false)
@@ -80,7 +81,7 @@ function makeServicesRunnable(cluster: SimCluster, corrected: Set<string>): Prom
 function waitsForVolumeInVain(cluster: SimCluster, { id, spec }: Service): boolean {
   if (spec.labels[volumePolicyLabel] === 'fresh') return false
   return (cluster.leader?.store.view().tasksByService(id) ?? []).some(({ status, desiredState }) => {
-    const [, target] = /moves from \S+ to (\S+): \S+ is down/.exec(status.err) ?? []
+    const [, target] = /^waits for .* (?:to|on) (\S+): \S+ is down/.exec(status.err) ?? []
     if (cluster.hosts.some(({ name, lost }) => name === target && lost)) return desiredState <= TaskState.complete
     const [, holder, problem] = /\((\S+) holds its volume \S+ but (.*)/.exec(status.err) ?? []
     if (problem === undefined || desiredState > TaskState.complete) return false

@@ -5,6 +5,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { networkSpec } from '#test/support/objects.js'
 import type { SimCluster } from './cluster.js'
 import { FileUsers, withFiles } from './file-users.js'
+import { withCopies } from './promotions.js'
 import { imageFor, networkNames, randomSpec, serviceNames } from './specs.js'
 
 /**
@@ -28,7 +29,11 @@ export class Users {
   /** Each additional manager costs time, so few runs have promotions. */
   private readonly changesRoles: boolean
 
-  constructor(private readonly cluster: SimCluster) {
+  /** `wantsCopies`: whether `db` always asks for standby copies. */
+  constructor(
+    private readonly cluster: SimCluster,
+    private readonly wantsCopies = false,
+  ) {
     this.files = new FileUsers(cluster, (what, work) => this.attempt(what, work))
     this.changesRoles = cluster.rng.below(4) === 0
   }
@@ -65,7 +70,7 @@ export class Users {
       this.change(control, name, `use ${image} for`, (spec) => withImage(spec, image))
     } else if (dice < 62) {
       const spec = randomSpec(rng, name)
-      this.change(control, name, 'change', () => withFiles(control, spec))
+      this.change(control, name, 'change', () => this.complete(control, spec))
     } else if (dice < 67) this.attempt(`roll ${name} back`, () => this.rollBack(control, name))
     else if (dice < 74) this.attempt(`remove ${name}`, () => this.remove(control, name))
     else if (dice < 82) this.attempt(`create network ${network}`, () => control.createNetwork(smallNetwork(network)))
@@ -111,6 +116,11 @@ export class Users {
         const move = (await control.listVolumeMoves()).at(-1)
         if (move) await control.cancelVolumeMove(move.id)
       })
+  }
+
+  promote(volume: string): void {
+    const control = this.cluster.pick(this.cluster.managers)?.control
+    if (control) this.attempt(`promote ${volume}`, () => control.promoteVolume({ volume }))
   }
 
   /** Acknowledged services that nobody removed must be there. */
@@ -187,8 +197,12 @@ export class Users {
     })
   }
 
+  private complete(control: Control, spec: ServiceSpec): Promise<ServiceSpec> {
+    return withFiles(control, this.wantsCopies ? withCopies(spec) : spec)
+  }
+
   private async create(control: Control, spec: ServiceSpec): Promise<void> {
-    const service = await control.createService(await withFiles(control, spec))
+    const service = await control.createService(await this.complete(control, spec))
     this.created.set(service.id, spec.name)
     this.acknowledge(service)
   }

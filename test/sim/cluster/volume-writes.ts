@@ -1,5 +1,5 @@
 import type { StoreEvent } from '#manager/store/store.js'
-import type { VolumeMove } from '#model/volume-move.js'
+import type { Takeover, VolumeMove } from '#model/volume-move.js'
 import type { SimContainer } from './engine.js'
 import type { SimHost } from './host.js'
 import { volumesOf } from './one-writer.js'
@@ -13,11 +13,15 @@ interface History {
 
 /**
  * Containers write to their volumes when they start and when they end. A move must bring all these writes to its target,
- * and no container may write on its source any more. Where a task goes without a move is for `StaysWithVolume` to judge.
+ * and no container may write on its source any more. A promotion must bring those from before its stated moment.
+ * Where a task goes without a move is for `StaysWithVolume` to judge.
  */
 export class NoWriteIsLost {
   private readonly histories = new Map<string, History>()
-  private count = 0
+  /** When each write was made. Its number is its index plus 1. */
+  private readonly timesMs: number[] = []
+  /** By the id of a promotion, the writes that it may not lose. */
+  private readonly promised = new Map<string, Map<string, number[]>>()
 
   constructor(
     private readonly deps: {
@@ -25,6 +29,7 @@ export class NoWriteIsLost {
       log: (line: string) => void
       host: (name: string) => SimHost | undefined
       running: () => readonly Running[]
+      nowMs: () => number
     },
   ) {}
 
@@ -32,7 +37,10 @@ export class NoWriteIsLost {
   observe(event: StoreEvent): void {
     if (event.table !== 'volumeMove' || event.action === 'remove' || event.old?.phase === event.object.phase) return
     const move = event.object
-    this.deps.log(`${move.volumes.join(' ')} from ${move.sourceId} to ${move.targetId}: ${move.phase} ${move.error}`)
+    this.deps.log(
+      `${move.volumes.join(' ')} from ${move.sourceId} to ${move.targetId}: ${move.phase} ${move.takeover ? `(${move.cause}) ` : ''}${move.error}`,
+    )
+    if (move.takeover && !event.old) this.notePromise(move, move.takeover)
     if (move.phase === 'done') for (const volume of move.volumes) this.handOver(move, volume)
   }
 
@@ -47,13 +55,27 @@ export class NoWriteIsLost {
 
   write(host: string, container: SimContainer): void {
     for (const volume of volumesOf(container)) {
-      this.deps.host(host)?.volumes.write(volume, ++this.count)
+      const number = this.timesMs.push(this.deps.nowMs())
+      this.deps.host(host)?.volumes.write(volume, number)
       const history = this.histories.get(volume)
-      if (history?.host === host) history.writes = [...history.writes, this.count]
+      if (history?.host === host) history.writes = [...history.writes, number]
     }
   }
 
-  private handOver({ sourceId, targetId }: VolumeMove, volume: string): void {
+  private notePromise({ id, meta, sourceId, volumes }: VolumeMove, { momentMs }: Takeover): void {
+    // The leader's clock may be ahead, and the commit may have taken a while.
+    const beforeMs = Math.min(momentMs, this.deps.nowMs() - (meta.createdAtMs - momentMs))
+    const isPromised = (write: number): boolean => (this.timesMs[write - 1] ?? 0) < beforeMs
+    this.promised.set(id, new Map(volumes.map((name) => [name, this.writesOn(sourceId, name).filter(isPromised)])))
+  }
+
+  private handOver({ id, sourceId, targetId }: VolumeMove, volume: string): void {
+    const promised = this.promised.get(id)?.get(volume)
+    if (promised) {
+      this.checkWrites(targetId, volume, promised, 'a promotion is done')
+      this.histories.set(volume, { host: targetId, writes: this.writesOn(targetId, volume) })
+      return
+    }
     const writer = this.deps.running().find((one) => one.host === sourceId && volumesOf(one.container).includes(volume))
     if (writer) this.deps.violation(`${volume} has moved, but ${shortName(writer.container)} writes on ${sourceId}`)
     const writes = this.writesOn(sourceId, volume)

@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { delay } from '#base/clock.js'
 import { notFound, unavailable } from '#base/errors.js'
+import { failoverLoop } from '#manager/moves/failover-loop.js'
 import { moveLoop } from '#manager/moves/move-loop.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import type { StoreEvent } from '#manager/store/store.js'
@@ -13,7 +14,8 @@ import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { volumeKindsQuestion } from '#model/volume-location.js'
 import { moveImageQuestion, type MoveStep } from '#model/volume-move-steps.js'
-import type { MovePhase, VolumeMove } from '#model/volume-move.js'
+import { awaitsSource, type MovePhase, type VolumeMove } from '#model/volume-move.js'
+import { volumeStandbyQuestion, type StandbyReport, type StandbyStep } from '#model/volume-standby-steps.js'
 import { FakeMoveNode } from '#test/support/fake-move-node.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
@@ -43,11 +45,13 @@ export class MoveFixture implements AsyncDisposable {
   readonly away = new Set<string>()
   /** Called before a node gets a question, and again before its answer arrives. */
   onStep: (step: string, moment: 'before' | 'after') => void | Promise<void> = () => undefined
+  /** How nodes answer the steps of a promotion. */
+  answerStandby: (nodeId: string, step: StandbyStep) => StandbyReport = () => assert.fail('there are no standby copies')
   /** Steps that do not come to an end. */
   readonly stalled = new Set<string>()
   private readonly written = new Map<string, number[]>()
   private readonly faults: string[] = []
-  private loop: StoreLoop | undefined
+  private loops: StoreLoop[] = []
 
   private constructor(readonly manager: TestManager) {
     for (const id of ['n1', 'n2', 'n3']) {
@@ -56,6 +60,8 @@ export class MoveFixture implements AsyncDisposable {
     }
     this.control = controlFixture(Object.assign({}, manager, { cluster: manager.raft }), {
       askNode: async (nodeId, kind, body) => {
+        if (kind === volumeStandbyQuestion)
+          return Buffer.from(JSON.stringify(await this.askNode(nodeId, kind, JSON.parse(Buffer.from(body).toString()))))
         assert.equal(kind, volumeKindsQuestion)
         const names = JSON.parse(Buffer.from(body).toString()) as string[]
         return Buffer.from(
@@ -64,7 +70,7 @@ export class MoveFixture implements AsyncDisposable {
       },
     }).control
     manager.store.watch((event) => this.observe(event) ?? false)
-    this.startLoop()
+    this.startLoops()
   }
 
   static async start(): Promise<MoveFixture> {
@@ -72,7 +78,7 @@ export class MoveFixture implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.loop?.[Symbol.asyncDispose]()
+    for (const loop of this.loops) await loop[Symbol.asyncDispose]()
     await this.manager[Symbol.asyncDispose]()
     assert.deepEqual(this.faults, [])
   }
@@ -152,33 +158,40 @@ export class MoveFixture implements AsyncDisposable {
 
   /** All loops start again, with nothing but the store. */
   async replaceLeader(): Promise<void> {
-    await this.loop?.[Symbol.asyncDispose]()
+    for (const loop of this.loops) await loop[Symbol.asyncDispose]()
     await this.manager.stop()
     this.manager.start()
-    this.startLoop()
+    this.startLoops()
   }
 
-  private startLoop(): void {
-    const askNode = async <T>(nodeId: string, kind: string, question: unknown): Promise<T> => {
-      if (kind === volumeKindsQuestion)
-        return (question as string[]).map((name) => (this.shares.has(`${nodeId} ${name}`) ? 'mounted' : 'missing')) as T
-      const step = question as MoveStep
-      if (step.step === 'setAside') this.departures.push(step.departure)
-      const name = kind === moveImageQuestion ? 'image' : step.step === 'copy' ? `copy ${step.pass}` : step.step
-      if (!this.stalled.has(name)) this.asked.push(`${nodeId} ${name}`)
-      await this.onStep(name, 'before')
-      if (this.away.has(nodeId)) throw unavailable('it has no session')
-      for (const volume of this.written.keys()) for (const id of this.writersOf(volume)) this.write(id, volume)
-      if (this.stalled.has(name))
-        return delay(this.manager.clock, 1_000).then(() => ({ isDone: false, copiedBytes: 7 }) as T)
-      if (JSON.stringify(question).includes('missing:1')) throw notFound('No such image: missing:1')
-      const report = name === 'image' ? { isDone: true } : this.node(nodeId).answer(step)
-      await this.onStep(name, 'after')
-      if (this.away.has(nodeId)) throw unavailable('its session has ended')
-      return report as T
-    }
-    this.loop = moveLoop({ ...this.manager.deps, askNode, allowImage: () => ({ [Symbol.dispose]: () => undefined }) })
-    this.loop.start()
+  private startLoops(): void {
+    const deps = { ...this.manager.deps, askNode: this.askNode.bind(this) }
+    this.loops = [moveLoop({ ...deps, allowImage: () => ({ [Symbol.dispose]: () => undefined }) }), failoverLoop(deps)]
+    for (const loop of this.loops) loop.start()
+  }
+
+  private async askNode<T>(nodeId: string, kind: string, question: unknown): Promise<T> {
+    if (kind === volumeKindsQuestion)
+      return (question as string[]).map((name) => (this.shares.has(`${nodeId} ${name}`) ? 'mounted' : 'missing')) as T
+    const step = question as MoveStep | StandbyStep
+    if (step.step === 'setAside') this.departures.push(step.departure)
+    const name = kind === moveImageQuestion ? 'image' : step.step === 'copy' ? `copy ${step.pass}` : step.step
+    if (!this.stalled.has(name)) this.asked.push(`${nodeId} ${name}`)
+    await this.onStep(name, 'before')
+    if (this.away.has(nodeId)) throw unavailable('it has no session')
+    for (const volume of this.written.keys()) for (const id of this.writersOf(volume)) this.write(id, volume)
+    if (this.stalled.has(name))
+      return delay(this.manager.clock, 1_000).then(() => ({ isDone: false, copiedBytes: 7 }) as T)
+    if (JSON.stringify(question).includes('missing:1')) throw notFound('No such image: missing:1')
+    const report =
+      name === 'image'
+        ? { isDone: true }
+        : 'standbyId' in step
+          ? this.answerStandby(nodeId, step)
+          : this.node(nodeId).answer(step)
+    await this.onStep(name, 'after')
+    if (this.away.has(nodeId)) throw unavailable('its session has ended')
+    return report as T
   }
 
   private writersOf(volume: string): string[] {
@@ -194,10 +207,26 @@ export class MoveFixture implements AsyncDisposable {
   private write(nodeId: string, volume: string): void {
     const writes = this.written.get(volume) ?? []
     this.node(nodeId).write(volume, writes.length)
-    this.written.set(volume, [...writes, writes.length])
+    if (!this.isSuperseded(nodeId, volume)) this.written.set(volume, [...writes, writes.length])
+  }
+
+  private isSuperseded(nodeId: string, volume: string): boolean {
+    return this.manager.store
+      .view()
+      .movesOfVolume(volume)
+      .some((move) => move.sourceId === nodeId && awaitsSource(move))
   }
 
   private observe(event: StoreEvent): undefined {
+    // From now on, only the writes of the older copy count.
+    if (
+      event.table === 'volumeMove' &&
+      event.object.takeover &&
+      event.object.phase === 'done' &&
+      event.old?.phase !== 'done'
+    )
+      for (const name of event.object.volumes)
+        this.written.set(name, this.node(event.object.targetId).volumes.get(name) ?? [])
     if (event.table !== 'task' || event.action !== 'update') return
     const { old, object: task } = event
     const [ran, runs] = [old, task].map(({ status }) => status.state === TaskState.running)
@@ -206,7 +235,8 @@ export class MoveFixture implements AsyncDisposable {
       const node = this.node(task.nodeId)
       if (runs && node.locked.includes(name))
         this.faults.push(`a task starts on ${task.nodeId}, where ${name} is locked`)
-      if (runs && new Set(this.writersOf(name)).size > 1) this.faults.push(`${name} has writers on two nodes`)
+      if (runs && new Set(this.writersOf(name).filter((id) => !this.away.has(id))).size > 1)
+        this.faults.push(`${name} has writers on two nodes`)
       if (runs && String(node.volumes.get(name)) !== String(this.written.get(name)))
         this.faults.push(`a task starts on ${task.nodeId} without all writes to ${name}`)
       this.write(task.nodeId, name)

@@ -38,6 +38,16 @@ describe('volumes that were restored on another node', () => {
     assert.deepEqual(swarm.nodesOf('db'), ['n3'])
   })
 
+  it('are set aside on the first node when it returns', async () => {
+    await swarm.deploy('db')
+    await loseFirstNode()
+    await restoreOn('n3')
+    await swarm.setState('n1', 'ready')
+    await swarm.settle()
+    assert.deepEqual([swarm.node('n1').volumes.size, swarm.node('n1').keptAside.length], [0, 1])
+    assert.deepEqual(swarm.nodesOf('db'), ['n3'])
+  })
+
   it('are refused if the service cannot follow, or would leave a volume behind', async () => {
     await swarm.deploy('db', { volumes: ['data', 'logs'], constraints: ['node.id!=n3'] })
     await loseFirstNode()

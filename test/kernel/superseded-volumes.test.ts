@@ -1,0 +1,105 @@
+import { strict as assert } from 'node:assert'
+import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { supersededFindings } from '#daemon/doctor/move-findings.js'
+import type { MoveStep } from '#model/volume-move-steps.js'
+import { MoveNode } from '../support/move-node.js'
+
+describe('a node whose volumes another node has taken over', () => {
+  let root: string
+  let node: MoveNode
+  const step = { moveId: 'move1', volumes: ['data', 'logs'], step: 'supersede', ageMs: 60_000 } satisfies MoveStep
+  const keptNames = ['data.old-move1', 'logs.old-move1']
+
+  beforeEach(async () => {
+    root = mkdtempSync('/tmp/skep-superseded-')
+    node = await new MoveNode('source', join(root, 'source'), new Map()).start()
+    for (const name of step.volumes) {
+      await node.volumes.ensure({ name, labels: { 'skep.copies': '2' } })
+      writeFileSync(fileOf(name), `last ${name}`)
+    }
+  })
+  afterEach(async () => {
+    await node.moves.end()
+    rmSync(root, { recursive: true, force: true })
+  })
+
+  const fileOf = (volume: string): string => join(node.volumes.folder(volume), 'file')
+  const listNames = (): string[] => [...node.volumes.listLabels().keys()].sort()
+  const assertKept = async (): Promise<void> => {
+    assert.deepEqual(listNames(), keptNames)
+    for (const name of step.volumes) {
+      assert.equal(readFileSync(fileOf(`${name}.old-move1`), 'utf8'), `last ${name}`)
+      assert.equal(node.volumes.lockOf(name), undefined)
+      const { Labels = {} } = await node.volumes.inspect(`${name}.old-move1`)
+      assert.deepEqual(Object.keys(Labels).sort(), ['skep.changed-later', 'skep.kept-aside', 'skep.superseded-as-of'])
+    }
+  }
+
+  it('keeps them without an expiry, and notices a later change whose time was set back', async () => {
+    for (const path of [fileOf('data'), node.volumes.folder('data')]) utimesSync(path, 0, 0)
+    const { keptAside } = await node.finish(step)
+    assert.deepEqual(
+      keptAside,
+      keptNames.map((name) => ({ name, hasChanged: true })),
+    )
+    await assertKept()
+    assert.match(
+      supersededFindings(node.volumes.listLabels())[0]?.Message ?? '',
+      /^volume data.old-move1 .* It has changed/,
+    )
+  })
+
+  it('says so if nothing has changed after the moment of the copy', async () => {
+    const { keptAside } = await node.finish({ ...step, ageMs: -5_000 })
+    assert.deepEqual(
+      keptAside,
+      keptNames.map((name) => ({ name, hasChanged: false })),
+    )
+    assert.match(supersededFindings(node.volumes.listLabels())[0]?.Message ?? '', /None of its files/)
+  })
+
+  it('waits until its task has stopped, and lets nothing start meanwhile', async () => {
+    node.running.set('logs', [{ name: 'db.1', isTask: true }])
+    assert.equal((await node.moves.runStep(step)).isDone, false)
+    assert.deepEqual(listNames(), step.volumes)
+    await assert.rejects(node.volumes.acquire('data', 'c1'), /volume data is outdated/)
+    node.running.clear()
+    await node.finish(step)
+    await assertKept()
+  })
+
+  it('names a container that is no task, and goes on after it has stopped', async () => {
+    node.running.set('data', [{ name: 'shell', isTask: false }])
+    await assert.rejects(node.finish(step), /container shell still uses the outdated volume data: stop it/)
+    // The node leaves its swarm, and joins again.
+    await node.moves.clear()
+    node.running.clear()
+    await node.finish(step)
+    await assertKept()
+  })
+
+  it('leaves a later volume of that name alone if the step is repeated', async () => {
+    await node.finish({ ...step, volumes: ['data', 'gone'] })
+    for (const name of ['data', 'gone']) await node.volumes.ensure({ name })
+    await node.finish({ ...step, volumes: ['data', 'gone'] })
+    assert.deepEqual(listNames(), ['data', 'data.old-move1', 'gone', 'logs'])
+  })
+
+  it('finishes after its daemon has died at any write', async () => {
+    const original = node
+    await original.moves.end()
+    for (let moments = 0, hasDied = true; hasDied; moments++) {
+      node = await original.clone(join(root, `clone-${moments}`))
+      node.store.momentsLeft = moments
+      hasDied = await node.finish(step).then(
+        () => false,
+        () => true,
+      )
+      await node.start()
+      assert.equal((await node.finish(step)).keptAside?.length, 2)
+      await assertKept()
+      await node.moves.end()
+    }
+  })
+})

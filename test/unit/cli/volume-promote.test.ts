@@ -1,0 +1,53 @@
+import { strict as assert } from 'node:assert'
+import type { PromotionPlanJson, VolumeMoveDetails } from '#model/volume-move-json.js'
+import { FakeDaemon } from './support/fake-daemon.js'
+import { runLine } from './support/run-line.js'
+
+const asOf = '2026-01-02T03:00:00.000Z'
+const plan: PromotionPlanJson = {
+  ...{ Volumes: ['pgdata'], Services: ['db'], SourceID: 'n2', SourceName: 'h2', TargetID: 'n3', TargetName: 'h3' },
+  ...{ AsOf: asOf, LostSeconds: 95, LostSecondsIfOff: 41 },
+}
+const move: VolumeMoveDetails = {
+  ...{ ...plan, ID: 'm1', Cause: 'promote', Phase: 'done', Error: '', TotalBytes: 0, CopiedBytes: 0 },
+  ...{ CreatedAt: asOf, CleanedUp: false, Takeover: { AsOf: asOf, LostSeconds: 98, KeptAside: [] } },
+  Tasks: [{ ID: 't1', Name: 'db.1', State: 'running', Error: '', Timestamp: asOf }],
+}
+const statement = `h2 is down. The standby copy of pgdata on h3 is as of ${asOf}.
+Up to 95 s of writes will be lost (41 s if h2 has been off since it was found down).
+`
+
+async function run(line: string, stdin = '') {
+  await using daemon = await FakeDaemon.start({
+    'POST /skep/v1/volumes/pgdata/promote': { ...plan, ...move },
+    'GET /skep/v1/volume-moves': [move],
+    'GET /skep/v1/volume-moves/m1': move,
+  })
+  const result = await runLine(line, { host: daemon.host, stdin })
+  const promotions = daemon.calls.filter(({ method, query }) => method === 'POST' && !('dryRun' in query))
+  return { ...result, promotions: promotions.map(({ query }) => query) }
+}
+
+describe('volume promote', () => {
+  it('states the loss, asks, and promotes the copy of the node that it has named', async () => {
+    const { code, stdout, promotions } = await run('volume promote pgdata', 'y\n')
+    assert.ok(stdout.startsWith(`${statement}Go on with the copy on h3? [y/N] `))
+    assert.ok(stdout.includes(`Promoted pgdata on h3, as of ${asOf}, with up to 98 s of writes lost.\nWhen h2 returns`))
+    assert.deepEqual([code, promotions], [0, [{ from: 'n2' }]])
+  })
+
+  it('takes neither another answer nor the end of the input for a yes', async () => {
+    for (const stdin of ['n\n', '\n', '']) {
+      const { code, stderr, promotions } = await run('volume promote pgdata', stdin)
+      assert.match(stderr, /was not promoted.*--force/)
+      assert.deepEqual([code, promotions], [1, []])
+    }
+  })
+
+  it('states the loss with --force too, and does nothing else with --plan', async () => {
+    const forced = await run('volume promote -f -d pgdata')
+    assert.deepEqual([forced.stdout, forced.promotions.length], [statement, 1])
+    const planned = await run('volume promote --plan -f pgdata')
+    assert.deepEqual([planned.code, planned.stdout, planned.promotions], [0, statement, []])
+  })
+})
