@@ -72,20 +72,29 @@ export async function foundCluster(options: FoundOptions): Promise<FoundedCluste
       dataPathPort: options.dataPathPort,
       fipsEnabled: false,
     },
-    node: {
-      id: nodeId,
-      spec: { name: '', labels: {}, role: NodeRole.manager, availability: options.availability },
-      status: { state: NodeState.unknown, message: '', address: options.address },
-      observedRole: NodeRole.manager,
-      certificate: {
-        state: CertificateState.issued,
-        message: '',
-        role: NodeRole.manager,
-        csrPem,
-        certificatePem: certPem,
-        commonName: nodeId,
-      },
-    },
+    node: createFirstNode(nodeId, { csrPem, certPem }, options),
     identity: { certPem, keyPem, rootsPem: root.certPem, clusterId, nodeId },
+  }
+}
+
+/** The node of a swarm's first manager, whose certificate is issued already. */
+export function createFirstNode(
+  nodeId: NodeId,
+  { csrPem, certPem }: { csrPem: string; certPem: string },
+  { availability, address }: Pick<FoundOptions, 'availability' | 'address'>,
+): Omit<Node, 'meta'> {
+  return {
+    id: nodeId,
+    spec: { name: '', labels: {}, role: NodeRole.manager, availability },
+    status: { state: NodeState.unknown, message: '', address },
+    observedRole: NodeRole.manager,
+    certificate: {
+      state: CertificateState.issued,
+      message: '',
+      role: NodeRole.manager,
+      csrPem,
+      certificatePem: certPem,
+      commonName: nodeId,
+    },
   }
 }

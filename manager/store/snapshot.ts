@@ -52,6 +52,18 @@ export async function readSnapshot(
 ): Promise<{ state: State; released: readonly ReleasedAddress[] }> {
   const draft = new Draft(emptyState)
   let released: readonly ReleasedAddress[] = []
+  for await (const change of readChanges(chunks, codec)) {
+    for (const action of change.actions) draft.perform(action)
+    if (change.released?.length) released = change.released
+  }
+  return { state: draft.state, released }
+}
+
+/** The changes that a snapshot consists of, for readers that keep no state. Throws as `readSnapshot`. */
+export async function* readChanges(
+  chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>,
+  codec: ChangeCodec,
+): AsyncGenerator<StoreChange> {
   let rest = Buffer.alloc(0)
   let started = false
   let ended = false
@@ -68,15 +80,10 @@ export async function readSnapshot(
         if (!data.equals(format)) throw damageError('not of the format "skep store 1"')
         started = true
       } else if (length === 0) ended = true
-      else {
-        const change = decode(data, codec)
-        for (const action of change.actions) draft.perform(action)
-        if (change.released?.length) released = change.released
-      }
+      else yield decode(data, codec)
     }
   }
   if (!ended || rest.length > 0) throw damageError('it ends too early')
-  return { state: draft.state, released }
 }
 
 function* objectsOf(state: State, table: TableName): Generator<object, void, undefined> {

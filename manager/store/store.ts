@@ -103,6 +103,8 @@ export interface Store {
   update<T>(decide: (tx: WriteTx) => T, bytesMax?: number): Promise<T>
   /** Gives everything else a turn. Long work on the store calls it between its parts, and shares the time with others. */
   nextTurn(): Promise<void>
+  /** The applied state as `writeSnapshot` encodes it. Later changes are not visible in it. */
+  snapshot(): Iterable<Uint8Array>
   /** A store of its own with the applied state, to try changes out: nothing of it reaches the cluster. */
   fork(): Store
   /** Changes from now on. A reader that falls too far behind is closed with `exhausted`. */

@@ -9,6 +9,7 @@ import type { PluginsBackend } from './plugins/backend.js'
 import type { RemoteBackend } from './remote/backend.js'
 import type { ServiceImagesBackend } from './services/image-backend.js'
 import type { SwarmBackend } from './swarm/backend.js'
+import type { SwarmBackupsBackend } from './swarm/backups.js'
 import type { SystemBackend } from './system/backend.js'
 import type { VolumeArchivesBackend } from './volumes/archives.js'
 import type { VolumesBackend } from './volumes/backend.js'
@@ -28,6 +29,7 @@ export interface Backends {
   standbys: StandbysBackend
   plugins: PluginsBackend
   swarm: SwarmBackend
+  swarmBackups: SwarmBackupsBackend
   serviceImages: ServiceImagesBackend
   system: SystemBackend
   events: EventsBackend

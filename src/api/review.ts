@@ -2,6 +2,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http'
 import { Readable, type Duplex } from 'node:stream'
 import { invalid } from '#base/errors.js'
 import type { ApiUser } from '#model/api-user.js'
+import { passphraseHeader } from '#model/swarm-backup.js'
 import { credentialsHeader } from '#model/volume-backup.js'
 import { isJsonType, jsonBytesMax, readBody } from './body.js'
 import { userOf } from './connection-user.js'
@@ -42,7 +43,13 @@ export function grpcRequest(socket: Duplex): ReviewedRequest {
 }
 
 /** Headers with credentials, which are none of a reviewer's business. */
-const secretHeaders: readonly string[] = ['authorization', 'x-registry-auth', 'x-registry-config', credentialsHeader]
+const secretHeaders: readonly string[] = [
+  'authorization',
+  'x-registry-auth',
+  'x-registry-config',
+  credentialsHeader,
+  passphraseHeader,
+]
 
 /** The review of one request and its answer. */
 export class Review {

@@ -15,6 +15,7 @@ import type { Route } from './route.js'
 import { secretRoutes } from './secrets/handlers.js'
 import { serviceRoutes } from './services/handlers.js'
 import { statsRoutes } from './stats/handlers.js'
+import { swarmBackupRoutes } from './swarm/backups.js'
 import { swarmRoutes } from './swarm/handlers.js'
 import { systemRoutes } from './system/handlers.js'
 import { taskRoutes } from './tasks/handlers.js'
@@ -37,6 +38,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...volumeBackupRoutes(deps),
     ...pluginRoutes(deps),
     ...swarmRoutes(deps),
+    ...swarmBackupRoutes(deps),
     ...nodeRoutes(deps),
     ...serviceRoutes(deps),
     ...taskRoutes(deps),

@@ -8,6 +8,7 @@ import { NetworksClient } from './networks.js'
 import { PlansClient } from './plans.js'
 import { PluginsClient } from './plugins.js'
 import { ServicesClient } from './services.js'
+import { SwarmBackupsClient } from './swarm-backups.js'
 import { NodesClient, SwarmClient, TasksClient } from './swarm.js'
 import { SystemClient } from './system.js'
 import { VolumesClient } from './volumes.js'
@@ -22,6 +23,7 @@ export class EngineApi {
   readonly volumes: VolumesClient
   readonly plugins: PluginsClient
   readonly swarm: SwarmClient
+  readonly swarmBackups: SwarmBackupsClient
   readonly nodes: NodesClient
   readonly services: ServicesClient
   readonly tasks: TasksClient
@@ -39,6 +41,7 @@ export class EngineApi {
     this.volumes = new VolumesClient(client)
     this.plugins = new PluginsClient(client)
     this.swarm = new SwarmClient(client)
+    this.swarmBackups = new SwarmBackupsClient(client)
     this.nodes = new NodesClient(client)
     this.services = new ServicesClient(client)
     this.tasks = new TasksClient(client)

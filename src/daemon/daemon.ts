@@ -35,6 +35,7 @@ import { pluginsBackend } from './backends/plugins.js'
 import { remoteBackend, tunnelServices } from './backends/remote.js'
 import { askServiceNeeds, isOfLiveTask, localManager } from './backends/service-needs.js'
 import { standbysBackend } from './backends/standbys.js'
+import { swarmBackupsBackend } from './backends/swarm-backups.js'
 import { swarmBackend } from './backends/swarm.js'
 import { systemBackend } from './backends/system.js'
 import type { DaemonConfig } from './config.js'
@@ -166,6 +167,8 @@ export async function startDaemon(
     agent.questions.set(backupSchedulesQuestion, (body) => schedules.answer(body))
 
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
+    const swarmBackups = swarmBackupsBackend(swarm, clock)
+
     const metrics = new DaemonMetrics({ parts, swarm, schedules, standbys, engineId: id, dataRoot })
     opened.metrics = metrics
     const dumper = scope.use(new StateDumper({ parts, swarm, folder: config['exec-root'], clock }))
@@ -217,6 +220,7 @@ export async function startDaemon(
       volumeArchives: parts.volumeArchives,
       plugins: pluginsBackend(parts.managedPlugins),
       swarm: swarmBackend(swarm, (volumes) => keptImages.listNeeds(volumes)),
+      swarmBackups,
       serviceImages: new ImageFixer({
         manager: () => localManager(swarm),
         findHere: (name) => findNamedImage(parts.images.store, name),

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises'
 import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
+import { must } from '#base/assert.js'
 import { delay, type Clock } from '#base/clock.js'
 import { watchWallClock } from '#base/clock-watch.js'
 import { conflict, messageOf, StatusError, unavailable } from '#base/errors.js'
@@ -11,6 +12,7 @@ import { Sequencer } from '#base/sequencer.js'
 import type { Control } from '#model/control.js'
 import { defaults } from '#model/defaults.js'
 import { NodeRole } from '#model/node.js'
+import type { SwarmRestoreResult } from '#model/swarm-backup.js'
 import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import { NotAManagerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import { CertificateTimeError } from '#pki/node-certificate.js'
@@ -20,11 +22,15 @@ import { IdentityFiles } from '#agent/identity/identity-files.js'
 import { joinCluster } from '#agent/identity/join.js'
 import { NodeIdentity } from '#agent/identity/node-identity.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
+import { restoreCluster } from '#manager/backup/restore.js'
 import { foundCluster } from '#manager/ca/found-cluster.js'
 import { createUnlockKey } from '#manager/keys/unlock-key.js'
 import { Manager } from '#manager/manager.js'
 import type { ManagerStart } from '#manager/open-raft.js'
+import { newRaftId } from '#manager/raft/membership.js'
+import { seedLog } from '#manager/raft/seed-log.js'
 import type { SwarmInitOptions, SwarmJoinOptions } from '#api/swarm/backend.js'
+import type { SwarmRestoreOptions } from '#api/swarm/backups.js'
 import { managerNeeded } from '#api/swarm/manager-needed.js'
 import { AddressWatch, CopyOfManagerError } from './address-watch.js'
 import { joinAddress, splitAddress, chooseAddresses, type OutsideHost } from './addresses.js'
@@ -60,6 +66,8 @@ export interface SwarmNodeDeps {
 
 /** `swarm join` returns after this time even without a session. Joining continues. */
 const joinWaitMs = 20_000
+/** A restored manager waits for an election, whose timeout is a setting of the swarm, and reads all of the state. */
+const restoreWaitMs = 120_000
 /** How long after its start a worker waits for its first session, before it says that it has none. */
 const firstSessionWaitMs = 3_000
 
@@ -171,12 +179,7 @@ export class SwarmNode implements AsyncDisposable {
       const known = options.forceNewCluster ? await this.knownState() : undefined
       if (known) return this.forceNewCluster(options, known)
       this.assertInNone()
-      const { defaultAdvertiseAddress } = this.deps
-      // Without root and without an address, it is a swarm of one host, which opens no ports there.
-      const isAlone = options.advertiseAddr === '' && defaultAdvertiseAddress === ''
-      const state = isAlone
-        ? this.addresses.follow(chooseAddresses(options, ''))
-        : this.hostAddresses(options, defaultAdvertiseAddress)
+      const state = this.founderAddresses(options)
       const unlockKey = options.spec.encryption.autoLockManagers ? createUnlockKey() : undefined
       const founded = await foundCluster({
         spec: options.spec,
@@ -201,6 +204,46 @@ export class SwarmNode implements AsyncDisposable {
       await this.waitUntilConnected()
       return founded.node.id
     })
+  }
+
+  /**
+   * Makes the swarm of a backup again, with this host as a new node and its only manager. Nothing is written until the
+   * whole file is decoded, and a crash before the state file exists leaves no swarm.
+   */
+  async restore(options: SwarmRestoreOptions): Promise<SwarmRestoreResult> {
+    const { agent, clock, rng, ids, log } = this.deps
+    const assertInNone = async (): Promise<void> => {
+      if (!(await this.isInSwarm())) return
+      throw unavailable(
+        'This node is already part of a swarm, which a backup never replaces. Restore it on another host, or run "docker swarm leave --force" first.',
+      )
+    }
+    await assertInNone()
+    const state = this.founderAddresses(options)
+    // A slow client must not hold up other commands, or the end of the daemon.
+    const { identity, unlockKey, snapshot, summary, notes } = await restoreCluster({
+      ...{ ...options, clock, ids },
+      address: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
+      describe: (certPem, rootsPem) => agent.describe(certPem, rootsPem),
+    })
+    const { nodeId } = identity
+    await this.work.run(async () => {
+      options.signal.throwIfAborted()
+      await assertInNone()
+      await this.begin(async () => {
+        await this.disk.lock.begin(unlockKey, 0)
+        const dataKeys = must(this.disk.lock.dataKeys, 'a manager has a data key')
+        const self = { raftId: newRaftId(rng), nodeId, address: state.advertiseAddress }
+        await seedLog({ dir: this.disk.raftFolder, dataKeys, self, snapshot, log })
+        const adopted = await NodeIdentity.adopt(this.identityDeps(), identity)
+        state.managers = [{ nodeId, address: state.advertiseAddress, weight: 1 }]
+        await this.startMembership(state, adopted, undefined)
+      }, state)
+      log.info('the swarm was restored from a backup', { cluster: summary.ClusterID, backupTime: summary.Time })
+      // The swarm is whole by now, so the caller gets the result even if it is slow to start.
+      await this.waitForSession(clock.monotonicMs() + restoreWaitMs)
+    })
+    return { NodeID: nodeId, Backup: summary, Notes: notes }
   }
 
   /**
@@ -405,6 +448,15 @@ export class SwarmNode implements AsyncDisposable {
       this.failure = ''
       await this.resume(state)
     })
+  }
+
+  private founderAddresses(options: Parameters<typeof chooseAddresses>[0]): SwarmState {
+    const { defaultAdvertiseAddress } = this.deps
+    // Without root and without an address, it is a swarm of one host, which opens no ports there.
+    const isAlone = options.advertiseAddr === '' && defaultAdvertiseAddress === ''
+    return isAlone
+      ? this.addresses.follow(chooseAddresses(options, ''))
+      : this.hostAddresses(options, defaultAdvertiseAddress)
   }
 
   /** The addresses of a node that other hosts reach. Throws also if a daemon without root cannot open its ports. */

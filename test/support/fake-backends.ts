@@ -512,6 +512,9 @@ export interface FakeDeps extends ApiDeps {
 export function fakeDeps(): FakeDeps {
   const noRestic = (): Promise<never> => Promise.reject(new Error('these volumes have no backups'))
   const noContent = (): Promise<never> => Promise.reject(new Error('these volumes have no content'))
+  const noState = (): never => {
+    throw new StatusError('unavailable', 'this swarm has no state to back up')
+  }
   const containers = new FakeContainers()
   return {
     containers,
@@ -535,6 +538,7 @@ export function fakeDeps(): FakeDeps {
     standbys: { list: () => [], statusOf: () => undefined, checkLabels: noContent, applyLabels: noContent },
     plugins: new FakePlugins(),
     swarm: new FakeSwarm(),
+    swarmBackups: { backUp: noState, verify: noState, restore: noState },
     serviceImages: {
       hasOwn: () => false,
       fix: async (spec) => ({ spec: { ...spec, task: withFixedImage(spec.task, undefined) }, warnings: [] }),

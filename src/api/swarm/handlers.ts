@@ -110,6 +110,6 @@ function swarmHandlers(swarm: SwarmBackend) {
   return { inspect, init, join, leave, update, unlockKey, unlock, resume }
 }
 
-function listenAddress(given: string | undefined): string {
+export function listenAddress(given: string | undefined): string {
   return given === undefined || given === '' ? `0.0.0.0:${defaults.remoteApiPort}` : given
 }

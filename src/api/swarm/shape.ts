@@ -3,7 +3,7 @@ import { defaultClusterSpec } from '#model/defaults.js'
 import type { SwarmInitRequest, SwarmJoinRequest } from '#model/engine-api/swarm.js'
 import { count, flag, listOf, oneOf, shape, subnet, text } from '#model/json-check.js'
 
-const availability = oneOf('active', 'pause', 'drain')
+export const availability = oneOf('active', 'pause', 'drain')
 
 export const initBody = shape<Omit<SwarmInitRequest, 'Spec'> & { Spec?: ClusterSpec }>({
   ListenAddr: text,

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import type { SwarmSpec } from '#model/engine-api/swarm.js'
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
+import { backup, passphraseFlags, restoreSwarm } from './backup.js'
 import { ca } from './ca.js'
 import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
@@ -17,6 +18,11 @@ export function availabilityOf(text: string): 'active' | 'pause' | 'drain' {
   }
   return availability
 }
+
+const flagsOfNewSwarms = [
+  ...Object.keys(swarmSpecFlags),
+  ...['data-path-port', 'default-addr-pool', 'default-addr-pool-mask-length', 'force-new-cluster'],
+]
 
 const init = verb({
   name: 'init',
@@ -36,34 +42,50 @@ const init = verb({
       valueName: 'uint32',
     }),
     'force-new-cluster': flag.bool('Force create a new cluster from current state'),
+    from: flag.string('Make the swarm of a file of "skep swarm backup" again', { valueName: 'file' }),
+    ...passphraseFlags,
     'listen-addr': flag.string('Listen address (format: "<ip|interface>[:port]")', {
       default: '0.0.0.0:2377',
       valueName: 'node-addr',
     }),
   },
-  async run({ context: { api, stdout }, flags, given }) {
-    const spec: SwarmSpec = {}
-    applySwarmFlags(spec, flags, given)
-    const nodeId = await api.swarm.init({
-      ListenAddr: flags['listen-addr'],
-      AdvertiseAddr: flags['advertise-addr'] ?? '',
-      DataPathAddr: flags['data-path-addr'] ?? '',
-      DataPathPort: flags['data-path-port'] ?? 0,
-      DefaultAddrPool: flags['default-addr-pool'].flatMap((pool) => pool.split(',')),
-      SubnetSize: flags['default-addr-pool-mask-length'],
-      ForceNewCluster: flags['force-new-cluster'],
-      Availability: availabilityOf(flags.availability),
-      AutoLockManagers: flags.autolock,
-      Spec: spec,
-    })
-    stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`)
+  async run({ context, flags, given }) {
+    const { api, stdout } = context
+    if (flags.from !== undefined) {
+      const other = flagsOfNewSwarms.find((name) => given.has(name))
+      if (other !== undefined)
+        throw invalid(`--${other} cannot be used with --from: the backup has the swarm's settings`)
+      await restoreSwarm(context, flags.from, flags['passphrase-file'], {
+        listenAddr: flags['listen-addr'],
+        advertiseAddr: flags['advertise-addr'] ?? '',
+        dataPathAddr: flags['data-path-addr'] ?? '',
+        availability: availabilityOf(flags.availability),
+      })
+    } else {
+      if (given.has('passphrase-file')) throw invalid('--passphrase-file needs --from FILE')
+      const spec: SwarmSpec = {}
+      applySwarmFlags(spec, flags, given)
+      const nodeId = await api.swarm.init({
+        ListenAddr: flags['listen-addr'],
+        AdvertiseAddr: flags['advertise-addr'] ?? '',
+        DataPathAddr: flags['data-path-addr'] ?? '',
+        DataPathPort: flags['data-path-port'] ?? 0,
+        DefaultAddrPool: flags['default-addr-pool'].flatMap((pool) => pool.split(',')),
+        SubnetSize: flags['default-addr-pool-mask-length'],
+        ForceNewCluster: flags['force-new-cluster'],
+        Availability: availabilityOf(flags.availability),
+        AutoLockManagers: flags.autolock,
+        Spec: spec,
+      })
+      stdout.write(`Swarm initialized: current node (${nodeId}) is now a manager.\n\n`)
+    }
     const [swarm, info] = await Promise.all([api.swarm.inspect(), api.system.info()])
     const address = info.Swarm?.RemoteManagers?.[0]?.Addr ?? ''
     stdout.write(
       `To add a worker to this swarm, run the following command:\n\n    skep swarm join --token ${swarm.JoinTokens?.Worker ?? ''} ${address}\n\n` +
         "To add a manager to this swarm, run 'skep swarm join-token manager' and follow the instructions.\n\n",
     )
-    if (flags.autolock) {
+    if (flags.autolock || swarm.Spec?.EncryptionConfig?.AutoLockManagers) {
       const key = await api.swarm.unlockKey()
       stdout.write(unlockKeyText(key))
     }
@@ -105,5 +127,6 @@ export const swarm = noun('swarm', 'Manage Swarm', [
   unlock,
   unlockKey,
   ca,
+  backup,
   resume,
 ])

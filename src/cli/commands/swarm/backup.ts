@@ -1,0 +1,113 @@
+import { existsSync, statSync } from 'node:fs'
+import { conflict, errnoOf, invalid, kindOf, messageOf } from '#base/errors.js'
+import { flag } from '#base/flags.js'
+import { parsePassphrase, type SwarmBackupSummary, type SwarmRestoreRequest } from '#model/swarm-backup.js'
+import { readPassphraseFile } from '#sys/passphrase-file.js'
+import { readFileWith, writeVerifiedFile } from '#sys/verified-file.js'
+import { verb } from '../../command.js'
+import type { Context } from '../../context.js'
+import { prompt, secretFrom } from '../../prompt.js'
+import { refuseIrregular } from '../../streams/archive-file.js'
+
+export const passphraseFlags = {
+  'passphrase-file': flag.string('Read the passphrase of the backup from a file, instead of the terminal or STDIN', {
+    valueName: 'path',
+  }),
+} as const
+
+export const backup = verb({
+  name: 'backup',
+  summary: "Write the swarm's state to an encrypted file",
+  details:
+    'The file has services, networks, secrets, configs, tokens and the certificate authority, but no images and no data of volumes. "skep swarm init --from FILE" makes the swarm again.',
+  usage: 'FILE',
+  minArgs: 1,
+  flags: passphraseFlags,
+  async run({ context, args: [path = ''], flags }) {
+    const { api, stdout, stderr, signal } = context
+    if (path === '-' || path === '') throw invalid('name a file: the backup is read back after it was written')
+    refuseIrregular(path, 'cannot write the backup')
+    const passphrase = await readPassphrase(context, flags['passphrase-file'], 'twice')
+    const summary = await writeVerifiedFile(
+      path,
+      () => api.swarmBackups.backUp(passphrase),
+      async (written) => {
+        const made = await api.swarmBackups.verify(written, passphrase)
+        await checkReplaceable(context, path, passphrase, made)
+        return made
+      },
+      signal,
+    ).catch((thrown: unknown) => {
+      const isOfDisk = errnoOf(thrown) !== undefined && errnoOf(thrown) !== 'ECONNRESET'
+      throw isOfDisk ? invalid(`cannot write the backup to ${path}: ${messageOf(thrown)}`, thrown) : thrown
+    })
+    stdout.write(`Backed up swarm ${summary.ClusterID} to ${path}: ${listContents(summary)}.\n`)
+    if (!summary.Confirmed) stderr.write(`WARNING: ${unconfirmed}\n`)
+  },
+})
+
+const unconfirmed = 'the manager that wrote the backup reached no majority, so it may lack the last changes.'
+
+/** After a loss, the nightly backup of a new and empty swarm must not replace the only one of the old. */
+async function checkReplaceable(
+  { api }: Context,
+  path: string,
+  passphrase: string,
+  made: SwarmBackupSummary,
+): Promise<void> {
+  if (!existsSync(path)) return
+  const refuse = (reason: string): Error => conflict(`${path} ${reason}, and stays: name another file, or remove it`)
+  const old = await readFileWith(path, (file) => api.swarmBackups.verify(file, passphrase)).catch((thrown: unknown) => {
+    if (kindOf(thrown) === 'forbidden') throw refuse('has another passphrase')
+    if (kindOf(thrown) === 'unsupported') throw refuse('is a backup of a newer release')
+    if (kindOf(thrown) !== 'invalid') throw thrown
+  })
+  if (old && old.ClusterID !== made.ClusterID) throw refuse(`is a backup of another swarm (${old.ClusterID})`)
+}
+
+/** `swarm init --from`: restores the swarm, and says what came back. */
+export async function restoreSwarm(
+  context: Context,
+  path: string,
+  passphraseFile: string | undefined,
+  request: SwarmRestoreRequest,
+): Promise<void> {
+  const found = statSync(path, { throwIfNoEntry: false })
+  if (!found || found.isDirectory())
+    throw invalid(`"${path}" ${found ? 'is a directory' : 'does not exist'}: name a file of "skep swarm backup"`)
+  const passphrase = await readPassphrase(context, passphraseFile, 'once')
+  const { NodeID, Backup, Notes } = await readFileWith(path, (file) =>
+    context.api.swarmBackups.restore(file, passphrase, request),
+  )
+  const paragraphs = [
+    `Swarm restored: current node (${NodeID}) is now a manager.`,
+    `The backup of swarm ${Backup.ClusterID} is of ${Backup.Time}, and has ${listContents(Backup)}.`,
+    ...(Backup.Confirmed ? [] : [`WARNING: ${unconfirmed}`]),
+    ...Notes,
+  ]
+  context.stdout.write(`${paragraphs.join('\n\n')}\n\n`)
+}
+
+function listContents({ Services, Networks, Secrets, Configs, Nodes }: SwarmBackupSummary): string {
+  return Object.entries({ service: Services, network: Networks, secret: Secrets, config: Configs, node: Nodes })
+    .map(([kind, count]) => `${count} ${kind}${count === 1 ? '' : 's'}`)
+    .join(', ')
+}
+
+async function readPassphrase(context: Context, path: string | undefined, asks: 'once' | 'twice'): Promise<string> {
+  if (path !== undefined && path !== '-') return readPassphraseFile(path)
+  if (!context.stdin.isTTY) {
+    const text = await secretFrom(context, 'passphrase')
+    if (text === '') throw invalid('a passphrase is needed: pass it on STDIN, or use --passphrase-file')
+    return parsePassphrase(text)
+  }
+  const ask = async (question: string): Promise<string> => {
+    const answer = await prompt(context, question, false)
+    context.stdout.write('\n')
+    return answer
+  }
+  const passphrase = parsePassphrase(await ask('Enter passphrase: '))
+  if (asks === 'twice' && (await ask('Repeat passphrase: ')) !== passphrase)
+    throw invalid('the passphrases differ: nothing was written')
+  return passphrase
+}

@@ -1,0 +1,39 @@
+import type { Readable } from 'node:stream'
+import { messageOf, StatusError } from '#base/errors.js'
+import {
+  passphraseHeader,
+  type SwarmBackupSummary,
+  type SwarmRestoreRequest,
+  type SwarmRestoreResult,
+} from '#model/swarm-backup.js'
+import type { Client } from './client.js'
+
+/** Backups of the swarm's state. Each method throws `unsupported` if the daemon is older than 0.2.0. */
+export class SwarmBackupsClient {
+  constructor(private readonly client: Client) {}
+
+  /** The encrypted file. */
+  backUp(passphrase: string): Promise<Readable> {
+    return this.client.send('POST', '/skep/v1/swarm/backup', { headers: headersWith(passphrase) }).catch(explain)
+  }
+
+  /** Has the daemon decode all of a file. */
+  verify(file: Readable, passphrase: string): Promise<SwarmBackupSummary> {
+    const options = { stream: file, headers: headersWith(passphrase) }
+    return this.client.json<SwarmBackupSummary>('POST', '/skep/v1/swarm/backup/verify', options).catch(explain)
+  }
+
+  restore(file: Readable, passphrase: string, request: SwarmRestoreRequest): Promise<SwarmRestoreResult> {
+    const options = { stream: file, headers: headersWith(passphrase), query: { ...request } }
+    return this.client.json<SwarmRestoreResult>('POST', '/skep/v1/swarm/restore', options).catch(explain)
+  }
+}
+
+function headersWith(passphrase: string): Record<string, string> {
+  return { 'Content-Type': 'application/octet-stream', [passphraseHeader]: Buffer.from(passphrase).toString('base64') }
+}
+
+function explain(thrown: unknown): never {
+  if (messageOf(thrown) !== 'page not found') throw thrown
+  throw new StatusError('unsupported', 'this daemon knows no backups of the swarm: use one with skep 0.2.0 or later')
+}
