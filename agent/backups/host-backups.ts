@@ -19,6 +19,7 @@ import {
   type VolumeBackup,
   type VolumeBackups,
 } from '#model/volume-backup.js'
+import { checkLinkTargets } from './link-targets.js'
 import { ResticRepository } from './repository.js'
 import type { ResticDeps } from './restic.js'
 import { Restorer, type RestorerDeps } from './restorer.js'
@@ -193,6 +194,8 @@ export class HostBackups implements VolumeBackups {
     const { volumes: sources, signal } = moment
     const manifest: Manifest = { volumes: [] }
     const names = sources.map(({ name }) => name)
+    for (const source of sources)
+      await checkLinkTargets(source, repository.resticVersion, this.deps.environment, signal)
     for (const name of names) await this.labelVolume(name, names)
     for (const source of sources) manifest.volumes.push(await this.describe(source, signal))
     const identity = await this.deps.identity()

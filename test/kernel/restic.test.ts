@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
+import { checkLinkTargets } from '#agent/backups/link-targets.js'
 import type { BackupCall, VolumeBackup } from '#model/volume-backup.js'
 import { systemClock } from '#sys/system-clock.js'
 import { BackupHost } from '../support/backup-host.js'
@@ -83,6 +84,20 @@ describe('faults of backups with restic', function () {
     writeFileSync(pack, readFileSync(pack).fill(0, 200_000, 200_100))
     await assert.rejects(host.backups.restore({ ...call, id: last.ID }), /so nothing was changed: .*restic check/)
     assert.deepEqual([readBoth(), host.leftovers()], [['present', 'present'], []])
+  })
+
+  it('refuses a link whose target is not UTF-8, if restic is so old that it would garble it', async () => {
+    const [folder, wrapper] = [host.volumes.folder('wal'), join(root, 'bin/restic')]
+    const oldRestic = `[ "$1" = version ] && exec echo restic 0.15.2\nexec ${shell('command -v restic')} "$@"`
+    writeFileSync(wrapper, `#!/bin/sh\n${oldRestic}\n`, { mode: 0o755 })
+    // More than one read of a pipe returns.
+    for (let at = 0; at < 100; at++) symlinkSync(`${'grün/'.repeat(300)}\ufffd\n`, join(folder, `valid-${at}`))
+    const { signal } = call
+    await checkLinkTargets({ name: 'wal', folder }, '0.15.2', host.environment, signal)
+    symlinkSync(Buffer.from('gr\xfcn', 'latin1'), join(folder, 'old-name'))
+    await checkLinkTargets({ name: 'wal', folder }, '0.16.0', host.environment, signal)
+    await assert.rejects(host.backups.backUp(call), /link "old-name" of volume wal, .*: install restic 0.16.0 or later/)
+    rmSync(wrapper)
   })
 
   it('names the remedy if restic is missing', async () => {
