@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import type { Duplex, Readable } from 'node:stream'
+import type { Readable } from 'node:stream'
 import { kindOf, StatusError, messageOf } from '#base/errors.js'
 import type {
   ContainerCreateResponse,
@@ -15,7 +15,15 @@ import type {
 } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
-import { attachmentOf, jsonLines, outputOf, type Attachment, type Output } from './streams.js'
+import {
+  attachmentOf,
+  jsonLines,
+  outputOf,
+  portConnectionOf,
+  type Attachment,
+  type Output,
+  type PortConnection,
+} from './streams.js'
 import type { Client } from './client.js'
 import { DaemonError } from './http.js'
 import { filterText, type FilterValues } from './filters.js'
@@ -159,11 +167,9 @@ export class ContainersClient {
   }
 
   /** A connection to a TCP port on the container's loopback address. */
-  async connectPort(ref: string, port: number): Promise<Duplex> {
-    const { socket, head } = await this.client.hijack('POST', `/skep/v1${at(ref)}/connect`, { query: { port } })
-    if (head.length > 0) socket.unshift(head)
-    socket.allowHalfOpen = true
-    return socket
+  async connectPort(ref: string, port: number): Promise<PortConnection> {
+    const query = { port, framed: true }
+    return portConnectionOf(await this.client.hijack('POST', `/skep/v1${at(ref)}/connect`, { query }))
   }
 
   /** Creates an image from the container's changes. */

@@ -1,6 +1,6 @@
 import type { Duplex, Readable } from 'node:stream'
 import { StringDecoder } from 'node:string_decoder'
-import { StatusError } from '#base/errors.js'
+import { StatusError, unavailable } from '#base/errors.js'
 import { StdStream, StdcopyDecoder } from '#base/stdcopy.js'
 import type { HijackedConnection } from './http.js'
 
@@ -42,6 +42,39 @@ export async function* outputOf(stream: Readable, tty: boolean): AsyncGenerator<
 export function attachmentOf({ socket, head }: HijackedConnection, tty: boolean): Attachment {
   if (head.length > 0) socket.unshift(head)
   return { output: outputOf(socket, tty), input: socket, close: () => void socket.destroy() }
+}
+
+/** A TCP connection to a port of a container. Each direction ends on its own, and destroying `input` closes both. */
+export interface PortConnection {
+  /** Throws if the connection is lost before the container has ended its output. */
+  output: AsyncIterable<Buffer>
+  input: Duplex
+}
+
+export function portConnectionOf({ socket, head }: HijackedConnection): PortConnection {
+  if (head.length > 0) socket.unshift(head)
+  socket.allowHalfOpen = true
+  // The reader of the output gets the error.
+  socket.on('error', () => undefined)
+  return { output: readPortOutput(socket), input: socket }
+}
+
+/** An empty frame marks the end. */
+async function* readPortOutput(socket: Duplex): AsyncGenerator<Buffer> {
+  const decoder = new StdcopyDecoder()
+  try {
+    for await (const chunk of socket.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
+      for (const { stream, payload } of decoder.decode(chunk)) {
+        if (stream === StdStream.systemError) throw unavailable(payload.toString('utf8'))
+        if (payload.length === 0) return
+        yield payload
+      }
+    }
+  } finally {
+    // The socket closes only after its end was read.
+    socket.resume()
+  }
+  throw unavailable('the connection to the daemon was lost')
 }
 
 /** The values of a stream of JSON texts, with or without newlines between them. */

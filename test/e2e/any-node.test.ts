@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost, Outcome } from '../lab/lab-host.js'
@@ -274,7 +274,33 @@ describe('tasks on other nodes, through a manager', function () {
     }
     const exec = spawnClient('docker', 'exec', 'box.1', 'sh', '-c', 'echo begun; sleep 100')
     await exec.waitFor(/begun/)
-    await worker.kill9()
+    const server = spawnClient(
+      'skep',
+      'exec',
+      'box.1',
+      'nc',
+      '-ll',
+      '-p',
+      '81',
+      '-e',
+      'sh',
+      '-c',
+      'echo part; sleep 100',
+    )
+    const forwarding = spawnClient('skep', 'port-forward', 'box', '0:81')
+    try {
+      const [, port = ''] = await forwarding.waitFor(/127\.0\.0\.1:(\d+)/)
+      await eventually('it listens', async () => /:81 /.test(await follower.docker('exec', 'box.1', 'netstat', '-ltn')))
+      const begun = join(lab.folder, 'download')
+      const download = shell(`! cat 2>&1 </dev/tcp/127.0.0.1/${port} >${begun}`)
+      await eventually('the download has begun', () => existsSync(begun) && readFileSync(begun, 'utf8') === 'part\n')
+      await worker.kill9()
+      assert.match(await download, /Connection reset by peer/)
+      await forwarding.waitFor(new RegExp(`port 81 of box was reset: the connection to node ${worker.name} was lost`))
+    } finally {
+      forwarding.child.kill()
+      await Promise.all([forwarding.closed, server.child.kill() && server.closed])
+    }
     await exec.waitFor(new RegExp(`the connection to node ${worker.name} was lost`))
     assert.notEqual((await exec.closed)[0], 0)
 

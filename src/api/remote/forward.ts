@@ -46,7 +46,7 @@ export async function forward(exchange: Exchange, connection: Duplex, forwarding
     if (response.statusCode === 101) {
       const type = response.headers['content-type'] ?? 'application/octet-stream'
       const client = await exchange.hijack(type, pickHeaders(response.headers, ['sec-websocket-accept']))
-      return await joinStreams(exchange, client, connection, type === multiplexedStream)
+      return await joinStreams(exchange, client, connection, type === multiplexedStream ? 'kept' : 'raw')
     }
     await sendAnswer(exchange, response, forwarding)
     // Not a reset, because HTTP/2 takes many of them for an attack.

@@ -2,20 +2,22 @@ import type { Duplex } from 'node:stream'
 import { invalid } from '#base/errors.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
+import { multiplexedStream } from '../hijack.js'
 import type { Handler, Route } from '../route.js'
-import { joinStreams } from './join-streams.js'
+import { joinStreams, type Framing } from './join-streams.js'
 
 /** Not in Docker's API: connections that lead on to the Engine API of a node, or to a port of a container. */
 export function connectionRoutes({ remote }: Pick<ApiDeps, 'remote'>): Route[] {
   const connectNode: Handler = async (exchange) => {
     if (exchange.isFromManager) throw invalid('a request that came through a manager cannot go on to another node')
-    await serveConnection(exchange, await remote.connectNode(exchange.param('id'), exchange.user))
+    await serveConnection(exchange, await remote.connectNode(exchange.param('id'), exchange.user), 'raw')
   }
 
   const connectPort: Handler = async (exchange) => {
     const port = exchange.query.wholeNumber('port') ?? 0
     if (port < 1 || port > 65_535) throw invalid('the query parameter port must be a TCP port from 1 to 65535')
-    await serveConnection(exchange, await remote.connectPort(exchange.param('id'), port))
+    const framing = exchange.query.flag('framed') ? 'added' : 'raw'
+    await serveConnection(exchange, await remote.connectPort(exchange.param('id'), port), framing)
   }
 
   return [
@@ -24,9 +26,10 @@ export function connectionRoutes({ remote }: Pick<ApiDeps, 'remote'>): Route[] {
   ]
 }
 
-async function serveConnection(exchange: Exchange, remote: Duplex): Promise<void> {
+async function serveConnection(exchange: Exchange, remote: Duplex, framing: Framing): Promise<void> {
+  const type = framing === 'raw' ? 'application/octet-stream' : multiplexedStream
   try {
-    await joinStreams(exchange, await exchange.hijack('application/octet-stream'), remote)
+    await joinStreams(exchange, await exchange.hijack(type), remote, framing)
   } catch (thrown) {
     remote.destroy()
     throw thrown

@@ -1,5 +1,7 @@
 import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
+import { Readable } from 'node:stream'
+import { finished } from 'node:stream/promises'
 import { onAbort } from '#base/abort.js'
 import { errnoOf, invalid, messageOf, unavailable } from '#base/errors.js'
 import { verb } from '../../command.js'
@@ -49,9 +51,19 @@ function parsePorts(text: string): { local: number; remote: number } {
 /** Picks a task for each connection, so that forwarding outlasts updates and failures. */
 async function forwardConnection(context: Context, client: Socket, ref: string, port: number): Promise<void> {
   client.on('error', () => undefined)
-  const task = await context.api.containers.connectPort(await pickTask(context, ref), port)
-  task.on('error', () => client.destroy())
-  if (client.destroyed) return void task.destroy()
-  client.on('error', () => task.destroy())
-  client.pipe(task).pipe(client)
+  const { input, output } = await context.api.containers.connectPort(await pickTask(context, ref), port)
+  if (client.destroyed) return void input.destroy()
+  client.on('error', () => input.destroy())
+  client.pipe(input)
+  // `pipeline` would close the client's connection after a failure, and a cut download would look complete.
+  const received = Readable.from(output, { objectMode: false })
+  received.pipe(client)
+  try {
+    await finished(received)
+    input.on('error', () => client.destroySoon())
+  } catch (thrown) {
+    input.destroy()
+    if (!client.destroyed)
+      throw unavailable(`a connection to port ${port} of ${ref} was reset: ${messageOf(thrown)}`, thrown)
+  }
 }
