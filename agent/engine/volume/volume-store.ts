@@ -1,6 +1,15 @@
 import { join } from 'node:path'
 import { rfc3339, type Clock } from '#base/clock.js'
-import { conflict, internal, invalid, kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
+import {
+  conflict,
+  internal,
+  invalid,
+  kindOf,
+  messageOf,
+  notFound,
+  type StatusError,
+  unavailable,
+} from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
@@ -11,20 +20,17 @@ import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { isMounted, MountFlag } from '../kernel/mount.js'
 import { parseMountOptions } from './mount-options.js'
 import { lookupHost, mountVolume } from './mount-volume.js'
+import { addPluginDetails, addPluginVolumes, findPlugin, ignoreIfGone } from './plugin-volumes.js'
 import { volumeFilesHere, type VolumeFiles } from './volume-files.js'
 import type { VolumeFolder } from './volume-folder.js'
-import { VolumePlugins, type PluginVolume, type VolumePlugin } from './volume-plugins.js'
+import { VolumeHolders } from './volume-holders.js'
+import { VolumePlugins } from './volume-plugins.js'
 import { checkVolumeName, keptAsideLabels, localDriver, needsMount, type VolumeRecord } from './volume-record.js'
 import { VolumeRenames } from './volume-renames.js'
 import { Plugins } from '../plugin-protocol/plugins.js'
 
 /** Docker's label for volumes that were created without a name. */
 const anonymousLabel = 'com.docker.volume.anonymous'
-
-/** Containers with a mounted volume, as stored for the next daemon. */
-interface MountHolders {
-  holders: string[]
-}
 
 /** Keeps a name from being mounted, created or removed. */
 interface VolumeLock {
@@ -62,9 +68,7 @@ interface VolumeInfo {
 export class VolumeStore {
   private readonly bucket: Bucket<VolumeRecord>
   private readonly records = new Map<string, VolumeRecord>()
-  /** Containers with a mounted volume. */
-  private readonly holders = new Map<string, Set<string>>()
-  private readonly mounts: Bucket<MountHolders>
+  private readonly holders: VolumeHolders
   private readonly locks: Bucket<VolumeLock>
   private readonly renames: VolumeRenames
   /** Serializes the changes of each volume. */
@@ -82,9 +86,7 @@ export class VolumeStore {
   ) {
     this.bucket = store.bucket('volumes')
     for (const { key, value } of this.bucket.list()) this.records.set(key, value)
-    this.mounts = store.bucket('volume-mounts')
-    // Containers continue while the daemon is down.
-    for (const { key, value } of this.mounts.list()) this.holders.set(key, new Set(value.holders))
+    this.holders = new VolumeHolders(store)
     this.locks = store.bucket('volume-locks')
     this.renames = new VolumeRenames(root, store, {
       has: (name) => this.records.has(name),
@@ -136,7 +138,7 @@ export class VolumeStore {
         const same =
           !request.driver ||
           known.driver === driver ||
-          (driver !== localDriver && (await this.pluginOf(driver, `create ${name}`)).name === known.driver)
+          (driver !== localDriver && (await findPlugin(this.plugins, driver, `create ${name}`)).name === known.driver)
         if (!same) throw conflict(`create ${name}: conflict: volume name must be unique`)
         // Only a volume that has grown needs a longer pause.
         const maxPause = request.labels?.[maxPauseLabel]
@@ -145,9 +147,10 @@ export class VolumeStore {
         return { name, driver: known.driver, mountpoint: known.driver === localDriver ? this.folder(name) : '' }
       }
       this.checkUnlocked(name)
-      const plugin = driver === localDriver ? undefined : await this.pluginOf(driver, `create ${name}`, true)
-      if (plugin) await this.createByPlugin(plugin, name, options)
-      else await this.files.makeFolder(this.folder(name))
+      const plugin = driver === localDriver ? undefined : await findPlugin(this.plugins, driver, `create ${name}`, true)
+      // A volume that the plugin has already is used as it is.
+      if (!plugin) await this.files.makeFolder(this.folder(name))
+      else if (!(await plugin.get(name))) await plugin.create(name, options)
       const record: VolumeRecord = {
         driver: plugin?.name ?? localDriver,
         options,
@@ -169,13 +172,13 @@ export class VolumeStore {
       ...(options.DriverOpts && { options: options.DriverOpts }),
       ...(options.Labels && { labels: options.Labels }),
     })
-    const record = this.record(name)
-    return (await this.describeVolume(name, record)) ?? this.toApiVolume(name, record)
+    const shown = this.toApiVolume(name, this.record(name))
+    return (await addPluginDetails(this.plugins, shown)) ?? shown
   }
 
   /** Throws `notFound`, also if the plugin does not have the volume any more. */
   async inspect(name: string): Promise<Volume> {
-    const volume = await this.describeVolume(name, await this.lookUp(name))
+    const volume = await addPluginDetails(this.plugins, this.toApiVolume(name, await this.lookUp(name)))
     if (!volume) throw noVolume(name)
     return volume
   }
@@ -195,7 +198,7 @@ export class VolumeStore {
         shown.UsageData = { Size: await this.bytesOf(name), RefCount: users.get(name)?.length ?? 0 }
       volumes.push(shown)
     }
-    await this.addFromPlugins(volumes)
+    await addPluginVolumes(this.plugins, volumes)
     return volumes.sort((a, b) => ((a.Name ?? '') < (b.Name ?? '') ? -1 : 1))
   }
 
@@ -224,7 +227,7 @@ export class VolumeStore {
     if (!record || !(anonymousLabel in record.labels)) return
     await this.changes.run(name, async () => {
       if (this.locks.get(name) || this.usersOf(name).some((user) => user !== containerId)) return
-      this.holders.delete(name)
+      this.holders.clear(name)
       await this.drop(name)
     })
   }
@@ -240,7 +243,7 @@ export class VolumeStore {
 
   /** Whether containers have volumes of this driver mounted. */
   holdsDriver(driver: string): boolean {
-    return [...this.holders.keys()].some((name) => this.records.get(name)?.driver === driver)
+    return this.holders.listVolumes().some((name) => this.records.get(name)?.driver === driver)
   }
 
   /** Available drivers, including the plugins that answer. `own` adds the plugins that this daemon runs. */
@@ -315,7 +318,7 @@ export class VolumeStore {
   /** Mounts a plugin's volume once more, as Docker does while it copies files, until the result is disposed. */
   async keepMounted(name: string): Promise<AsyncDisposable> {
     const driver = this.records.get(name)?.driver ?? localDriver
-    const plugin = driver === localDriver ? undefined : await this.pluginOf(driver, `mount ${name}`)
+    const plugin = driver === localDriver ? undefined : await findPlugin(this.plugins, driver, `mount ${name}`)
     const userId = this.ids.hexId()
     await plugin?.mount(name, userId)
     return { [Symbol.asyncDispose]: async () => plugin?.unmount(name, userId) }
@@ -361,7 +364,7 @@ export class VolumeStore {
 
   /** Containers that have acquired the volume since the daemon started, and not released it. */
   holdersOf(name: string): string[] {
-    return [...(this.holders.get(name) ?? [])]
+    return this.holders.of(name)
   }
 
   /** What a copy of the volume inherits. Throws `notFound`. */
@@ -369,7 +372,7 @@ export class VolumeStore {
     return this.record(name).labels
   }
 
-  /** Tells the volume from an earlier one of its name. A move keeps it. Throws `notFound`. */
+  /** Distinguishes the volume from an earlier one of its name. A move keeps it. Throws `notFound`. */
   createdMsOf(name: string): number {
     return this.record(name).createdMs
   }
@@ -438,18 +441,15 @@ export class VolumeStore {
         await this.bucket.put(name, { ...record, keptAside: { name: record.keptAside.name } })
         delete record.keptAside.untilMs
       }
-      const holders = this.holders.get(name) ?? new Set<string>()
-      const isNew = !holders.has(containerId)
-      this.holders.set(name, holders.add(containerId))
+      const isNew = this.holders.add(name, containerId)
       // Save the user before the mount, so that a crash leaves no forgotten mount.
-      if (isNew && needsMount(record)) await this.saveHolders(name)
+      if (isNew && needsMount(record)) await this.holders.save(name)
       try {
         return { folder: await this.ensureMounted(name, record, containerId), isNew, driver: record.driver }
       } catch (thrown) {
         if (isNew) {
-          holders.delete(containerId)
-          if (holders.size === 0) this.holders.delete(name)
-          if (needsMount(record)) await this.saveHolders(name)
+          this.holders.remove(name, containerId)
+          if (needsMount(record)) await this.holders.save(name)
         }
         throw thrown
       }
@@ -459,25 +459,26 @@ export class VolumeStore {
   /** Returns the driver, or undefined if the container did not hold the volume. */
   private releaseHold(name: string, containerId: string): Promise<string | undefined> {
     return this.changes.run(name, async () => {
-      const holders = this.holders.get(name)
-      if (!holders?.has(containerId)) return undefined
+      const holders = this.holders.of(name)
+      if (!holders.includes(containerId)) return undefined
       const record = this.records.get(name)
       if (record && record.driver !== localDriver) {
         // A volume that was removed by force is already unmounted.
         await (
-          await this.pluginOf(record.driver, `unmount ${name}`).catch((thrown: unknown) => ignoreIfGone(thrown, true))
+          await findPlugin(this.plugins, record.driver, `unmount ${name}`).catch((thrown: unknown) =>
+            ignoreIfGone(thrown, true),
+          )
         )?.unmount(name, containerId)
-      } else if (record && holders.size === 1 && needsMount(record)) await this.unmount(name)
-      holders.delete(containerId)
-      if (holders.size === 0) this.holders.delete(name)
-      if (record && needsMount(record)) await this.saveHolders(name)
+      } else if (record && holders.length === 1 && needsMount(record)) await this.unmount(name)
+      this.holders.remove(name, containerId)
+      if (record && needsMount(record)) await this.holders.save(name)
       return record?.driver ?? localDriver
     })
   }
 
   /** Containers that use it, running or not. */
   private usersOf(name: string): string[] {
-    return [...new Set([...(this.engine.users().get(name) ?? []), ...(this.holders.get(name) ?? [])])]
+    return [...new Set([...(this.engine.users().get(name) ?? []), ...this.holders.of(name)])]
   }
 
   /** With `force`, removes a volume even if its driver is missing or disabled. */
@@ -487,7 +488,9 @@ export class VolumeStore {
     // Remove the record last, because no one would find a directory without one.
     if (record.driver !== localDriver)
       await (
-        await this.pluginOf(record.driver, `remove ${name}`).catch((thrown: unknown) => ignoreIfGone(thrown, force))
+        await findPlugin(this.plugins, record.driver, `remove ${name}`).catch((thrown: unknown) =>
+          ignoreIfGone(thrown, force),
+        )
       )?.remove(name)
     else {
       await this.unmount(name)
@@ -497,16 +500,13 @@ export class VolumeStore {
   }
 
   private async addRecord(name: string, record: VolumeRecord): Promise<void> {
-    await this.bucket.put(name, record)
-    this.records.set(name, record)
+    await this.saveRecord(name, record)
     this.listener({ action: 'create', name, attributes: { driver: record.driver } })
   }
 
   private async removeRecord(name: string): Promise<void> {
     const { driver } = this.record(name)
-    await this.mounts.delete(name)
-    await this.bucket.delete(name)
-    this.records.delete(name)
+    await this.deleteRecord(name)
     this.listener({ action: 'destroy', name, attributes: { driver } })
   }
 
@@ -535,7 +535,7 @@ export class VolumeStore {
 
   private async ensureMounted(name: string, record: VolumeRecord, containerId: string): Promise<VolumeFolder> {
     if (record.driver !== localDriver)
-      return (await this.pluginOf(record.driver, `mount ${name}`)).mount(name, containerId)
+      return (await findPlugin(this.plugins, record.driver, `mount ${name}`)).mount(name, containerId)
     const folder = this.folder(name)
     const location = { root: folder, path: '' }
     const wanted = parseMountOptions(record.options)
@@ -561,16 +561,19 @@ export class VolumeStore {
     })
   }
 
-  private async saveLabels(name: string, labels: Record<string, string>): Promise<void> {
-    const changed = { ...this.record(name), labels }
-    await this.bucket.put(name, changed)
-    this.records.set(name, changed)
+  private saveLabels(name: string, labels: Record<string, string>): Promise<void> {
+    return this.saveRecord(name, { ...this.record(name), labels })
   }
 
-  private async saveHolders(name: string): Promise<void> {
-    const holders = [...(this.holders.get(name) ?? [])]
-    if (holders.length === 0) await this.mounts.delete(name)
-    else await this.mounts.put(name, { holders })
+  private async saveRecord(name: string, record: VolumeRecord): Promise<void> {
+    await this.bucket.put(name, record)
+    this.records.set(name, record)
+  }
+
+  private async deleteRecord(name: string): Promise<void> {
+    await this.holders.deleteSaved(name)
+    await this.bucket.delete(name)
+    this.records.delete(name)
   }
 
   /**
@@ -592,32 +595,8 @@ export class VolumeStore {
       throw conflict(
         `create ${name}: conflict: found references to volume '${name}' in driver '${driver}' but the volume was not found in the driver -- you may need to remove containers referencing this volume or force remove the volume to re-create it`,
       )
-    await this.mounts.delete(name)
-    await this.bucket.delete(name)
-    this.records.delete(name)
+    await this.deleteRecord(name)
     return undefined
-  }
-
-  /**
-   * Throws `notFound` with Docker's text, or `unavailable` if it does not answer. `mayStart` waits for a plugin that is
-   * not there yet.
-   */
-  private async pluginOf(driver: string, doing: string, mayStart = false): Promise<VolumePlugin> {
-    try {
-      return await (mayStart ? this.plugins.findStarting(driver) : this.plugins.find(driver))
-    } catch (thrown) {
-      const kind = kindOf(thrown)
-      if (kind === 'notFound' || kind === 'conflict')
-        throw new StatusError(kind, `${doing}: error looking up volume plugin ${driver}: ${messageOf(thrown)}`, {
-          cause: thrown,
-        })
-      throw thrown
-    }
-  }
-
-  private async createByPlugin(plugin: VolumePlugin, name: string, options: Record<string, string>): Promise<void> {
-    // Use an existing one as it is.
-    if (!(await plugin.get(name))) await plugin.create(name, options)
   }
 
   /** The volume's record. A plugin's volume without one gets a new record. Throws `notFound`. */
@@ -634,66 +613,12 @@ export class VolumeStore {
           labels: {},
           createdMs: Date.parse(found.createdAt) || this.clock.nowMs(),
         }
-        await this.bucket.put(name, record)
-        this.records.set(name, record)
+        await this.saveRecord(name, record)
         return record
       })
     }
     return this.record(name)
   }
-
-  /** The volume with the plugin's data if it answers. Undefined if the plugin does not have the volume. */
-  private async describeVolume(name: string, record: VolumeRecord): Promise<Volume | undefined> {
-    const shown = this.toApiVolume(name, record)
-    if (record.driver === localDriver) return shown
-    const plugin = await this.plugins.find(record.driver).catch(() => undefined)
-    if (!plugin) return shown
-    let found: PluginVolume | undefined
-    try {
-      found = await plugin.get(name)
-    } catch {
-      return shown
-    }
-    if (!found) return undefined
-    return {
-      ...shown,
-      Mountpoint: found.mountpoint,
-      Scope: await plugin.scopeOf(),
-      ...(Object.keys(found.status).length > 0 && { Status: found.status as NonNullable<Volume['Status']> }),
-    }
-  }
-
-  /** Adds the plugins' data to listed volumes, and the plugins' other volumes. */
-  private async addFromPlugins(volumes: Volume[]): Promise<void> {
-    const byName = new Map(volumes.map((volume) => [volume.Name, volume]))
-    const listed = await Promise.all(
-      (await this.plugins.listResponding()).map(async (plugin) => {
-        // A missing plugin must not prevent the list of the others.
-        const [scope, list] = await Promise.all([plugin.scopeOf(), plugin.list()]).catch(() => ['local', []] as const)
-        return list.map((one) => ({ ...one, scope, driver: plugin.name }))
-      }),
-    )
-    for (const { name, mountpoint, createdAt, scope, driver } of listed.flat()) {
-      const known = byName.get(name)
-      if (known?.Driver === driver) Object.assign(known, { Mountpoint: mountpoint, Scope: scope })
-      else if (!known)
-        volumes.push({
-          Name: name,
-          Driver: driver,
-          Mountpoint: mountpoint,
-          ...(createdAt !== '' && { CreatedAt: createdAt }),
-          Labels: {},
-          Scope: scope,
-          Options: {},
-        })
-    }
-  }
 }
 
 const noVolume = (name: string): StatusError => notFound(`get ${name}: no such volume`)
-
-/** Ignores the error of a missing or disabled driver if `force` allows it, else throws it again. */
-function ignoreIfGone(thrown: unknown, borne: boolean): undefined {
-  if (!borne || !['notFound', 'conflict'].includes(kindOf(thrown))) throw thrown
-  return undefined
-}
