@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os'
 import { rm } from 'node:fs/promises'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
@@ -16,16 +16,8 @@ import { readHostFacts } from '#engine/containers/host-facts.js'
 import { EnginePaths } from '#engine/containers/paths.js'
 import { StateDb } from '#engine/containers/state-db.js'
 import { ContentStore } from '#engine/image/content-store.js'
-import { ImageStore } from '#engine/image/image-store.js'
-import { Images } from '#engine/image/images.js'
-import { ImageGate } from '#engine/image/image-gate.js'
 import { ImageSignatures } from '#engine/image/trust/image-signatures.js'
-import { ImageTrust } from '#engine/image/trust/image-trust.js'
-import { ImageScans, parseLimit } from '#engine/scan/image-scans.js'
-import type { Severity } from '#model/engine-api/image-scan.js'
-import { insecureByDefault } from '#registry/endpoints.js'
-import { LayerMemory } from '#engine/image/registry/layer-memory.js'
-import { Registries } from '#engine/image/registry/registries.js'
+import type { ImageScans } from '#engine/scan/image-scans.js'
 import { HostFiles } from '#engine/file-processes/host-files.js'
 import { FileProcessPool } from '#engine/file-processes/pool.js'
 import { FileThreads } from '#engine/file-threads/pool.js'
@@ -37,7 +29,6 @@ import { AttachedNetworks } from '#agent/executor/attached-networks.js'
 import { requireLogDriver } from '#engine/log-drivers/plugins.js'
 import { NetworkController } from '#engine/network/controller.js'
 import { PluginManager } from '#engine/plugin/plugin-manager.js'
-import { PluginStore } from '#engine/plugin/plugin-store.js'
 import type { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { findProgram, isExecutable } from '#engine/runtime/programs.js'
 import type { OutsideNetwork } from '#engine/network/outside-network.js'
@@ -48,16 +39,16 @@ import { Plugins } from '#engine/plugin-protocol/plugins.js'
 import { VolumeArchives } from '#engine/containers/files/volume-archives.js'
 import { VolumePlugins } from '#engine/volume/volume-plugins.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
-import { Proxies } from '#registry/proxies.js'
 import type { Bucket } from '#base/key-value.js'
 import { parseUlimit } from '#model/ulimit.js'
 import type { NetworkStore } from '#engine/network/store.js'
 import type { AgentHost } from '#node/agent-host.js'
 import { findRunningUsers } from '#node/volume-users.js'
-import { proxySettings, logOptionsOf, type DaemonConfig } from './config.js'
+import { logOptionsOf, type DaemonConfig } from './config.js'
 import { cacheGcSettings } from './builder-config.js'
 import { cdiFolders } from './cdi-folders.js'
 import type { HostTools } from './host-check.js'
+import { openImageParts } from './image-parts.js'
 import { serveMetrics as startMetrics, type MetricsText } from './metrics/server.js'
 import { networkOptions } from './network-options.js'
 import { HiddenCommand, ownCommand } from '#sys/own-command.js'
@@ -65,9 +56,7 @@ import { NameServers } from './rootless/name-servers.js'
 import { openRouter } from './rootless/router.js'
 import type { RootlessSession } from './rootless/session.js'
 import { seccompProfile } from './seccomp-profile.js'
-import { readTrustPolicies } from './trust-policies.js'
 import { openRemap, ownIds } from './userns-remap.js'
-import { version } from '#sys/version.js'
 
 /** Everything of this host that runs containers. */
 export interface HostParts extends AgentHost {
@@ -124,49 +113,19 @@ export async function openHostParts(
   const idMapping = await openRemap(config['userns-remap'] ?? '', { snapshots, execRoot, log })
   // The stores ask the engine who uses what; it is opened last.
   const opened: { engine?: Engine; managedPlugins?: PluginManager; networks?: NetworkController } = {}
-  const imageStore = new ImageStore(db, content, snapshots, clock, fileThreads)
-  const pluginStore = new PluginStore(db)
-  {
-    using _plugins = imageStore.pin(pluginStore.contentKeys())
-    // Remove the remains of an interrupted load or removal.
-    await imageStore.collect()
-  }
-  imageStore.onEvent(({ action, id, attributes }) => events.publish('image', action, id, attributes))
-  const proxies = proxySettings(config, process.env)
-  const trust = new ImageTrust(
-    { bucket: db.bucket('image-proofs'), clock, log: log.child({ part: 'signatures' }) },
-    readTrustPolicies(config),
-  )
-  const scans = new ImageScans({
-    store: imageStore,
-    ids,
+  const { imageStore, pluginStore, trust, scans, images, gate, registries, proxies } = await openImageParts(scope, {
+    config,
+    db,
+    events,
+    content,
+    snapshots,
+    fileThreads,
+    usersOf: (imageId) => opened.engine?.usersOf(imageId) ?? [],
     clock,
-    bucket: db.bucket('image-scans'),
-    folder: join(dataRoot, 'vulnerabilities'),
-    ...scanSettings(config),
+    rng,
+    ids,
+    log,
   })
-  const images = new Images(
-    imageStore,
-    { usersOf: (imageId) => opened.engine?.usersOf(imageId) ?? [] },
-    new Proxies(proxies),
-  )
-  const gate = new ImageGate({ store: imageStore, trust, scans, hasLimit: scanSettings(config).limit !== undefined })
-  const registries = new Registries(
-    { store: imageStore, memory: new LayerMemory(db.bucket('registry-layers')), clock, rng, trust },
-    {
-      mirrors: config['registry-mirror'],
-      insecure: [...insecureByDefault, ...config['insecure-registry']],
-      // Docker's own directory counts too, so that hosts set up for it need nothing new.
-      certificates: [join(dirname(config['config-file']), 'certs.d'), '/etc/docker/certs.d'],
-      downloadsAtOnce: config['max-concurrent-downloads'],
-      uploadsAtOnce: config['max-concurrent-uploads'],
-      downloadAttemptsMax: config['max-download-attempts'],
-      // Some registries and their proxies tell engines from browsers by the first word.
-      userAgent: `docker/compatible skep/${version}`,
-      proxies,
-    },
-  )
-  scope.use(registries)
   const plugins = new Plugins(clock, pluginFolders, {
     withInterface: (name) => opened.managedPlugins?.withInterface(name) ?? [],
     find: (ref, name) => opened.managedPlugins?.find(ref, name),
@@ -398,15 +357,6 @@ function isPathHeld(engine: Engine | undefined, path: string): boolean {
       (devices ?? []).some(({ PathOnHost: device }) => device === path)
     )
   })
-}
-
-function scanSettings(config: DaemonConfig): { database?: string; limit?: Severity; allowUnchecked: boolean } {
-  const [database = '', limit = ''] = [config['vulnerability-database'], config['vulnerability-limit']]
-  return {
-    allowUnchecked: config['vulnerability-allow-unchecked'],
-    ...(database !== '' && { database }),
-    ...(limit !== '' && { limit: parseLimit(limit) }),
-  }
 }
 
 /** Their values were checked with the configuration. */
