@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { invalid, notFound, unavailable } from '#base/errors.js'
+import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
 import { watchRoom } from '#engine/volume/room-watch.js'
 import { checkRsync, programEnvironment } from '#engine/volume/rsync.js'
 import { canClone } from '#engine/volume/tree-clone.js'
@@ -94,6 +94,7 @@ export class StandbyCopies {
 
   describe(): NonNullable<StandbyReport['copy']> {
     const { volumes, momentMs } = this.needGood()
+    for (const { name } of volumes) this.checkUnused(name)
     return { volumes: volumes.map(({ name }) => name), ageMs: Math.max(0, this.deps.clock.nowMs() - momentMs) }
   }
 
@@ -101,7 +102,7 @@ export class StandbyCopies {
     this.prepared = undefined
     await this.finishBegun()
     if (this.record.adoption?.moveId === moveId) return
-    this.needGood()
+    for (const { name } of this.needGood().volumes) this.checkUnused(name)
     // The tasks will need the room.
     await removeTree(this.pathOf(this.spare))
     await this.save({ ...this.record, adoption: { moveId, isDone: false } })
@@ -127,6 +128,7 @@ export class StandbyCopies {
     for (const { name, labels, createdMs } of good.volumes) {
       if (this.has(good, name) && volumes.has(name)) {
         const untilMs = (await isEmptyFolder(volumes.folder(name))) ? clock.nowMs() : undefined
+        this.checkUnused(name)
         await volumes.setAside(name, asideName(name, adoption.moveId), untilMs)
       }
       await volumes.adopt(name, this.sourceOf(good, name), withoutOwnSeries(labels), createdMs)
@@ -214,6 +216,13 @@ export class StandbyCopies {
     if (!good.volumes.every(({ name }) => this.has(good, name)))
       throw notFound(`its standby copy in ${this.pathOf(good.name)} was removed`)
     return good
+  }
+
+  /** The container would write on to the volume that is set aside, and after its next start to the promoted one. */
+  private checkUnused(name: string): void {
+    const users = this.deps.runningUsers(name).map((user) => user.name)
+    if (users.length > 0)
+      throw conflict(`container ${users.join(', ')} uses another volume with the name ${name}: stop it`)
   }
 
   private has(generation: Generation, volume: string): boolean {

@@ -5,6 +5,7 @@ import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { VolumeMark } from '#model/volume-standby-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
+import type { VolumeUser } from '../moves/move-records.js'
 
 /** What the primary tells the standby about a volume, as of the moment. */
 export interface CopyDetails extends VolumeMark, TreeSize {
@@ -48,6 +49,7 @@ export interface StandbyDeps {
   moments: Pick<VolumeMoments, 'capture'>
   records: Bucket<CopyRecord>
   peers: Peers
+  runningUsers(volume: string): VolumeUser[]
   /** Called when copies have become volumes. */
   onAdopted(volumes: readonly string[]): Promise<void>
   environment: NodeJS.ProcessEnv

@@ -1,6 +1,7 @@
 import { localVolumeMounts, localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
 import type { Service } from '#model/service.js'
 import { isPlaced, type Task } from '#model/task.js'
+import { volumeLocationId } from '#model/volume-location.js'
 import { isWanted } from '../orchestrator/slots.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
@@ -43,6 +44,15 @@ export function tasksUsingVolumes(tx: ReadTx, nodeId: string, volumes: readonly 
   return tx
     .tasksByNode(nodeId)
     .filter((task) => isPlaced(task) && localVolumesOf(task).some(({ name }) => volumes.includes(name)))
+}
+
+/** Whether a service has a volume with one of the names on the node. */
+export function isNameInUse(tx: ReadTx, nodeId: string, volumes: readonly string[]): boolean {
+  const isRecorded = (name: string): boolean =>
+    tx
+      .byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)
+      .some((record) => record.nodeId === nodeId && tx.get('service', record.serviceId) !== undefined)
+  return volumes.some(isRecorded) || tasksUsingVolumes(tx, nodeId, volumes).length > 0
 }
 
 function joinGroups(groups: readonly VolumeGroup[]): VolumeGroup {

@@ -6,7 +6,6 @@ import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
-import { volumeLocationId } from '#model/volume-location.js'
 import { hasEnded, isBeforeSwitch, volumeMovesSince, type PlannedMove, type VolumeMove } from '#model/volume-move.js'
 import { isWanted } from '../orchestrator/slots.js'
 import { newTask } from '../orchestrator/task-factory.js'
@@ -19,7 +18,7 @@ import { suggestPromotion } from '../store/promotion-hint.js'
 import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
-import { groupsOn, groupWith, tasksUsingVolumes, type BoundSlot, type VolumeGroup } from './groups.js'
+import { groupsOn, groupWith, isNameInUse, tasksUsingVolumes, type BoundSlot, type VolumeGroup } from './groups.js'
 
 /** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
 export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
@@ -140,13 +139,8 @@ export class MovePlanner {
 
   /** A volume that no service uses may go to a service that lacks it. The node refuses if it has data of that name. */
   private isNameTaken({ volumes, slots }: VolumeGroup, nodeId: string): boolean {
-    const { tx } = this
-    const isRecorded = (name: string): boolean =>
-      tx
-        .byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)
-        .some((record) => record.nodeId === nodeId && tx.get('service', record.serviceId) !== undefined)
     return (
-      (slots.length > 0 && volumes.some(isRecorded)) ||
+      (slots.length > 0 && isNameInUse(this.tx, nodeId, volumes)) ||
       this.otherMoves(volumes).some((move) => isBeforeSwitch(move) && involves(move, nodeId))
     )
   }

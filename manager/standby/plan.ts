@@ -6,7 +6,7 @@ import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
 import { volumeLocationId } from '#model/volume-location.js'
 import { volumeStandbysSince, type VolumeStandby } from '#model/volume-standby.js'
-import { groupsOn, groupWith, type VolumeGroup } from '../moves/groups.js'
+import { groupsOn, groupWith, isNameInUse, type VolumeGroup } from '../moves/groups.js'
 import { involves, MovePlanner } from '../moves/plan.js'
 import { volumeOfMount } from '../store/backup-plans.js'
 import type { ReadTx } from '../store/store.js'
@@ -86,6 +86,8 @@ export type Target = Pick<VolumeStandby, 'targetId' | 'targetName'>
 export function mayStay(tx: ReadTx, { primaryId, group }: WantedStandby, node: Node | undefined): node is Node {
   if (!node || node.id === primaryId || node.status.state === NodeState.down) return false
   if (node.spec.availability === Availability.drain || !runsAtLeast(node, volumeStandbysSince)) return false
+  // The copy could not be promoted there.
+  if (isNameInUse(tx, node.id, group.volumes)) return false
   const homes = new VolumeHomes(tx)
   return group.slots.every(({ service, slot }) => homes.allows(volumeUserOf(service, slot), node.id))
 }

@@ -25,6 +25,7 @@ import type { ManagerConnection } from '#wire/transport.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import { ManagerContact } from '#agent/manager-contact.js'
+import type { VolumeUser } from '#agent/moves/move-records.js'
 import { NodeMoves } from '#agent/moves/node-moves.js'
 import { Reporter } from '#agent/reporter.js'
 import { NodeStandbys } from '#agent/standby/node-standbys.js'
@@ -145,11 +146,13 @@ export class LocalAgent implements AgentSide {
     this.space = new SpaceWatch({ paths, statfs, clock: deps.clock, log: deps.log })
     this.storage = new DriverWatch({ probeDrivers: () => deps.parts.csiDrivers.probeDrivers(), clock: deps.clock })
     this.questions.set(csiQuestion, (body) => this.answerStorage(body))
+    const runningUsers = (volume: string): VolumeUser[] =>
+      findRunningUsers(deps.parts, volume, (taskId) => this.worker?.has(taskId) ?? false)
     this.moves = new NodeMoves({
       volumes: deps.parts.volumes,
       records: deps.parts.db.bucket('volume-moves'),
       peers: this.peers,
-      runningUsers: (volume) => findRunningUsers(deps.parts, volume, (taskId) => this.worker?.has(taskId) ?? false),
+      runningUsers,
       keepMs: deps.config['keep-moved-volumes'] / 1e6,
       environment: process.env,
       clock: deps.clock,
@@ -166,6 +169,7 @@ export class LocalAgent implements AgentSide {
       volumes: deps.parts.volumes,
       moments: deps.moments,
       records: db.bucket('volume-standbys'),
+      runningUsers,
       onAdopted: (volumes) => this.moves.departures.forget(volumes),
       peers: this.peers,
       environment: process.env,

@@ -180,6 +180,18 @@ describe('a standby copy on its nodes', function () {
     }
   })
 
+  it('does not take the name from a volume that a container runs with', async () => {
+    await copy()
+    await standby.volumes.ensure({ name: 'logs' })
+    standby.running.set('logs', [{ name: 'other', isTask: false }])
+    const refusal = /container other uses another volume with the name logs: stop it/
+    await assert.rejects(standby.finishStandbyStep({ standbyId, step: 'describe' }), refusal)
+    await assert.rejects(adopt(), refusal)
+    assert.deepEqual(await listNames(), ['logs'])
+    standby.running.clear()
+    await assertPromotes('one')
+  })
+
   it('names the copy that it has kept aside until somebody removes it', async () => {
     await copy()
     await recreateData()

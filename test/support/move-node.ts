@@ -114,6 +114,7 @@ export class MoveNode {
     this.standbys = new NodeStandbys({
       ...{ volumes: this.volumes, moments, peers: this.peers, environment, clock },
       records: store.bucket('volume-standbys'),
+      runningUsers: (volume) => this.running.get(volume) ?? [],
       onAdopted: (volumes) => this.moves.departures.forget(volumes),
     })
     return this

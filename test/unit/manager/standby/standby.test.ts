@@ -81,6 +81,13 @@ describe('the loop for standby copies', () => {
     assert.deepEqual(standby.holders, ['n3'])
   })
 
+  it('leaves a standby on which another service gets a volume of the same name', async () => {
+    await standby.deploy()
+    await swarm.deploy('other', { mode: { kind: 'global' }, constraints: ['node.id==n2'] })
+    await standby.pass(35_000)
+    assert.deepEqual([swarm.nodesOf('other'), standby.holders], [['n2'], ['n3']])
+  })
+
   it('no longer names the copy of a node that was removed', async () => {
     await standby.deploy()
     standby.stalled.add('receive')
