@@ -1,15 +1,15 @@
+import { must } from '#base/assert.js'
 import { TimeLimit } from '#base/clock.js'
 import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { volumeUserOf } from '#model/local-volumes.js'
 import { Availability, NodeState, nodeName } from '#model/node.js'
-import { volumeLocationId } from '#model/volume-location.js'
 import { hasEnded, volumeMovesSince, type PlannedPromotion, type VolumeMove } from '#model/volume-move.js'
 import { volumeStandbyQuestion, type StandbyReport, type StandbyStep } from '#model/volume-standby-steps.js'
-import { goodCopyOf, type VolumeStandby } from '#model/volume-standby.js'
+import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/volume-standby.js'
 import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
-import { groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
+import { groupsOn, groupWith, isNameInUse } from './groups.js'
 import type { StepDeps } from './steps.js'
 import { findUncleanTarget } from './takeovers.js'
 import { relocateVolumes, type MoveDeps } from './transitions.js'
@@ -19,6 +19,8 @@ import { relocateVolumes, type MoveDeps } from './transitions.js'
 type AskingDeps = Pick<StepDeps, 'store' | 'clock' | 'askNode'>
 
 const describeTimeoutMs = 15_000
+/** An automatic promotion is agreed to for the loss that `--copy-every` suggests. The margin is for slow rounds. */
+const automaticOverdueMaxMs = 3_600_000
 
 /** Whether the volumes' node is down or was removed. */
 export function isPrimaryLost(tx: ReadTx, { primaryId }: VolumeStandby): boolean {
@@ -63,11 +65,7 @@ export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): Pla
     throw refuse(
       `its standby copy is on ${targetName}, which the constraints of ${excluded.service.spec.name} exclude. Change them`,
     )
-  const isUsedThere = (name: string): boolean =>
-    tx
-      .byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)
-      .some(({ nodeId, serviceId }) => nodeId === target.id && tx.get('service', serviceId))
-  if (volumes.some(isUsedThere) || tasksUsingVolumes(tx, target.id, volumes).length > 0)
+  if (isNameInUse(tx, target.id, volumes))
     throw refuse(`a service uses another volume of that name on ${targetName}. Remove that service, or its mount`)
   const unclean = findUncleanTarget(tx, volumes, target.id)
   if (unclean !== undefined) throw refuse(unclean)
@@ -97,6 +95,7 @@ export async function confirmPromotion(
   try {
     while (!report.isDone) report = await askNode(targetId, volumeStandbyQuestion, question, limit.signal)
   } catch (thrown) {
+    if (kindOf(thrown) === 'conflict') throw conflict(refuse(`has the standby copy, but there ${messageOf(thrown)}`))
     if (kindOf(thrown) !== 'notFound')
       throw conflict(refuse(`has the standby copy, but cannot be asked about it: ${messageOf(thrown)}. Try again`))
   }
@@ -118,9 +117,15 @@ export function switchToStandby(
   cause: Extract<VolumeMove['cause'], 'promote' | 'auto-promote'>,
 ): string {
   const { standbyId, momentMs } = confirmed
-  const { volumes, services, sourceId, sourceName, targetId, targetName } = planPromotion(tx, standbyId, clock.nowMs())
+  const planned = planPromotion(tx, standbyId, clock.nowMs())
+  const { volumes, services, sourceId, sourceName, targetId, targetName } = planned
   if (sourceId !== confirmed.sourceId || targetId !== confirmed.targetId)
     throw conflict(`cannot promote ${volumes.join(', ')}: its nodes have changed meanwhile. Try again`)
+  const overdueAtMs = copyOverdueAtMs(must(tx.get('volumeStandby', standbyId), 'it was planned'))
+  if (cause === 'auto-promote' && clock.nowMs() - planned.downForMs > overdueAtMs + automaticOverdueMaxMs)
+    throw conflict(
+      `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or run "skep volume promote"`,
+    )
   useRelease(tx, volumeMovesSince, 'promoting standby copies')
   const move = { id: ids.objectId(), volumes, services, sourceId, sourceName, targetId, targetName, cause }
   relocateVolumes(tx, move)
