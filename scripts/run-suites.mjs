@@ -158,6 +158,7 @@ const endToEndBesideOthers = [
   [
     ...['autolock', 'network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
     ...['root-rotation', 'membership', 'docker-answers', 'ipam-plugin', 'image-policies', 'tutorial', 'any-node'],
+    'swarm-backup',
   ],
   [
     ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],

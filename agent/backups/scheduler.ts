@@ -9,7 +9,7 @@ import { afterRun, applySettings, newerBackup, nextRunMs, overdueAtMs } from '#m
 import { parseBackupLabels, type BackupSettings } from '#model/backup-settings.js'
 import { backupEventsOf, backupStatusOf, type BackupStatus } from '#model/backup-status.js'
 import { deepEqual } from '#model/equality.js'
-import type { VolumeBackups } from '#model/volume-backup.js'
+import type { BackupCall, BackupRequest, VolumeBackup } from '#model/volume-backup.js'
 
 /** What this host stores about the schedule of a volume, by its name. It never has credentials. */
 export interface ScheduleEntry {
@@ -20,7 +20,10 @@ export interface ScheduleEntry {
 }
 
 export interface SchedulerDeps {
-  backups: Pick<VolumeBackups, 'backUp' | 'forget'>
+  backups: {
+    backUp(request: BackupRequest): Promise<Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes'>>
+    forget(request: BackupCall & { keep: number }): Promise<unknown>
+  }
   entries: Bucket<ScheduleEntry>
   /** The labels of this host's volumes, by their names. Copies that are kept aside have none. */
   listLabels(): ReadonlyMap<string, Labels>

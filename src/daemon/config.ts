@@ -21,6 +21,7 @@ import { daemonFlags, type DaemonFlags } from './flags.js'
 import { parseMetricsAddress } from './metrics/server.js'
 import { seccompProfile } from './seccomp-profile.js'
 import { checkNetworkOptions } from './network-options.js'
+import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { readTrustPolicies } from './trust-policies.js'
 import { parseRemap } from './userns-remap.js'
 import { unsupportedSetting } from './unsupported-settings.js'
@@ -345,6 +346,7 @@ function validate(config: DaemonConfig): void {
   readTrustPolicies(config)
   if (config['userns-remap']) parseRemap(config['userns-remap'])
   checkScanSettings(config)
+  swarmBackupLabels(config)
   cdiFolders(config)
   validateLogConfig(config['log-driver'], logOptionsOf(config))
   if (config['metrics-addr'] !== undefined) parseMetricsAddress(config['metrics-addr'])

@@ -50,6 +50,8 @@ import { parseMetricsAddress, serveMetrics } from './metrics/server.js'
 import { reload } from './reload.js'
 import { ServiceManager } from './service-manager.js'
 import { StateDumper } from './state-dump.js'
+import { SwarmBackupSchedule } from './swarm-backups/schedule.js'
+import { swarmBackupLabels } from './swarm-backups/settings.js'
 import { backupSchedulesQuestion } from '#model/backup-record.js'
 import { keepImageQuestion } from '#model/fixed-image.js'
 import { volumeDriverQuestion } from '#model/volume-driver.js'
@@ -168,8 +170,17 @@ export async function startDaemon(
 
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
     const swarmBackups = swarmBackupsBackend(swarm, clock)
+    const swarmSchedule = scope.use(
+      new SwarmBackupSchedule({
+        ...{ swarm, clock, backups: swarmBackups, labels: swarmBackupLabels(config) },
+        entries: parts.db.bucket('swarm-backup-schedule'),
+        publishEvent: (attributes) =>
+          parts.events.publish('daemon', 'swarm-backup', id, { name: hostname(), ...attributes }),
+        log: log.child({ part: 'swarm-backups' }),
+      }),
+    )
 
-    const metrics = new DaemonMetrics({ parts, swarm, schedules, standbys, engineId: id, dataRoot })
+    const metrics = new DaemonMetrics({ parts, swarm, schedules, swarmSchedule, standbys, engineId: id, dataRoot })
     opened.metrics = metrics
     const dumper = scope.use(new StateDumper({ parts, swarm, folder: config['exec-root'], clock }))
     const view = new ClusterView({
@@ -196,7 +207,7 @@ export async function startDaemon(
         if (!parts.images.has(imageId)) await agent.puller.fetch(imageId, name, stopping.signal)
       }),
     )
-    const doctor = new Doctor({ config, parts, tools, swarm, schedules, standbys, clock })
+    const doctor = new Doctor({ config, parts, tools, swarm, schedules, swarmSchedule, standbys, clock })
     for (const [kind, answer] of Object.entries(doctor.answers)) agent.questions.set(kind, answer)
     const authorization = new AuthorizationPlugins({ plugins: parts.plugins, clock, log })
     parts.managedPlugins.onDisabled((name) => authorization.remove(name))

@@ -121,6 +121,14 @@ export const daemonFlags = {
   }),
   'storage-driver': flag.string('Storage driver to use (overlay2)', { short: 's', default: 'overlay2' }),
   'storage-opt': flag.list('Storage driver options: overlay2.override_kernel_check is accepted for compatibility'),
+  'swarm-backup-dir': flag.string('Directory for the scheduled backups of the swarm', { valueName: 'path' }),
+  'swarm-backup-keep': flag.int('How many scheduled backups of the swarm to keep; 0 keeps all', { default: 7 }),
+  'swarm-backup-passphrase-file': flag.string('File with the passphrase of the scheduled backups of the swarm', {
+    valueName: 'path',
+  }),
+  'swarm-backup-schedule': flag.string('When a manager backs up the swarm: "30 2 * * *", "@daily" or "@every 6h"', {
+    valueName: 'schedule',
+  }),
   'swarm-default-advertise-addr': flag.string('Set default address or interface for swarm advertised address'),
   tls: flag.bool('Use TLS; implied by --tlsverify'),
   tlscacert: flag.string('Trust certs signed only by this CA', { default: '/etc/skep/ca.pem' }),

@@ -19,10 +19,10 @@ export async function writeVerifiedFile<T>(
   signal: AbortSignal,
 ): Promise<T> {
   const partial = `${path}.part-${randomBytes(8).toString('hex')}`
-  // A command that is interrupted ends before any `await` continues.
+  // A command that is interrupted exits before any `await` continues.
   const removeAtOnce = (): void => rmSync(partial, { force: true })
   const file = await open(partial, 'wx', 0o600)
-  signal.addEventListener('abort', removeAtOnce)
+  process.once('exit', removeAtOnce)
   try {
     try {
       await writeFile(file, await content(), { signal })
@@ -38,7 +38,7 @@ export async function writeVerifiedFile<T>(
     await rm(partial, { force: true })
     throw thrown
   } finally {
-    signal.removeEventListener('abort', removeAtOnce)
+    process.off('exit', removeAtOnce)
   }
 }
 

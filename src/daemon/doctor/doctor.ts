@@ -13,6 +13,8 @@ import type { DaemonBackupSchedules } from '../backends/backup-schedules.js'
 import type { DaemonConfig } from '../config.js'
 import type { HostTools } from '../host-check.js'
 import type { HostParts } from '../host-parts.js'
+import { swarmBackupFindings } from '../swarm-backups/reports.js'
+import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
 import { backupFindings, scheduleHoldFinding } from './backup-findings.js'
 import { betweenHosts, type NodeAnswer } from './between-hosts.js'
 import { certificateFinding, firewallFindings, startFindings } from './host-findings.js'
@@ -28,6 +30,7 @@ interface DoctorDeps {
   swarm: Pick<SwarmNode, 'membership' | 'error' | 'locked' | 'control'>
   schedules: Pick<DaemonBackupSchedules, 'listHere' | 'listOfSwarm' | 'areHeld'>
   standbys: Pick<StandbysBackend, 'list'>
+  swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   clock: Clock
 }
 
@@ -123,6 +126,7 @@ export class Doctor {
       ...startFindings('container', unstarted),
       ...supersededFindings(parts.volumes.listLabels()),
       ...backupFindings(this.deps.schedules.listHere(except)),
+      ...swarmBackupFindings(this.deps.swarmSchedule.status()),
     ]
     if (this.deps.schedules.areHeld()) findings.push(scheduleHoldFinding)
     const { membership } = swarm

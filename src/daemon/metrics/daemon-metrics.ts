@@ -10,6 +10,8 @@ import { containerMetrics } from './container-metrics.js'
 import { LayerSizes } from './layer-sizes.js'
 import { standbyMetrics } from './standby-metrics.js'
 import { usageMetrics } from './usage-metrics.js'
+import { swarmBackupMetrics } from '../swarm-backups/reports.js'
+import type { SwarmBackupSchedule } from '../swarm-backups/schedule.js'
 import type { HostParts } from '../host-parts.js'
 import type { MetricsText } from './server.js'
 import type { SwarmNode } from '#node/swarm-node.js'
@@ -20,6 +22,7 @@ export interface MetricsDeps {
   swarm: Pick<SwarmNode, 'membership'>
   schedules: Pick<BackupSchedules, 'list'>
   standbys: Pick<StandbysBackend, 'list'>
+  swarmSchedule: Pick<SwarmBackupSchedule, 'status'>
   engineId: string
   dataRoot: string
 }
@@ -66,6 +69,7 @@ export class DaemonMetrics {
         containers +
         usage +
         backupMetrics(this.deps.schedules.list()) +
+        swarmBackupMetrics(this.deps.swarmSchedule.status()) +
         standbyMetrics(this.deps.standbys.list()),
     }
   }

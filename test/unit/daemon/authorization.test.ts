@@ -75,6 +75,13 @@ describe('authorization plugins', () => {
     assert.doesNotMatch(JSON.stringify(plugin.calls), /credentials/i)
   })
 
+  it('see a backup of the swarm, but not its passphrase', async () => {
+    refuse('AuthZPlugin.AuthZReq')
+    await assert.rejects(api.swarmBackups.backUp('word'), { kind: 'forbidden' })
+    assert.match(asked()[0] ?? '', /\/skep\/v1\/swarm\/backup$/)
+    assert.doesNotMatch(JSON.stringify(plugin.calls), /passphrase/i)
+  })
+
   it('decide about pings too', async () => {
     refuse('AuthZPlugin.AuthZReq')
     const socket = connect(daemon.socketPath)

@@ -3,26 +3,20 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { IdentityFiles } from '#agent/identity/identity-files.js'
-import { Reporter } from '#agent/reporter.js'
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
-import { idSource } from '#base/id.js'
 import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
 import type { SwarmInitOptions } from '#api/swarm/backend.js'
 import { askServiceNeeds } from '#daemon/backends/service-needs.js'
 import { swarmBackend } from '#daemon/backends/swarm.js'
-import type { AgentSide } from '#node/agent-side.js'
-import { SwarmNode } from '#node/swarm-node.js'
-import { defaultClusterSpec } from '#model/defaults.js'
+import type { SwarmNode } from '#node/swarm-node.js'
 import { createCsr } from '#pki/csr.js'
 import { issueNodeCertificate } from '#pki/node-certificate.js'
 import { systemClock } from '#sys/system-clock.js'
-import { systemRng } from '#sys/system-rng.js'
-import { HostPeers } from '#wire/peer/peers.js'
 import { eventually } from '../../support/eventually.js'
 import { freePort } from '../../support/free-port.js'
-import { testNode } from '../../support/manager-loops.js'
+import { loopbackNode, loopbackOptions } from '../../support/loopback-node.js'
 import { MemoryKeyValue } from '../../support/memory-key-value.js'
 
 /** A real manager over loopback, with an agent that does nothing. */
@@ -37,47 +31,10 @@ describe('a swarm node', () => {
   afterEach(() => scope[Symbol.asyncDispose]())
 
   function start(clock: Clock = systemClock, dataRoot = root): SwarmNode {
-    const agent: AgentSide = {
-      consumer: { onAssignments: () => Promise.resolve() },
-      networks: { onNetworks: () => undefined },
-      reporter: new Reporter(),
-      peers: new HostPeers(),
-      begin: () => Promise.resolve(),
-      end: () => Promise.resolve(),
-      clear: () => Promise.resolve(),
-      describe: () => Promise.resolve(must(testNode('here').description, 'it is described')),
-      onNode: () => undefined,
-      answer: () => Promise.reject(new Error('not expected')),
-      publishLogs: () => Promise.resolve(),
-    }
-    const deps = {
-      dataRoot,
-      engineId: dataRoot === root ? 'engine' : dataRoot,
-      agent,
-      tunnelServices: () => assert.fail('no manager asks for a tunnel'),
-      defaultAdvertiseAddress: '',
-      clock,
-      rng: systemRng,
-      ids: idSource(systemRng),
-      log: nullLogger,
-    }
-    return scope.use(new SwarmNode(deps))
+    return scope.use(loopbackNode(dataRoot, clock, dataRoot === root ? 'engine' : dataRoot))
   }
 
-  async function forced(): Promise<SwarmInitOptions> {
-    const address = `127.0.0.1:${await freePort()}`
-    return {
-      listenAddr: address,
-      advertiseAddr: address,
-      dataPathAddr: '',
-      dataPathPort: 0,
-      defaultAddrPool: [],
-      subnetSize: 0,
-      forceNewCluster: true,
-      availability: 'active',
-      spec: defaultClusterSpec(),
-    }
-  }
+  const forced = async (): Promise<SwarmInitOptions> => ({ ...(await loopbackOptions()), forceNewCluster: true })
 
   it('founds a swarm with --force-new-cluster if it has none, and otherwise keeps its swarm', async () => {
     const node = start()

@@ -1,0 +1,89 @@
+import { strict as assert } from 'node:assert'
+import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { readBackup, writeBackup } from '#manager/backup/backup-file.js'
+import { MemoryStore } from '#manager/store/memory-store.js'
+import { wireChangeCodec } from '#manager/store/wire-codec.js'
+import { currentRelease } from '#model/release.js'
+import { FakeDaemon, fakeDeps } from '#test/support/fake-backends.js'
+import { ManualClock } from '#test/support/manual-clock.js'
+import { cluster } from '#test/support/objects.js'
+import { runLine } from './support/run-line.js'
+
+/** The real routes and the real file, with a cheap key. */
+describe('skep swarm backup and init --from', () => {
+  let folder: string
+  let path: string
+  let daemon: FakeDaemon
+  let swarm: { clusterId: string; isConfirmed: boolean; fault?: 'damages' | 'breaks off' }
+
+  const run = (line: string, stdin = 'word\n') => runLine(line, { host: daemon.host, stdin })
+
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'skep-cli-backup-'))
+    path = join(folder, 'swarm.age')
+    swarm = { clusterId: 'first', isConfirmed: true }
+    const store = new MemoryStore(
+      { propose: () => assert.fail('it is forked') },
+      wireChangeCodec,
+      new ManualClock(),
+    ).fork()
+    await store.update((tx) => tx.create('cluster', cluster()))
+    const deps = fakeDeps()
+    deps.swarmBackups.verify = async (file, passphrase) => (await readBackup(file, passphrase)).summary
+    deps.swarmBackups.backUp = async function* (passphrase) {
+      const header = { ...swarm, release: currentRelease, timeMs: 0, index: 1 }
+      const file = await buffer(writeBackup(header, store.snapshot(), passphrase, 4))
+      yield swarm.fault ? file.subarray(0, -1) : file
+      if (swarm.fault === 'breaks off') throw new Error('the manager has stopped')
+    }
+    daemon = await FakeDaemon.start(deps)
+  })
+  afterEach(async () => {
+    await daemon[Symbol.asyncDispose]()
+    await rm(folder, { recursive: true })
+  })
+
+  it('writes a file that only its owner reads, replaces an earlier or foreign one, and warns without a majority', async () => {
+    await writeFile(path, 'no backup', { mode: 0o644 })
+    assert.match((await run(`swarm backup ${path}`)).stdout, /^Backed up swarm first to .*: 0 services/)
+    assert.equal((await stat(path)).mode & 0o777, 0o600)
+    swarm.isConfirmed = false
+    await writeFile(join(folder, 'passphrase'), 'word')
+    const { code, stderr } = await run(`swarm backup --passphrase-file ${folder}/passphrase ${path}`, '')
+    assert.equal(code, 0)
+    assert.match(stderr, /^WARNING.*no majority/)
+  })
+
+  for (const [what, change, stdin, message] of [
+    ['the new one does not read back', { fault: 'damages' }, 'word', /cut off or damaged/],
+    ['the new one breaks off', { fault: 'breaks off' }, 'word', /connection|socket/],
+    ['it is of another swarm', { clusterId: 'second' }, 'word', /another swarm \(first\), and stays/],
+    ['it has another passphrase', {}, 'other', /has another passphrase, and stays/],
+    ['no passphrase is given', {}, '', /a passphrase is needed/],
+    ['the passphrase has several lines', {}, 'one\ntwo\n', /one line/],
+  ] as const)
+    it(`keeps the earlier backup if ${what}`, async () => {
+      await run(`swarm backup ${path}`)
+      const earlier = await readFile(path)
+      Object.assign(swarm, change)
+      const { code, stderr } = await run(`swarm backup ${path}`, stdin)
+      assert.equal(code, 1)
+      assert.match(stderr, message)
+      assert.deepEqual([await readdir(folder), await readFile(path)], [['swarm.age'], earlier])
+    })
+
+  it('names a path or flag that it cannot use', async () => {
+    for (const [line, message] of [
+      [`swarm backup ${folder}`, /is a directory/],
+      [`swarm backup ${folder}/missing/file`, /cannot write the backup to .*missing\/file: ENOENT/],
+      [`swarm backup --passphrase-file ${folder}/missing ${path}`, /cannot use the passphrase in .*missing/],
+      [`swarm init --from ${path}`, /does not exist/],
+      [`swarm init --from ${path} --data-path-port 5000`, /--data-path-port cannot be used with --from/],
+      [`swarm init --passphrase-file ${path}`, /needs --from/],
+    ] as const)
+      assert.match((await run(line)).stderr, message)
+  })
+})
