@@ -21,15 +21,21 @@ export async function waitForCopy(database: DatabaseLab, host: LabHost): Promise
   return sinceMs
 }
 
+/** Another host whose session went through this one may be found down for a moment too. */
 export async function waitUntilDown({ manager }: DatabaseLab, { name }: LabHost): Promise<void> {
-  const isDown = async (): Promise<boolean> =>
-    (await manager.docker('node', 'inspect', '-f', '{{.Status.State}}', name)) === 'down'
-  await eventually(`${name} is down`, isDown, { timeoutMs: 60_000, everyMs: 300 })
+  const isOnlyDown = async (): Promise<boolean> => {
+    const lines = (await manager.docker('node', 'ls', '--format', '{{.Hostname}} {{.Status}}')).split('\n')
+    return lines.filter((line) => !line.endsWith(' Ready')).join() === `${name} Down`
+  }
+  await eventually(`only ${name} is down`, isOnlyDown, { timeoutMs: 60_000, everyMs: 300 })
 }
 
 /** Promotes `pgdata`, and asserts that the database goes on on the host with all from before the stated moment. */
 export async function promoteTo(database: DatabaseLab, host: LabHost, copiedSinceMs: number): Promise<void> {
-  const output = await database.manager.skep('volume', 'promote', '--force', 'pgdata')
+  const promote = (...flags: string[]): Promise<string> =>
+    database.manager.skep('volume', 'promote', ...flags, 'pgdata')
+  await eventually('the copy is within reach', () => promote('--plan'), { timeoutMs: 60_000, everyMs: 300 })
+  const output = await promote('--force')
   const [, name, time = '', seconds] =
     /^Promoted pgdata on (\w+), as of (\S+), with up to (\d+) s of writes lost\.$/m.exec(output) ?? assert.fail(output)
   assert.equal(name, host.name)
