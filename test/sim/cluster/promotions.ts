@@ -22,7 +22,9 @@ export function withCopies(spec: ServiceSpec, copies: 1 | 2 = 2): ServiceSpec {
   const promote = stopOnDisconnectMs(spec.task) === undefined ? 'manual' : 'auto'
   const labels = { [CopyLabel.copies]: String(copies), [CopyLabel.every]: '3s', [CopyLabel.promote]: promote }
   const mounts = container.mounts.map((mount) => ({ ...mount, volume: { noCopy: false, subpath: '', labels } }))
-  return { ...spec, task: { ...spec.task, container: { ...container, mounts } } }
+  // These labels alone replace no task, and the check at the end wants all tasks to have the service's spec.
+  const forceUpdate = spec.task.forceUpdate + Number(copies === 1)
+  return { ...spec, task: { ...spec.task, forceUpdate, container: { ...container, mounts } } }
 }
 
 /** The node of a volume with a standby copy loses power or its network. Then a user promotes the copy, or waits. */
