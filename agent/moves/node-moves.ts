@@ -1,5 +1,6 @@
 import { withTimeout, type Timer } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import type { Logger } from '#base/log.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
@@ -76,7 +77,7 @@ export class NodeMoves {
 
   /** Answers `volumeMoveQuestion`. */
   async answer(body: Uint8Array): Promise<Uint8Array> {
-    return Buffer.from(JSON.stringify(await this.runStep(JSON.parse(Buffer.from(body).toString('utf8')) as MoveStep)))
+    return encodeJson(await this.runStep(decodeJson(body) as MoveStep))
   }
 
   /** Starts the step unless it is running, and reports when it is done, or how far it is after a second. */

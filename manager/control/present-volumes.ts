@@ -1,5 +1,6 @@
 import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/local-volumes.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
@@ -94,8 +95,8 @@ function canAnswer(node: Node): boolean {
 async function askVolumeKinds({ askNode, clock }: AskingDeps, node: Node, names: string[]): Promise<VolumeKind[]> {
   using limit = new TimeLimit(clock, answerWaitMs, () => unavailable('the node did not answer'))
   try {
-    const answer = await askNode(node.id, volumeKindsQuestion, Buffer.from(JSON.stringify(names)), limit.signal)
-    return JSON.parse(Buffer.from(answer).toString('utf8')) as VolumeKind[]
+    const answer = await askNode(node.id, volumeKindsQuestion, encodeJson(names), limit.signal)
+    return decodeJson(answer) as VolumeKind[]
   } catch {
     return []
   }

@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import { conflict, notFound } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/volume-move.js'
 import { confirmPromotion, isPrimaryLost, switchToStandby } from '../moves/promotions.js'
 import { resolve } from '../store/resolve.js'
@@ -9,8 +10,8 @@ import type { ControlDeps } from './deps.js'
 /** What promoting the volume's standby copy would do. Changes nothing. */
 export async function previewPromotion(deps: ControlDeps, request: PromotionRequest): Promise<PlannedPromotion> {
   const askNode = async <T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T> => {
-    const answer = await deps.askNode(nodeId, kind, Buffer.from(JSON.stringify(question)), signal)
-    return JSON.parse(Buffer.from(answer).toString('utf8')) as T
+    const answer = await deps.askNode(nodeId, kind, encodeJson(question), signal)
+    return decodeJson(answer) as T
   }
   return confirmPromotion({ ...deps, askNode }, findStandbyId(deps.store.view(), request))
 }

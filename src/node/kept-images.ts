@@ -1,3 +1,4 @@
+import { decodeJson } from '#base/json-bytes.js'
 import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import type { KeepImageRequest } from '#model/fixed-image.js'
 import type { PruneLimits } from '#model/service-needs.js'
@@ -24,7 +25,7 @@ export class KeptImages {
 
   /** Answers `keepImageQuestion`. `fetchImage` resolves when the image is on this node. */
   async answerKeep(body: Uint8Array, fetchImage: (id: string, name: string) => Promise<void>): Promise<Uint8Array> {
-    const { id, name, service } = JSON.parse(Buffer.from(body).toString('utf8')) as KeepImageRequest
+    const { id, name, service } = decodeJson(body) as KeepImageRequest
     for (const ids of this.keptSinceAsked) ids.add(id)
     await this.services.put(id, service)
     await fetchImage(id, name)

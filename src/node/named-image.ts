@@ -1,4 +1,5 @@
 import { invalid } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { fixedImage, type FixedImage, type ImageBuild } from '#model/fixed-image.js'
 import { parseReference, repositoryOf } from '#model/image-reference.js'
 import { formatPlatform, isDigest } from '#engine/image/descriptor.js'
@@ -40,12 +41,12 @@ export function findNamedImage(store: ImageStore, name: string): NamedImage | un
 /** Answers `namedImageQuestion`. */
 export async function answerNamedImage(store: ImageStore, body: Uint8Array): Promise<Uint8Array> {
   const found = findNamedImage(store, Buffer.from(body).toString('utf8'))
-  return Buffer.from(JSON.stringify(found ? { ...fixedImage.toJson(found), isInRegistry: found.isInRegistry } : null))
+  return encodeJson(found ? { ...fixedImage.toJson(found), isInRegistry: found.isInRegistry } : null)
 }
 
 /** Reads an answer to `namedImageQuestion`. Throws if it is malformed. */
 export function readNamedImage(answer: Uint8Array): NamedImage | undefined {
-  const json = JSON.parse(Buffer.from(answer).toString('utf8')) as { isInRegistry?: unknown } | null
+  const json = decodeJson(answer) as { isInRegistry?: unknown } | null
   if (json === null) return undefined
   const image = fixedImage.fromJson(json, '')
   const isValid = ({ id, platform }: ImageBuild): boolean => isDigest(id) && /^[\w./-]{1,64}$/.test(platform)

@@ -1,3 +1,4 @@
+import { encodeJson } from '#base/json-bytes.js'
 import { defaults } from '#model/defaults.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
@@ -12,8 +13,7 @@ export function createPeerManager({ store, control }: Manager): PeerManager {
       const node = store.view().get('node', nodeId)
       return node && toMember(node)
     },
-    askToCallBack: (nodeId, request, signal) =>
-      control.askNode(nodeId, peerQuestion, Buffer.from(JSON.stringify(request)), signal),
+    askToCallBack: (nodeId, request, signal) => control.askNode(nodeId, peerQuestion, encodeJson(request), signal),
   }
 }
 

@@ -1,6 +1,7 @@
 import { withTimeout, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
+import { decodeJson } from '#base/json-bytes.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import { Scope } from '#base/scope.js'
@@ -125,8 +126,7 @@ export class SwarmMembership {
       onBegun: () => agent.onSession?.(),
       onQuestion: async (kind, body) => {
         if (kind === tunnelQuestion) await tunnels.dial(Buffer.from(body).toString())
-        else if (kind === peerQuestion)
-          await this.peers.server.callBack(JSON.parse(Buffer.from(body).toString()) as CallbackRequest)
+        else if (kind === peerQuestion) await this.peers.server.callBack(decodeJson(body) as CallbackRequest)
         else return agent.answer(kind, body)
         return new Uint8Array()
       },

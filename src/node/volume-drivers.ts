@@ -1,3 +1,4 @@
+import { encodeJson } from '#base/json-bytes.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import type { VolumeDriver } from '#model/volume-driver.js'
 
@@ -12,5 +13,5 @@ export async function answerVolumeDriver(volumes: KnownVolumes, body: Uint8Array
   const name = Buffer.from(body).toString('utf8')
   const volume = volumes.has(name) ? await volumes.inspect(name) : undefined
   const driver: VolumeDriver | null = volume ? { name: volume.Driver ?? '', options: volume.Options ?? {} } : null
-  return Buffer.from(JSON.stringify(driver))
+  return encodeJson(driver)
 }

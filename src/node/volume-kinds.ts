@@ -1,3 +1,4 @@
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { VolumeKind } from '#model/volume-location.js'
 
@@ -6,10 +7,10 @@ export async function answerVolumeKinds(
   volumes: Pick<VolumeStore, 'has' | 'isPlainFolder'>,
   body: Uint8Array,
 ): Promise<Uint8Array> {
-  const names = JSON.parse(Buffer.from(body).toString('utf8')) as string[]
+  const names = decodeJson(body) as string[]
   const kindOf = (name: string): VolumeKind => {
     if (!volumes.has(name)) return 'missing'
     return volumes.isPlainFolder(name) ? 'local' : 'mounted'
   }
-  return Buffer.from(JSON.stringify(names.map(kindOf)))
+  return encodeJson(names.map(kindOf))
 }

@@ -1,4 +1,5 @@
 import { withTimeout } from '#base/clock.js'
+import { decodeJson } from '#base/json-bytes.js'
 import { deepEqual } from '#model/equality.js'
 import { NodeState, nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
@@ -46,7 +47,7 @@ async function findOtherDrivers(
     asked.map(async (node) => {
       const question = control.askNode(node.id, volumeDriverQuestion, Buffer.from(volume))
       const answer = await withTimeout(clock, lookUpTimeoutMs, question, () => new Error('no answer'))
-      const found = JSON.parse(Buffer.from(answer).toString('utf8')) as VolumeDriver | null
+      const found = decodeJson(answer) as VolumeDriver | null
       return found && !deepEqual(driverOf(found), wanted) ? [nodeName(node)] : []
     }),
   )

@@ -1,4 +1,5 @@
 import { messageOf } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Control } from '#model/control.js'
 import type { PlannedMove } from '#model/volume-move.js'
@@ -43,8 +44,8 @@ async function measureVolumes(
   const step: MoveStep = { step: 'measure', moveId: `plan-${volumes[0] ?? ''}`, volumes }
   for (;;) {
     signal.throwIfAborted()
-    const answer = await control.askNode(nodeId, volumeMoveQuestion, Buffer.from(JSON.stringify(step)), signal)
-    const report = JSON.parse(Buffer.from(answer).toString('utf8')) as StepReport
+    const answer = await control.askNode(nodeId, volumeMoveQuestion, encodeJson(step), signal)
+    const report = decodeJson(answer) as StepReport
     if (report.isDone) return Number(report.totalBytes ?? 0)
   }
 }

@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { BackupScheduler, type SchedulerDeps } from '#agent/backups/scheduler.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import { invalid, messageOf } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { holdsSchedules, withoutHeldTime } from '#manager/store/schedule-hold.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { BackupLabel, backupLabelsOf, asksForBackups, withoutBackupLabels, type Labels } from '#model/backup-labels.js'
@@ -45,8 +46,8 @@ export class DaemonBackupSchedules implements BackupSchedules, AsyncDisposable {
 
   /** Answers `backupSchedulesQuestion`. */
   async answer(body: Uint8Array): Promise<Uint8Array> {
-    const orders = JSON.parse(Buffer.from(body).toString()) as BackupOrder[]
-    return Buffer.from(JSON.stringify(await this.scheduler.follow(orders)))
+    const orders = decodeJson(body) as BackupOrder[]
+    return encodeJson(await this.scheduler.follow(orders))
   }
 
   statusOf(volume: string): BackupStatus | undefined {

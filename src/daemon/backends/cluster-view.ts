@@ -2,6 +2,7 @@ import { hostname } from 'node:os'
 import type { Clock } from '#base/clock.js'
 import { must } from '#base/assert.js'
 import { invalid, kindOf } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { Rng } from '#base/rng.js'
 import type { Control } from '#model/control.js'
 import type { NetworkPeer, NetworkRows } from '#model/network-table.js'
@@ -65,8 +66,8 @@ export class ClusterView {
   /** Traces from another node, which needs a manager. Throws `unavailable` if that node is not connected. */
   async traceFrom(node: string, request: TraceRequest): Promise<ServiceTrace> {
     const control = this.deps.needControl()
-    const answer = await control.askNode(node, 'trace', Buffer.from(JSON.stringify(request)))
-    return JSON.parse(Buffer.from(answer).toString()) as ServiceTrace
+    const answer = await control.askNode(node, 'trace', encodeJson(request))
+    return decodeJson(answer) as ServiceTrace
   }
 
   /** Answers another node's `traceFrom`. Throws `invalid` for a malformed request. */
@@ -77,7 +78,7 @@ export class ClusterView {
       ...(network !== undefined && { network }),
       ...(container !== undefined && { container }),
     })
-    return Buffer.from(JSON.stringify(trace))
+    return encodeJson(trace)
   }
 
   /** On a manager: the service's networks that this node is not on. */
@@ -133,7 +134,7 @@ export class ClusterView {
 function readRequest(body: Uint8Array): TraceRequest {
   let parsed: unknown
   try {
-    parsed = JSON.parse(Buffer.from(body).toString())
+    parsed = decodeJson(body)
   } catch (thrown) {
     throw invalid('a request to trace a service is not JSON', thrown)
   }
