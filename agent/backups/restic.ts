@@ -4,8 +4,9 @@ import { onAbort } from '#base/abort.js'
 import type { Clock, Timer } from '#base/clock.js'
 import { internal, StatusError } from '#base/errors.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
-import { programEnvironment } from '#engine/volume/rsync.js'
+import { envProgram, programEnvironment } from '#engine/volume/rsync.js'
 import type { Credentials, Repository } from '#model/backup-repository.js'
+import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 
 /** 0.14 brought compression, and is Debian 12's. */
@@ -69,7 +70,7 @@ export interface ResticEnd {
 
 /** Returns restic's version. Throws `unsupported` with the remedy if it is missing or too old. */
 export async function checkRestic(environment: NodeJS.ProcessEnv): Promise<string> {
-  const { code, stdout, stderr } = await exec('/usr/bin/env', [...launcher, 'restic', 'version'], {
+  const { code, stdout, stderr } = await exec(envProgram, [...launcher, 'restic', 'version'], {
     env: programEnvironment(environment),
   })
   const version = /^restic (\d+\.\d+\.\d+)/.exec(stdout)?.[1]
@@ -79,10 +80,6 @@ export async function checkRestic(environment: NodeJS.ProcessEnv): Promise<strin
   else if (version !== undefined) problem = `restic ${version} is too old`
   const remedy = `install restic ${oldestVersion} or later and util-linux on the volume's host, for example with "apt install restic"`
   throw new StatusError('unsupported', `${problem}: ${remedy}`)
-}
-
-export function isAtLeast(version: string, oldest: string): boolean {
-  return version.localeCompare(oldest, 'en', { numeric: true }) >= 0
 }
 
 /** Runs restic with low priority. Throws the signal's reason once restic has ended because of it. */
@@ -105,7 +102,7 @@ export async function runRestic(
     TMPDIR: temporary,
   }
   const script = ['sh', '-c', setUpScript, 'sh', deps.workFolder, ...sources.flatMap((one) => [one.name, one.folder])]
-  const child = spawnWithFds('/usr/bin/env', [...launcher, ...script, '--', ...sshOptions(repository), ...args], {
+  const child = spawnWithFds(envProgram, [...launcher, ...script, '--', ...sshOptions(repository), ...args], {
     env,
     cwd: '/',
     descriptors: ['input', 'output', 'output'],

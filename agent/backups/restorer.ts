@@ -6,16 +6,14 @@ import type { Bucket } from '#base/key-value.js'
 import { syncFileSystem } from '#engine/kernel/files.js'
 import { checkRoom } from '#engine/volume/tree-size.js'
 import { isCapture } from '#engine/volume/volume-moments.js'
+import { incomingFolder } from '#engine/volume/volume-renames.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import { asideName } from '#model/kept-volume.js'
+import { isAtLeast } from '#model/release.js'
 import type { RestoreRequest, RestoreResult } from '#model/volume-backup.js'
 import { removeTree } from '#sys/remove-tree.js'
 import type { ResticRepository } from './repository.js'
-import { isAtLeast } from './restic.js'
 import type { ManifestVolume } from './snapshots.js'
-
-/** Beside the volumes, as for a move, so that a rename makes a volume of a directory. */
-const incoming = '.incoming'
 
 /** A restore under way, by its id. After a crash, one that is verified is finished, and any other is undone. */
 export interface RestoreRecord {
@@ -133,7 +131,7 @@ export class Restorer {
     for (const { name, labels } of record.volumes) {
       if (!existsSync(join(this.folderOf(id), name, '_data'))) continue
       if (volumes.has(name)) await volumes.setAside(name, asideName(name, id))
-      await volumes.adopt(name, join(incoming, id, name), labels)
+      await volumes.adopt(name, join(incomingFolder, id, name), labels)
     }
   }
 
@@ -145,6 +143,6 @@ export class Restorer {
   }
 
   private folderOf(id: string): string {
-    return join(this.deps.volumes.root, incoming, id)
+    return join(this.deps.volumes.root, incomingFolder, id)
   }
 }

@@ -5,6 +5,7 @@ import { conflict, internal } from '#base/errors.js'
 import { checkRsync } from '#engine/volume/rsync.js'
 import { receiveTree } from '#engine/volume/tree-copy.js'
 import { checkRoom, isEmptyFolder, NoRoomError } from '#engine/volume/tree-size.js'
+import { incomingFolder } from '#engine/volume/volume-renames.js'
 import { asideName } from '#model/kept-volume.js'
 import { removeTree } from '#sys/remove-tree.js'
 import {
@@ -16,9 +17,6 @@ import {
   type MoveRecord,
   type VolumeDetails,
 } from './move-records.js'
-
-/** Beside the volumes, so that a rename makes a volume of a copy. No volume's name begins with a dot. */
-const incoming = '.incoming'
 
 interface CopyStep {
   sourceId: string
@@ -82,7 +80,7 @@ export class MoveTarget {
         const untilMs = (await isEmptyFolder(volumes.folder(name))) ? keptUntilMs(this.deps) : undefined
         await volumes.setAside(name, asideName(name, moveId), untilMs)
       }
-      await volumes.adopt(name, join(incoming, moveId, name), labels, createdMs)
+      await volumes.adopt(name, join(incomingFolder, moveId, name), labels, createdMs)
     }
     await this.cleanUp(moveId, record.volumes)
     await this.save(moveId, { state: 'adopted', volumes: record.volumes })
@@ -141,7 +139,7 @@ export class MoveTarget {
   }
 
   private folderOf(moveId: string): string {
-    return join(this.deps.volumes.root, incoming, moveId)
+    return join(this.deps.volumes.root, incomingFolder, moveId)
   }
 
   private save(moveId: string, record: Omit<MoveRecord, 'changedMs'>): Promise<void> {

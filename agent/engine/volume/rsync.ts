@@ -1,5 +1,6 @@
 import { onAbort } from '#base/abort.js'
 import { StatusError } from '#base/errors.js'
+import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 import { spawnWithFds, type DescriptorUse, type SpawnedProcess } from '../kernel/spawn.js'
 
@@ -39,7 +40,7 @@ export async function checkRsync(environment: NodeJS.ProcessEnv): Promise<void> 
     throw refuse(/rsync: No such file/.test(stderr) ? 'rsync is not installed' : `cannot run rsync (${stderr.trim()})`)
   const version = /^rsync\s+version v?(\d+\.\d+\.\d+)/.exec(stdout)?.[1]
   if (version === undefined) throw refuse('the program rsync does not name its version')
-  if (version.localeCompare(oldestVersion, 'en', { numeric: true }) < 0) throw refuse(`rsync ${version} is too old`)
+  if (!isAtLeast(version, oldestVersion)) throw refuse(`rsync ${version} is too old`)
   const lacking = /\bno (ACLs|xattrs|hardlinks|symlinks|symtimes|atimes|inplace)\b/.exec(stdout)?.[1]
   if (lacking !== undefined) throw refuse(`this rsync was built without ${lacking}`)
 }

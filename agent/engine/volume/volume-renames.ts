@@ -6,6 +6,12 @@ import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { syncFolder } from '#sys/atomic-file.js'
 import { checkVolumeName, type VolumeRecord } from './volume-record.js'
 
+/**
+ * Where moves, restores and imports write. It is beside the volumes, so that a rename makes a volume of a directory in
+ * it. No volume's name begins with a dot.
+ */
+export const incomingFolder = '.incoming'
+
 /** A directory that is becoming a volume. */
 interface Rename {
   /** Relative to the volumes' root. For a volume, this is its name. */

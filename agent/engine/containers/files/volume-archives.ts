@@ -8,6 +8,7 @@ import { TarError } from '#base/tar/header.js'
 import { copyLimits, quoteEntryName } from '#base/tar/reader.js'
 import { syncFolder } from '#sys/atomic-file.js'
 import { removeTree } from '#sys/remove-tree.js'
+import { incomingFolder } from '../../volume/volume-renames.js'
 import type { UserFiles } from './user-files.js'
 import { decompressArchive } from '../../image/compression.js'
 import { exchangePaths, syncFileSystem } from '../../kernel/files.js'
@@ -15,9 +16,6 @@ import { OutsideRootError } from '../../snapshot/tree-writer.js'
 import { unpackTar } from '../../snapshot/unpack.js'
 import { linkTree } from '../../volume/tree-links.js'
 import type { VolumeStore } from '../../volume/volume-store.js'
-
-/** Beside the volumes, as for a move. No volume's name begins with a dot. */
-const incoming = '.incoming'
 
 interface VolumeArchivesDeps {
   volumes: VolumeStore
@@ -119,7 +117,7 @@ export class VolumeArchives {
   }
 
   private folderOf(id: string): string {
-    return join(this.deps.volumes.root, incoming, id)
+    return join(this.deps.volumes.root, incomingFolder, id)
   }
 }
 
