@@ -116,7 +116,7 @@ export function seriesOf({ backup }: StoredBackup, volume: string): string | und
 }
 
 /**
- * The backup that a restore asks for, among complete ones in the order of their times. `ownSeries` is that of this
+ * The backup that a restore asks for, among complete ones in the order of their times. `ownSeries` belongs to this
  * host's volume. Never guesses between volumes that only share their name.
  */
 export function chooseBackup(

@@ -13,7 +13,7 @@ import type { Peers } from '#wire/peer/peers.js'
 export type MoveState =
   'held' | 'setAside' | 'released' | 'prepared' | 'copied' | 'complete' | 'adopting' | 'adopted' | 'discarded'
 
-/** What the source tells the target about a volume. */
+/** A volume as the source describes it to the target. */
 export interface VolumeDetails extends TreeSize {
   name: string
   labels: Record<string, string>

@@ -82,7 +82,7 @@ export class NodeMoves {
 
   /** Starts the step unless it is running, and reports when it is done, or how far it is after a second. */
   async runStep(step: MoveStep): Promise<StepReport> {
-    // Both become parts of paths.
+    // The id and the names become parts of paths.
     if (!/^\w[\w-]{0,63}$/.test(step.moveId)) throw invalid(`invalid id of a move: ${JSON.stringify(step.moveId)}`)
     for (const name of step.volumes) checkVolumeName(name)
     const key = JSON.stringify([step.moveId, step.step, step.step === 'copy' && step.pass, step.volumes])
@@ -108,7 +108,7 @@ export class NodeMoves {
     const cancel = new AbortController()
     const report: StepReport = { isDone: false }
     const perform = (): Promise<void> => this.perform(step, report, cancel.signal)
-    // These two store nothing, so they need not wait for a step that takes long.
+    // `measure` and `offer` store nothing, so they need not wait for a step that takes long.
     const work = step.step === 'measure' || step.step === 'offer' ? perform() : this.turns.run(moveId, perform)
     const job: Job = {
       moveId,

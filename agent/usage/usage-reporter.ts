@@ -8,7 +8,7 @@ import type { UsageCounters } from '#engine/containers/view/usage-counters.js'
 
 export type MeasurableTask = Pick<Task, 'id' | 'serviceId' | 'nodeId' | 'status'>
 
-export interface UsageReporterDeps {
+interface UsageReporterDeps {
   /** The tasks of this node, with their status. */
   tasks: () => MeasurableTask[]
   /** Undefined if the container does not run or has no cgroup. */

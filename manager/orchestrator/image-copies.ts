@@ -8,7 +8,7 @@ import { isPlaced } from '#model/task.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx } from '../store/store.js'
 
-export interface ImageCopiesDeps extends LoopDeps {
+interface ImageCopiesDeps extends LoopDeps {
   /** What the nodes have reported. */
   images: {
     /** False until every node has reported. */

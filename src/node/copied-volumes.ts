@@ -4,7 +4,7 @@ import type { NodeDescription } from '#model/node.js'
 import type { CopiedVolume } from '#model/volume-standby.js'
 import type { AgentHost } from './agent-host.js'
 
-/** Tells the managers, through the node's description, which of its volumes have labels that ask for a standby copy. */
+/** Lists in the node's description its volumes whose labels ask for a standby copy. */
 export class CopiedVolumes {
   private described: CopiedVolume[] = []
   private onChange: (() => void) | undefined

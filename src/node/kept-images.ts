@@ -3,7 +3,7 @@ import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import type { KeepImageRequest } from '#model/fixed-image.js'
 import type { PruneLimits } from '#model/service-needs.js'
 
-export interface KeptImagesDeps {
+interface KeptImagesDeps {
   db: KeyValueStore
   /** Asks the managers what services need. */
   askNeeds(volumes: string[]): Promise<PruneLimits>
@@ -11,7 +11,7 @@ export interface KeptImagesDeps {
 
 /**
  * The images of which this node holds one of the swarm's copies. They are on disk, so that they are safe while no
- * manager answers. Nobody tells a node when it may let go: it asks when somebody wants to remove images.
+ * manager answers. No message releases an image: the node asks when somebody wants to remove images.
  */
 export class KeptImages {
   /** The names of services by the ids of their images. */

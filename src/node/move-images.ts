@@ -11,7 +11,7 @@ interface MoveImagesDeps {
   platform: Platform
 }
 
-/** Answers `moveImageQuestion`: gets the image of a task that a move will bring, so that its pause includes no pull. */
+/** Answers `moveImageQuestion`: gets the image of a task that will move here, so that its pause includes no pull. */
 export class MoveImages {
   /** A large image takes longer than a question stays open, so the next question joins the pull. */
   private readonly running = new Map<string, Promise<void>>()

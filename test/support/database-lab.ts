@@ -8,7 +8,7 @@ import { busyboxArchive } from './busybox-image.js'
 import { Pgbench } from './pgbench.js'
 import { postgresImage } from './postgres-image.js'
 
-export interface DatabaseLabOptions extends Pick<LabOptions, 'daemon' | 'disks'> {
+interface DatabaseLabOptions extends Pick<LabOptions, 'daemon' | 'disks'> {
   /** The default is 1. */
   managers?: number
   /** pgbench's scale. Each step adds 15 MB, and the default is 1. */

@@ -2,7 +2,7 @@ import { conflict, notFound, unavailable } from '#base/errors.js'
 import { asideName, type KeptVolume } from '#model/kept-volume.js'
 import type { MoveStep, StepReport } from '#model/volume-move-steps.js'
 
-export interface FakeMoveNodeDeps {
+interface FakeMoveNodeDeps {
   /** Another node, if this one reaches it. */
   peer(nodeId: string): FakeMoveNode | undefined
   /** Whether a container runs with the volume. */

@@ -82,7 +82,7 @@ export interface ImageNode {
   report(): Promise<void>
 }
 
-export interface SeenStream extends BlobRequest {
+interface SeenStream extends BlobRequest {
   from: string
   to: string
 }

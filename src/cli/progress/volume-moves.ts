@@ -26,7 +26,7 @@ const startMaxMs = 120_000
 const cleanUpMaxMs = 10_000
 
 /** How a move has ended, for the user. */
-export interface MoveOutcome {
+interface MoveOutcome {
   move: VolumeMoveJson
   /** Whether the volumes have moved, and their tasks run. */
   succeeded: boolean

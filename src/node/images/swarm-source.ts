@@ -15,7 +15,7 @@ import { childrenOf } from './blob-server.js'
 import { briskPace, downloadFromPeer } from './peer-download.js'
 import { decodeSignatures, signaturesBytesMax, type SavedSignatures } from './saved-signatures.js'
 
-export interface SwarmSourceDeps extends BlobFetcherDeps {
+interface SwarmSourceDeps extends BlobFetcherDeps {
   arrivals: ArrivalDeps
   signatures: SavedSignatures
 }

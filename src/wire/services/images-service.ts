@@ -8,7 +8,7 @@ export interface ReportImagesRequest {
   documents: string[]
 }
 
-export interface FindManifestsRequest {
+interface FindManifestsRequest {
   image: string
 }
 
@@ -50,7 +50,7 @@ export interface TransferOrder {
   stop: boolean
 }
 
-export interface CheckAccessRequest {
+interface CheckAccessRequest {
   nodeId: string
   image: string
 }

@@ -16,7 +16,7 @@ export interface NodeUsage extends UsageReport {
   nodeId: string
 }
 
-export interface SharedUsage {
+interface SharedUsage {
   nodes: NodeUsage[]
 }
 

@@ -38,7 +38,7 @@ export function downloadLayer(
   return ensureBlob(deps, layer.digest, ingest, line, signal)
 }
 
-/** Stores the blob that `ingest` receives and checks, unless it is here or another pull brings it. */
+/** Stores the blob that `ingest` receives and checks, unless it is here or another pull is downloading it. */
 export async function ensureBlob(
   deps: ArrivalDeps,
   digest: Digest,

@@ -14,7 +14,7 @@ export interface PullSource {
   fetchManifest(tagOrDigest: string, signal: AbortSignal): Promise<Fetched>
   fetchConfig(manifest: Manifest, signal: AbortSignal): Promise<Buffer>
   ingestBlob(blob: Descriptor, line: BlobProgress, signal: AbortSignal): Promise<Ingested>
-  /** `digests` are those of the image's manifest and of the index that names it. */
+  /** `digests` name the image's manifest and the index that lists it. */
   fetchSignatures(digests: readonly Digest[], signal: AbortSignal): Promise<SignatureDocument[]>
 }
 

@@ -31,7 +31,7 @@ export async function updateCopies(context: Context, name: string, flags: CopyFl
   await api.volumes.create({ Name: name, Driver: volume.Driver ?? 'local', Labels: labels })
 }
 
-/** Only a manager can tell. The volume's own labels could not end the copies that a service asks for. */
+/** Only a manager knows the services. The volume's own labels could not end the copies that a service asks for. */
 async function checkNotSetByService({ api }: Context, name: string): Promise<void> {
   for (const { Spec: spec } of await api.services.list().catch(() => []))
     for (const { Source: source, VolumeOptions: options } of spec?.TaskTemplate?.ContainerSpec?.Mounts ?? [])
