@@ -23,7 +23,11 @@ async function cutOff(
     await cluster.until('the task runs', 10_000, () => runsOn() !== '')
     await cluster.run(1_000)
     const isCopied = (): boolean => cluster.leader?.store.view().list('volumeStandby')[0]?.last !== undefined
-    if (mountsWithCopies(task).length > 0) await cluster.until('the first standby copy', 30_000, isCopied)
+    if (mountsWithCopies(task).length > 0) {
+      await cluster.until('the first standby copy', 30_000, isCopied)
+      // Only after that time is a new daemon held to stopping its tasks in time.
+      await cluster.run(30_000)
+    }
     const host = must(
       cluster.hosts.find(({ name }) => name === runsOn()),
       'a host has the task',
