@@ -280,7 +280,7 @@ describe('the automatic promotion of a standby copy', () => {
   it('leaves a copy to the user that had fallen hours behind while the first node was there', async () => {
     await standby.deploy(stopping('auto'))
     for (const id of ['n2', 'n3']) swarm.node(id).hasRoom = false
-    await swarm.settle(2 * 3_600_000)
+    swarm.manager.clock.jump(2 * 3_600_000)
     await lose('n1')
     await swarm.settle(200_000)
     assert.deepEqual(swarm.moves, [])
@@ -292,7 +292,7 @@ describe('the automatic promotion of a standby copy', () => {
   it('takes a copy that has only aged since the first node went down', async () => {
     await standby.deploy(stopping('auto'))
     for (const id of ['n1', 'n2']) await lose(id)
-    await swarm.settle(2 * 3_600_000)
+    swarm.manager.clock.jump(2 * 3_600_000)
     await bringBack('n2')
     await assertPromotedAfterAMinute()
   })
