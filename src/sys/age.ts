@@ -98,6 +98,8 @@ function toWebStream(source: AsyncIterable<Uint8Array>): ReadableStream<Uint8Arr
       if (next.done) controller.close()
       else controller.enqueue(next.value)
     },
-    cancel: async () => void (await chunks.return?.()),
+    cancel: async () => {
+      await chunks.return?.()
+    },
   })
 }

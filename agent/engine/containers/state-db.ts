@@ -14,7 +14,7 @@ const noSpaceText = 'no space left on device'
 const ownersAlone = { permissionsMode: 0o600 }
 
 /** The most buckets in one database file. */
-const bucketsMax = 32
+const bucketsMax = 64
 
 /** A write copies the pages on its path through the tree, may split them, and changes the list of free pages. */
 const pagesPerWrite = 12
