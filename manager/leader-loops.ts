@@ -2,6 +2,7 @@ import { backupSchedulesQuestion } from '#model/backup-record.js'
 import { csiQuestion, type CsiAnswer } from '#model/csi.js'
 import { keepImageQuestion } from '#model/fixed-image.js'
 import { volumeKindsQuestion, type VolumeKind } from '#model/volume-location.js'
+import { volumeRestoreQuestion } from '#model/volume-restore.js'
 import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { allocatorLoop } from './allocator/allocator.js'
 import type { NetworkPluginCalls } from './allocator/plugin-networks.js'
@@ -23,6 +24,7 @@ import { jobLoops } from './orchestrator/jobs/loop.js'
 import { replicatedLoop } from './orchestrator/replicated/loop.js'
 import { startOrderLoop } from './orchestrator/start-order/loop.js'
 import { taskReaperLoop } from './orchestrator/task-reaper.js'
+import { restoreLoop } from './restore/restore-loop.js'
 import { roleManagerLoop, type RaftMembership } from './role-manager.js'
 import { schedulerLoop } from './scheduler/scheduler.js'
 import { standbyLoop } from './standby/standby-loop.js'
@@ -90,6 +92,10 @@ export function leaderLoops({
       ...orchestration,
       askNode: askInJson,
       allowImage: (nodeId, id) => dispatcher.images.allow(nodeId, id),
+    }),
+    restoreLoop({
+      ...orchestration,
+      sendOrder: (nodeId, order, signal) => askInJson(nodeId, volumeRestoreQuestion, order, signal),
     }),
     backupLoop({
       ...orchestration,

@@ -46,6 +46,12 @@ export interface HostBackupsDeps extends ResticDeps, RestorerDeps {
   ids: IdSource
 }
 
+export interface FoundBackup {
+  backup: VolumeBackup
+  /** Whether this host has made it, as whichever node. */
+  isMadeHere: boolean
+}
+
 /** Keeps a command far below the kernel's limit. */
 const idsPerCommandMax = 1_000
 
@@ -101,6 +107,19 @@ export class HostBackups implements VolumeBackups {
     return stored.filter(isComplete).map(({ backup }) => backup)
   }
 
+  /** The newest backup of this swarm in the series. Without one, it is the series that the node has backed up last. */
+  async findLast(request: BackupCall & { series?: string; nodeId: string }): Promise<FoundBackup | undefined> {
+    const { volume } = request
+    const stored = await this.listStored(await this.prepare(request), volume)
+    const own = stored.filter((one) => isComplete(one) && !one.backup.Foreign)
+    const ofNode = own.findLast(({ backup }) => backup.NodeID === request.nodeId)
+    const series = request.series ?? (ofNode && seriesOf(ofNode, volume))
+    const ofSeries = own.filter((one) => seriesOf(one, volume) === series)
+    if (ofSeries.length === 0) return undefined
+    const { backup, engineId } = chooseBackup(ofSeries, { volume }, series, this.deps.clock.nowMs())
+    return { backup, isMadeHere: engineId === (await this.deps.identity()).engineId }
+  }
+
   async forget(request: BackupCall & { keep: number }): Promise<VolumeBackup[]> {
     const { volume, keep } = request
     if (!Number.isInteger(keep) || keep < 1) throw invalid('at least one backup has to be kept')
@@ -134,7 +153,7 @@ export class HostBackups implements VolumeBackups {
     const ownSeries = request.takesOver ? undefined : this.labelsOf(volume)[backupSeriesLabel]
     const chosen = chooseBackup(all, request, ownSeries, this.deps.clock.nowMs())
     const { backup } = chosen
-    const names = request.isAlone ? [volume] : backup.Volumes.map(({ Name }) => Name)
+    const names = request.isAlone ? [volume] : (request.only ?? backup.Volumes.map(({ Name }) => Name))
     const isSuccessor =
       !backup.Foreign && (request.takesOver || chosen.engineId === (await this.deps.identity()).engineId)
     const continuesSeries = (name: string): boolean =>

@@ -5,7 +5,7 @@ import type { MoveDeps } from './move-records.js'
 
 /** Labels a volume that was set aside after a takeover, so that `doctor` names it for as long as it exists. */
 export async function markSuperseded(
-  { volumes, environment }: MoveDeps,
+  { volumes, environment }: Pick<MoveDeps, 'volumes' | 'environment'>,
   name: string,
   momentMs: number,
   signal: AbortSignal,

@@ -3,6 +3,7 @@ import { NodeRole, NodeState, type Node } from '#model/node.js'
 import { conditionAllows } from '#model/restart-policy.js'
 import { isTerminal, TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
+import { prepareRestoredSwarm } from '../restore/restore-step.js'
 import type { WriteTx } from '../store/store.js'
 
 export interface RestoreContext {
@@ -17,7 +18,7 @@ export interface RestoreContext {
 type RestoreStep = (tx: WriteTx, context: RestoreContext) => string[]
 
 /** They share one transaction, which has no limit of size. Nothing is on disk yet, so a step may refuse by throwing. */
-export const restoreSteps: readonly RestoreStep[] = [retireNodes, orphanTasks, noteRotation]
+export const restoreSteps: readonly RestoreStep[] = [retireNodes, prepareRestoredSwarm, orphanTasks, noteRotation]
 
 /** The old nodes stay, so that they can return with their ids and volumes. */
 function retireNodes(tx: WriteTx, { nodeId }: RestoreContext): string[] {

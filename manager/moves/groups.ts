@@ -1,7 +1,9 @@
 import { localVolumeMounts, localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
 import type { Service } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
 import { volumeLocationId } from '#model/volume-location.js'
+import type { VolumeMove } from '#model/volume-move.js'
 import { isWanted } from '../orchestrator/slots.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
@@ -22,8 +24,17 @@ export interface VolumeGroup {
 
 /** The groups of all volumes on the node that a service stays with. */
 export function groupsOn(tx: ReadTx, nodeId: string): VolumeGroup[] {
+  const records = tx.list('volumeLocation').filter((record) => record.nodeId === nodeId)
+  const tasks = tx.tasksByNode(nodeId).filter(({ spec }) => localVolumeMounts(spec).length > 0)
+  return groupsOfSlots(tx, nodeId, [...records, ...tasks])
+}
+
+type Slots = readonly { serviceId: string; slot: number }[]
+
+/** The groups of the volumes on the node that these slots stay with. */
+export function groupsOfSlots(tx: ReadTx, nodeId: string, slots: Slots): VolumeGroup[] {
   const byVolume = new Map<string, VolumeGroup>()
-  for (const slot of boundSlotsOn(tx, nodeId)) {
+  for (const slot of boundSlotsOn(tx, nodeId, slots)) {
     const joined = joinGroups([
       ...new Set(slot.volumes.flatMap((name) => byVolume.get(name) ?? [])),
       { volumes: slot.volumes, slots: [slot] },
@@ -55,6 +66,15 @@ export function isNameInUse(tx: ReadTx, nodeId: string, volumes: readonly string
   return volumes.some(isRecorded) || tasksUsingVolumes(tx, nodeId, volumes).length > 0
 }
 
+/** Whether a task of the slot runs or is about to. */
+export function slotHasTask(tx: ReadTx, serviceId: string, slot: number): boolean {
+  return tx.tasksBySlot(serviceId, slot).some((task) => isWanted(task) && task.status.state <= TaskState.running)
+}
+
+export function involves({ sourceId, targetId }: VolumeMove, nodeId: string): boolean {
+  return sourceId === nodeId || targetId === nodeId
+}
+
 function joinGroups(groups: readonly VolumeGroup[]): VolumeGroup {
   return {
     volumes: [...new Set(groups.flatMap(({ volumes }) => volumes))].sort(),
@@ -62,11 +82,9 @@ function joinGroups(groups: readonly VolumeGroup[]): VolumeGroup {
   }
 }
 
-function boundSlotsOn(tx: ReadTx, nodeId: string): BoundSlot[] {
+function boundSlotsOn(tx: ReadTx, nodeId: string, candidates: Slots): BoundSlot[] {
   const homes = new VolumeHomes(tx)
-  const records = tx.list('volumeLocation').filter((record) => record.nodeId === nodeId)
-  const tasks = tx.tasksByNode(nodeId).filter(({ spec }) => localVolumeMounts(spec).length > 0)
-  const slots = new Map([...records, ...tasks].map((one) => [`${one.serviceId} ${one.slot}`, one]))
+  const slots = new Map(candidates.map((one) => [`${one.serviceId} ${one.slot}`, one]))
   return [...slots.values()].flatMap(({ serviceId, slot }) => {
     const service = tx.get('service', serviceId)
     if (!service) return []

@@ -2,8 +2,7 @@ import { kindOf } from '#base/errors.js'
 import { fixedIdsOf } from '#model/fixed-image.js'
 import type { MoveImage } from '#model/volume-move-steps.js'
 import type { ReadTx } from '../store/store.js'
-import type { BoundSlot } from './groups.js'
-import { slotHasTask } from './plan.js'
+import { slotHasTask, type BoundSlot } from './groups.js'
 
 interface ImageTarget {
   /** Lets the node fetch the image from other nodes. */

@@ -3,8 +3,7 @@ import { NodeState } from '#model/node.js'
 import { volumeLocationId } from '#model/volume-location.js'
 import { awaitsSource, hasEnded, type VolumeMove } from '#model/volume-move.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { tasksUsingVolumes } from './groups.js'
-import { involves } from './plan.js'
+import { involves, tasksUsingVolumes } from './groups.js'
 
 /* After a promotion or a restore, the source still has its outdated volumes under their names. See `Takeover`. */
 

@@ -7,8 +7,8 @@ import { hasEnded, isBeforeSwitch, volumeMovesSince, type PlannedMove, type Volu
 import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { ownLocation } from '../store/volume-homes.js'
-import { groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
-import { involves, MovePlanner, planDrain } from './plan.js'
+import { involves, groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
+import { MovePlanner, planDrain } from './plan.js'
 import { followRejoinedSource } from './takeovers.js'
 
 /* Every change of a move's phase. Each is one transaction, and decides by the store alone. */
@@ -140,6 +140,10 @@ export function relocateVolumes(
 ): void {
   const place = { nodeId: move.targetId as NodeId, nodeName: move.targetName, kind: 'local' as const }
   const { slots } = groupWith(groupsOn(tx, move.sourceId), move.volumes)
+  // The target has the data, so a restored swarm need not restore it any more.
+  for (const volume of move.volumes)
+    for (const { restore, ...record } of tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity))
+      if (restore && record.nodeId === move.sourceId) tx.update('volumeLocation', record)
   relocateRecords(tx, move.volumes, move.sourceId, place.nodeId, place.nodeName)
   // Without a record of its own, a service would follow its old tasks back to the source.
   for (const { service, slot, volumes } of slots)

@@ -40,7 +40,10 @@ export function backupSettingsOf(tx: ReadTx, { source, volume }: MountSpec): Bac
 }
 
 /** The current version of the secret. Throws `invalid` unless it has credentials for the repository. */
-export function findBackupSecret(tx: ReadTx, { credentialsFrom: name, repository }: BackupSettings): Secret {
+export function findBackupSecret(
+  tx: ReadTx,
+  { credentialsFrom: name, repository }: Pick<BackupSettings, 'credentialsFrom' | 'repository'>,
+): Secret {
   const secret = tx.byName('secret', name)
   if (!secret || secret.internal) throw invalid(`secret ${name} not found: create it with a line RESTIC_PASSWORD=...`)
   if (secret.spec.driver || secret.spec.templating)

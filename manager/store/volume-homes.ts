@@ -14,6 +14,7 @@ import { isPlaced, type Task } from '#model/task.js'
 import { volumeLocationId, type VolumeLocation } from '#model/volume-location.js'
 import { byCreation, keepsSourceInUse, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
+import type { PendingRestore } from '#model/volume-restore.js'
 import { suggestPromotion } from './promotion-hint.js'
 import { listWithReleases, managersBefore } from './releases.js'
 import type { ReadTx } from './store.js'
@@ -31,6 +32,8 @@ export interface VolumeHome {
   moveError?: string
   /** Set if the node is drained, and still runs the volume's tasks: see `keepsSourceInUse`. */
   outlastsDrain?: boolean
+  /** Set in a restored swarm, until a node is known to have the data. */
+  restore?: PendingRestore
 }
 
 /** A node on which some service has or had a volume. */
@@ -161,11 +164,11 @@ export class VolumeHomes {
   }
 
   /** Commands take a name only if no other node has it. */
-  private withCurrentName({ volume, nodeId, nodeName: recorded }: VolumeHome): VolumeHome {
+  private withCurrentName({ volume, nodeId, nodeName: recorded, restore }: VolumeHome): VolumeHome {
     const node = this.view.get('node', nodeId)
     const name = node ? nodeName(node) : recorded
     const namesakes = this.view.allByName('node', name).filter(({ id }) => id !== nodeId)
-    const home = { volume, nodeId, nodeName: node && namesakes.length > 0 ? nodeId : name }
+    const home = { volume, nodeId, nodeName: node && namesakes.length > 0 ? nodeId : name, ...(restore && { restore }) }
     if (node && node.status.state !== NodeState.down) return { ...home, ...this.describeDrain(volume, node) }
     const [only, second] = namesakes.filter(({ status }) => status.state !== NodeState.down)
     const isNewer = only && !second && only.meta.createdAtMs >= (node?.meta.createdAtMs ?? 0)
@@ -246,6 +249,8 @@ export function homeProblem(
 ): string | undefined {
   const [home] = homes
   if (!home) return undefined
+  const pending = homes.find(({ restore }) => restore)?.restore
+  if (pending) return pending.status
   const name = home.nodeName
   const other = homes.find(({ nodeId }) => nodeId !== home.nodeId)
   if (other) return waitText(task, home, `${other.nodeName} holds ${other.volume}`, 'Use the volumes of one node')

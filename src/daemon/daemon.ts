@@ -20,6 +20,8 @@ import { generateName } from '#engine/containers/names.js'
 import { EnginePaths } from '#engine/containers/paths.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
+import { OrderedRestores } from '#agent/backups/ordered-restores.js'
+import { markSuperseded } from '#agent/moves/superseded.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
 import { AuthorizationPlugins } from './authorization.js'
@@ -56,6 +58,7 @@ import { backupSchedulesQuestion } from '#model/backup-record.js'
 import { keepImageQuestion } from '#model/fixed-image.js'
 import { volumeDriverQuestion } from '#model/volume-driver.js'
 import { volumeKindsQuestion } from '#model/volume-location.js'
+import { volumeRestoreQuestion, type RestoreOrder } from '#model/volume-restore.js'
 import { answerVolumeDriver } from '#node/volume-drivers.js'
 import { answerVolumeKinds } from '#node/volume-kinds.js'
 import { ImageFixer } from '#node/image-fixer.js'
@@ -167,6 +170,18 @@ export async function startDaemon(
       new DaemonBackupSchedules({ parts, swarm, backups, clock, log: log.child({ part: 'backups' }) }),
     )
     agent.questions.set(backupSchedulesQuestion, (body) => schedules.answer(body))
+    const restores = scope.use(
+      new OrderedRestores({
+        backups,
+        volumes: parts.volumes,
+        clock,
+        markSuperseded: (...args) => markSuperseded({ volumes: parts.volumes, environment: process.env }, ...args),
+      }),
+    )
+    agent.questions.set(volumeRestoreQuestion, async (body) => {
+      const report = await restores.answer(JSON.parse(Buffer.from(body).toString()) as RestoreOrder)
+      return Buffer.from(JSON.stringify(report))
+    })
 
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })
     const swarmBackups = swarmBackupsBackend(swarm, clock)

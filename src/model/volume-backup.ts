@@ -67,6 +67,8 @@ export interface RestoreRequest extends BackupCall {
   id?: string
   /** Leaves the backup's other volumes alone. */
   isAlone?: boolean
+  /** Restores these of the backup's volumes instead of all. */
+  only?: string[]
   allowForeign?: boolean
   /** The volume takes the place of the one that was backed up on another node, and so continues its series. */
   takesOver?: boolean

@@ -23,8 +23,8 @@ export interface RestoreOrder {
   /** The node that had the volumes when the swarm's backup was made, and the time of that backup. */
   sourceId: string
   backupTimeMs: number
-  /** Whether the node that is asked is that node. */
-  isSource: boolean
+  /** The node that is asked, which may be the source. */
+  targetId: string
   sources: BackupSource[]
 }
 

@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { unavailable } from '#base/errors.js'
 import { findRepositories } from '#manager/control/backups.js'
+import { setScheduleHold } from '#manager/store/schedule-hold.js'
 import type { StoreLoop } from '#manager/store/store-loop.js'
 import { backupLoop } from '#manager/volumes/backup-loop.js'
 import type { BackupOrder, BackupRecord } from '#model/backup-record.js'
@@ -100,6 +101,23 @@ describe("the scheduled backups of a service's volume", () => {
     startLoop()
     await pass(1)
     assert.deepEqual([counts(), [...host('n1').credentials]], [[2, 0, 0], ['RESTIC_PASSWORD=second']])
+  })
+
+  it('are neither run nor overdue while a restored swarm holds them, and run at once when it resumes', async () => {
+    const { store, clock } = swarm.manager
+    await swarm.deploy('db', mounting(labels))
+    await store.update((tx) => setScheduleHold(tx, true, clock.nowMs()))
+    const { meta, spec } = await swarm.control.getCluster()
+    await swarm.control.updateCluster(meta.version, spec, {
+      workerToken: true,
+      managerToken: false,
+      managerUnlockKey: false,
+    })
+    await pass(3)
+    assert.deepEqual([counts(), record()?.schedule?.isOverdue], [[0, 0, 0], false])
+    await swarm.control.resumeSchedules()
+    await swarm.manager.pass(5_000, 1_000)
+    assert.deepEqual([counts(), host('n1').events], [[1, 0, 0], ['data done']])
   })
 
   it('follow a move', async () => {
