@@ -29,7 +29,7 @@ import { getXattr, listXattrs, setXattr } from '../kernel/xattr.js'
 import { HeldFolder } from '../snapshot/held-folder.js'
 import { ignoreVanished } from '../snapshot/pack-file.js'
 import { byteString, osPath, type ByteString } from '../snapshot/paths.js'
-import { NoRoomError } from './tree-size.js'
+import { NoRoomError } from './room.js'
 
 /** Far more than the tick by which the kernel stamps files. */
 const settleMs = 250

@@ -8,8 +8,9 @@ import { execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { openPipe } from '../kernel/posix-spawn.js'
 import { encodeVerdict, readFrames, writeFrames } from './copy-frames.js'
+import { NoRoomError } from './room.js'
 import { pipeBytes, programEnvironment, startRsync, type RsyncEnd } from './rsync.js'
-import { NoRoomError, surveyFiles } from './tree-size.js'
+import { surveyFiles } from './tree-size.js'
 
 /**
  * One pass of rsync over any stream. The sender is rsync's client, so it reads with arguments of its own and never

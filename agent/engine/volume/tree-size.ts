@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs'
-import { opendir, statfs } from 'node:fs/promises'
+import { opendir } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { onAbort } from '#base/abort.js'
-import { humanSize } from '#base/byte-size.js'
-import { internal, StatusError } from '#base/errors.js'
+import { internal } from '#base/errors.js'
 import { exec } from '#sys/exec.js'
 import { spawnWithFds } from '../kernel/spawn.js'
 import { envProgram, programEnvironment } from './rsync.js'
@@ -69,32 +68,6 @@ export async function surveyFiles(
   signal.throwIfAborted()
   // A file that was not listed may be of any kind.
   return code === 0 ? survey : { largestBytes: Infinity, hasHoles: true }
-}
-
-/** The share of the free space and inodes that a copy leaves to containers and the daemon's own state. */
-const reservedShare = 0.1
-const reservedBytesMax = 5 * 1024 ** 3
-
-/** A copy does not fit. Its kind is not `exhausted`, because callers try again after that. */
-export class NoRoomError extends StatusError {
-  constructor(problem: string, cause?: unknown) {
-    super('conflict', `${problem}: free space with "skep system prune", or enlarge the disk`, { cause })
-  }
-}
-
-/** Throws `NoRoomError` unless a tree of this size fits on the file system of `folder`. */
-export async function checkRoom(folder: string, { bytes, inodes }: TreeSize): Promise<void> {
-  const { bavail, bsize, files, ffree } = await statfs(folder)
-  const freeBytes = bavail * bsize
-  const reservedBytes = Math.min(reservedBytesMax, freeBytes * reservedShare)
-  const refuse = (cause: string): Error => new NoRoomError(`no room for the copy: ${cause}`)
-  if (bytes > freeBytes - reservedBytes)
-    throw refuse(
-      `it needs ${humanSize(bytes)}, and the disk has ${humanSize(freeBytes)} free, of which ${humanSize(reservedBytes)} are kept for containers`,
-    )
-  // File systems that make inodes on demand report none.
-  if (files > 0 && inodes > ffree * (1 - reservedShare))
-    throw refuse(`it needs ${inodes} inodes, and the disk has ${ffree} free, of which a tenth are kept for containers`)
 }
 
 /** True for a missing directory too. */

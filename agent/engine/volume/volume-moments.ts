@@ -10,11 +10,11 @@ import { maxPauseLabel } from '#model/backup-labels.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
-import { watchRoom } from './room-watch.js'
+import { checkRoom, watchRoom } from './room.js'
 import { checkRsync } from './rsync.js'
 import { canClone, CloneError, TreeClone } from './tree-clone.js'
 import { copyTreeLocally } from './tree-copy.js'
-import { checkRoom, measureTree, type TreeSize } from './tree-size.js'
+import { measureTree, type TreeSize } from './tree-size.js'
 import type { VolumeStore } from './volume-store.js'
 
 const defaultPauseMaxMs = 30_000
