@@ -25,10 +25,7 @@ import type { ManagerConnection } from '#wire/transport.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
 import { ClusterNetworking } from '#agent/network/cluster-networking.js'
 import { ManagerContact } from '#agent/manager-contact.js'
-import type { VolumeUser } from '#agent/moves/move-records.js'
-import { NodeMoves } from '#agent/moves/node-moves.js'
 import { Reporter } from '#agent/reporter.js'
-import { NodeStandbys } from '#agent/standby/node-standbys.js'
 import { TaskDb } from '#agent/task-db.js'
 import { TmpfsFileKeeper } from '#agent/task-files-keeper.js'
 import { drainTask } from '#agent/task-drain.js'
@@ -44,7 +41,7 @@ import type { VolumeMoments } from '#engine/volume/volume-moments.js'
 import type { AttachedContainers } from '#agent/executor/attached-networks.js'
 import { TaskLabel } from '#agent/executor/container-spec.js'
 import type { AgentSide, SwarmAccess } from './agent-side.js'
-import { CopiedVolumes } from './copied-volumes.js'
+import type { CopiedVolumes } from './copied-volumes.js'
 import { DataPathWatch } from './data-path-watch.js'
 import { offersOf } from './host-offers.js'
 import { HostWatch } from './host-watch.js'
@@ -52,7 +49,7 @@ import { SwarmImages } from './images/swarm-images.js'
 import { MoveImages } from './move-images.js'
 import { SpaceWatch } from './space-watch.js'
 import { TaskPuller } from './task-puller.js'
-import { findRunningUsers } from './volume-users.js'
+import { VolumeTransfers } from './volume-transfers.js'
 
 interface LocalAgentDeps {
   parts: AgentHost
@@ -88,9 +85,8 @@ export class LocalAgent implements AgentSide {
   private readonly host: HostWatch
   private readonly space: SpaceWatch
   private readonly storage: DriverWatch
-  private readonly moves: NodeMoves
+  private readonly transfers: VolumeTransfers
   private readonly moveImages: MoveImages
-  private readonly standbys: NodeStandbys
   readonly copiedVolumes: CopiedVolumes
   private worker: Worker | undefined
   private usage: UsageReporter | undefined
@@ -146,37 +142,20 @@ export class LocalAgent implements AgentSide {
     this.space = new SpaceWatch({ paths, statfs, clock: deps.clock, log: deps.log })
     this.storage = new DriverWatch({ probeDrivers: () => deps.parts.csiDrivers.probeDrivers(), clock: deps.clock })
     this.questions.set(csiQuestion, (body) => this.answerStorage(body))
-    const runningUsers = (volume: string): VolumeUser[] =>
-      findRunningUsers(deps.parts, volume, (taskId) => this.worker?.has(taskId) ?? false)
-    this.moves = new NodeMoves({
-      volumes: deps.parts.volumes,
-      records: deps.parts.db.bucket('volume-moves'),
-      peers: this.peers,
-      runningUsers,
-      keepMs: deps.config['keep-moved-volumes'] / 1e6,
-      environment: process.env,
-      clock: deps.clock,
-      log: deps.log.child({ part: 'volumes' }),
-    })
-    this.questions.set(volumeMoveQuestion, (body) => this.moves.answer(body))
     this.moveImages = new MoveImages({
       images,
       puller: this.puller,
       platform: { os: 'linux', architecture: machineName },
     })
     this.questions.set(moveImageQuestion, (body) => this.moveImages.answer(body))
-    this.standbys = new NodeStandbys({
-      volumes: deps.parts.volumes,
-      moments: deps.moments,
-      records: db.bucket('volume-standbys'),
-      runningUsers,
-      onAdopted: (volumes) => this.moves.departures.forget(volumes),
+    this.transfers = new VolumeTransfers({
+      ...deps,
       peers: this.peers,
-      environment: process.env,
-      clock: deps.clock,
+      isTask: (taskId) => this.worker?.has(taskId) ?? false,
     })
-    this.questions.set(volumeStandbyQuestion, (body) => this.standbys.answer(body))
-    this.copiedVolumes = new CopiedVolumes(deps.parts)
+    this.questions.set(volumeMoveQuestion, (body) => this.transfers.moves.answer(body))
+    this.questions.set(volumeStandbyQuestion, (body) => this.transfers.standbys.answer(body))
+    this.copiedVolumes = this.transfers.copiedVolumes
     this.networks = {
       // Keep the order also across sessions.
       onNetworks: ({ kind, changes, dataPathPort, nodeCount }) =>
@@ -201,8 +180,7 @@ export class LocalAgent implements AgentSide {
     this.host.begin(swarm, this.deps.parts.events)
     this.space.begin(() => swarm.describeAgain())
     this.storage.begin(() => swarm.describeAgain())
-    this.moves.begin()
-    this.copiedVolumes.begin(() => swarm.describeAgain())
+    this.transfers.begin(() => swarm.describeAgain())
     this.images.begin(() => swarm.imageTracker())
     this.worker = this.createWorker()
     this.worker.start()
@@ -233,9 +211,7 @@ export class LocalAgent implements AgentSide {
     this.storage.end()
     this.moveImages.end()
     this.images.end()
-    await this.moves.end()
-    this.copiedVolumes.end()
-    await this.standbys.end()
+    await this.transfers.end()
     this.usage?.[Symbol.dispose]()
     await worker?.close()
   }
@@ -248,9 +224,7 @@ export class LocalAgent implements AgentSide {
     await worker.leave()
     await worker.close()
     await this.deps.parts.clusterVolumes.clear()
-    await this.moves.clear()
-    this.copiedVolumes.end()
-    await this.standbys.clear()
+    await this.transfers.clear()
     this.dataPath.end()
     this.host.end()
     this.space.end()
@@ -396,7 +370,7 @@ export class LocalAgent implements AgentSide {
         drain: (taskId, signal) => this.drain(taskId, signal),
         volumes: parts.clusterVolumes,
         spaceProblem: () => this.space.check(),
-        volumeProblem: (task) => this.moves.departures.findProblem(task),
+        volumeProblem: (task) => this.transfers.moves.departures.findProblem(task),
         files: this.files,
         fileSource: dependencies,
         limit: new Semaphore(stepsAtOnce),
