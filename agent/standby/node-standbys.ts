@@ -2,6 +2,7 @@ import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { withTimeout } from '#base/clock.js'
 import { invalid, StatusError, unavailable } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { checkVolumeName } from '#engine/volume/volume-record.js'
 import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
@@ -68,8 +69,8 @@ export class NodeStandbys {
 
   /** Answers `volumeStandbyQuestion`. */
   async answer(body: Uint8Array): Promise<Uint8Array> {
-    const step = JSON.parse(Buffer.from(body).toString('utf8')) as StandbyStep
-    return Buffer.from(JSON.stringify(await this.runStep(step)))
+    const step = decodeJson(body) as StandbyStep
+    return encodeJson(await this.runStep(step))
   }
 
   /** Starts the step unless it is running, and reports when it is done, or after a second that it is not. */

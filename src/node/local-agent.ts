@@ -3,6 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
@@ -297,10 +298,10 @@ export class LocalAgent implements AgentSide {
   /** Has a storage driver of this host carry out a request of the managers. */
   private async answerStorage(body: Uint8Array): Promise<Uint8Array> {
     const { csiDrivers, clusterVolumes } = this.deps.parts
-    const request = JSON.parse(Buffer.from(body).toString('utf8')) as CsiRequest
+    const request = decodeJson(body) as CsiRequest
     if (request.call === 'release') await clusterVolumes.release(request.id)
     const answer = request.call === 'release' ? {} : await callController(csiDrivers, request)
-    return Buffer.from(JSON.stringify(answer))
+    return encodeJson(answer)
   }
 
   async publishLogs(connect: (signal: AbortSignal) => Promise<ManagerConnection>, signal: AbortSignal): Promise<void> {
