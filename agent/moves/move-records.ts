@@ -2,6 +2,7 @@ import type { Clock } from '#base/clock.js'
 import { conflict } from '#base/errors.js'
 import type { Bucket } from '#base/key-value.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
+import type { RunningUser } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { Departure } from '#model/volume-move-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
@@ -40,12 +41,6 @@ export function outOfOrder(moveId: string, step: string, record: MoveRecord | un
   return conflict(`the step "${step}" does not fit move ${moveId}: ${state} on this node; move the volume again`)
 }
 
-/** A container that runs, or is about to, with a volume. */
-export interface VolumeUser {
-  name: string
-  isTask: boolean
-}
-
 /** The service of `Peers` that sends a volume. Its request is a `CopyRequest`. */
 export const copyService = 'volume-copy'
 
@@ -59,7 +54,7 @@ export interface MoveDeps {
   volumes: VolumeStore
   records: Bucket<MoveRecord>
   peers: Peers
-  runningUsers(volume: string): VolumeUser[]
+  runningUsers(volume: string): RunningUser[]
   /** How long an old copy is kept. 0 keeps it until it is removed by hand. */
   keepMs: number
   environment: NodeJS.ProcessEnv

@@ -2,10 +2,10 @@ import type { Clock } from '#base/clock.js'
 import type { Bucket } from '#base/key-value.js'
 import type { TreeSize } from '#engine/volume/tree-size.js'
 import type { VolumeMoments } from '#engine/volume/volume-moments.js'
+import type { RunningUser } from '#engine/volume/volume-record.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
 import type { VolumeMark } from '#model/volume-standby-steps.js'
 import type { Peers } from '#wire/peer/peers.js'
-import type { VolumeUser } from '../moves/move-records.js'
 
 /** What the primary tells the standby about a volume, as of the moment. */
 export interface CopyDetails extends VolumeMark, TreeSize {
@@ -49,7 +49,7 @@ export interface StandbyDeps {
   moments: Pick<VolumeMoments, 'capture'>
   records: Bucket<CopyRecord>
   peers: Peers
-  runningUsers(volume: string): VolumeUser[]
+  runningUsers(volume: string): RunningUser[]
   /** Called when copies have become volumes. */
   onAdopted(volumes: readonly string[]): Promise<void>
   environment: NodeJS.ProcessEnv

@@ -1,7 +1,7 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import type { RunningUser } from '#engine/volume/volume-record.js'
 import type { Peers } from '#wire/peer/peers.js'
-import type { VolumeUser } from '#agent/moves/move-records.js'
 import { NodeMoves } from '#agent/moves/node-moves.js'
 import { NodeStandbys } from '#agent/standby/node-standbys.js'
 import type { AgentHost, AgentSettings } from './agent-host.js'
@@ -26,7 +26,7 @@ export class VolumeTransfers {
   readonly copiedVolumes: CopiedVolumes
 
   constructor(deps: VolumeTransfersDeps) {
-    const runningUsers = (volume: string): VolumeUser[] => findRunningUsers(deps.parts, volume, deps.isTask)
+    const runningUsers = (volume: string): RunningUser[] => findRunningUsers(deps.parts, volume, deps.isTask)
     this.moves = new NodeMoves({
       volumes: deps.parts.volumes,
       records: deps.parts.db.bucket('volume-moves'),

@@ -1,5 +1,5 @@
 import { TaskLabel } from '#agent/executor/container-spec.js'
-import type { VolumeUser } from '#agent/moves/move-records.js'
+import type { RunningUser } from '#engine/volume/volume-record.js'
 import type { AgentHost } from './agent-host.js'
 
 /** The containers that run or restart with a volume, or with a bind mount of its content. */
@@ -7,7 +7,7 @@ export function findRunningUsers(
   { engine, volumes }: Pick<AgentHost, 'engine' | 'volumes'>,
   volume: string,
   isTask: (taskId: string) => boolean,
-): VolumeUser[] {
+): RunningUser[] {
   const folder = `${volumes.folder(volume)}/`
   return engine.all().flatMap(({ isUp, status, record }) => {
     const hasVolume = record.mounts.some(({ type, name, source }) =>

@@ -1,7 +1,6 @@
 import { cpSync } from 'node:fs'
 import { Duplex, PassThrough } from 'node:stream'
 import { NodeMoves } from '#agent/moves/node-moves.js'
-import type { VolumeUser } from '#agent/moves/move-records.js'
 import { NodeStandbys } from '#agent/standby/node-standbys.js'
 import type { Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
@@ -10,6 +9,7 @@ import type { Bucket, KeyValueStore } from '#base/key-value.js'
 import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
+import type { RunningUser } from '#engine/volume/volume-record.js'
 import { VolumeStore } from '#engine/volume/volume-store.js'
 import type { MoveStep, StepReport } from '#model/volume-move-steps.js'
 import type { StandbyReport, StandbyStep } from '#model/volume-standby-steps.js'
@@ -70,7 +70,7 @@ export class MortalStore implements KeyValueStore {
 export class MoveNode {
   readonly store = new MortalStore()
   /** The containers that run, by volume. */
-  readonly running = new Map<string, VolumeUser[]>()
+  readonly running = new Map<string, RunningUser[]>()
   /** These two apply from the next start. */
   environment = process.env
   keepMs = 3600_000

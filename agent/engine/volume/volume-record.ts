@@ -14,6 +14,12 @@ export interface VolumeRecord {
   keptAside?: { name: string; untilMs?: number }
 }
 
+/** A container that runs, or is about to, with a volume. */
+export interface RunningUser {
+  name: string
+  isTask: boolean
+}
+
 /** The labels that show that a volume was set aside. Users cannot set what they stand for. */
 export function keptAsideLabels({ keptAside }: VolumeRecord): Record<string, string> {
   return {
