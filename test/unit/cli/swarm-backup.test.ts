@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises'
+import { mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
@@ -46,12 +46,12 @@ describe('skep swarm backup and init --from', () => {
     await rm(folder, { recursive: true })
   })
 
-  it('writes a file that only its owner reads, replaces an earlier or foreign one, and warns without a majority', async () => {
-    await writeFile(path, 'no backup', { mode: 0o644 })
+  it('writes a file that only its owner reads, replaces an earlier or empty one, and warns without a majority', async () => {
+    await writeFile(path, '', { mode: 0o644 })
+    swarm.isConfirmed = false
     assert.match((await run(`swarm backup ${path}`)).stdout, /^Backed up swarm first to .*: 0 services/)
     assert.equal((await stat(path)).mode & 0o777, 0o600)
-    swarm.isConfirmed = false
-    await writeFile(join(folder, 'passphrase'), 'word')
+    await writeFile(join(folder, 'passphrase'), '\uFEFFword\r\n')
     const { code, stderr } = await run(`swarm backup --passphrase-file ${folder}/passphrase ${path}`, '')
     assert.equal(code, 0)
     assert.match(stderr, /^WARNING.*no majority/)
@@ -61,6 +61,7 @@ describe('skep swarm backup and init --from', () => {
     ['the new one does not read back', { fault: 'damages' }, 'word', /cut off or damaged/],
     ['the new one breaks off', { fault: 'breaks off' }, 'word', /connection|socket/],
     ['it is of another swarm', { clusterId: 'second' }, 'word', /another swarm \(first\), and stays/],
+    ['the manager has no majority', { isConfirmed: false }, 'word', /may be newer .*, and stays/],
     ['it has another passphrase', {}, 'other', /has another passphrase, and stays/],
     ['no passphrase is given', {}, '', /a passphrase is needed/],
     ['the passphrase has several lines', {}, 'one\ntwo\n', /one line/],
@@ -74,6 +75,21 @@ describe('skep swarm backup and init --from', () => {
       assert.match(stderr, message)
       assert.deepEqual([await readdir(folder), await readFile(path)], [['swarm.age'], earlier])
     })
+
+  it('replaces no other file, such as that of its passphrase', async () => {
+    await writeFile(path, 'word')
+    assert.match((await run(`swarm backup --passphrase-file ${path} ${path}`)).stderr, /is no backup.*and stays/)
+    assert.equal(await readFile(path, 'utf8'), 'word')
+  })
+
+  it('writes to the target of a link', async () => {
+    const link = join(folder, 'link')
+    await symlink(path, link)
+    assert.match((await run(`swarm backup ${link}`)).stderr, /link to a file that does not exist/)
+    await writeFile(path, '')
+    await run(`swarm backup ${link}`)
+    assert.match(await readFile(path, 'latin1'), /^age-encryption/)
+  })
 
   it('names a path or flag that it cannot use', async () => {
     for (const [line, message] of [

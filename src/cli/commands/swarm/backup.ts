@@ -1,4 +1,4 @@
-import { existsSync, statSync } from 'node:fs'
+import { lstatSync, realpathSync, statSync } from 'node:fs'
 import { conflict, errnoOf, invalid, kindOf, messageOf } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { parsePassphrase, type SwarmBackupSummary, type SwarmRestoreRequest } from '#model/swarm-backup.js'
@@ -27,9 +27,10 @@ export const backup = verb({
     const { api, stdout, stderr, signal } = context
     if (path === '-' || path === '') throw invalid('name a file: the backup is read back after it was written')
     refuseIrregular(path, 'cannot write the backup')
+    const target = followLink(path)
     const passphrase = await readPassphrase(context, flags['passphrase-file'], 'twice')
     const summary = await writeVerifiedFile(
-      path,
+      target,
       () => api.swarmBackups.backUp(passphrase),
       async (written) => {
         const made = await api.swarmBackups.verify(written, passphrase)
@@ -48,6 +49,13 @@ export const backup = verb({
 
 const unconfirmed = 'the manager that wrote the backup reached no majority, so it may lack the last changes.'
 
+/** A file in place of the link would stay on this host's disk, and the link's target would grow old unnoticed. */
+function followLink(path: string): string {
+  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return path
+  if (statSync(path, { throwIfNoEntry: false })) return realpathSync(path)
+  throw invalid(`${path} is a link to a file that does not exist: mount its disk, or name that file`)
+}
+
 /** After a loss, the nightly backup of a new and empty swarm must not replace the only one of the old. */
 async function checkReplaceable(
   { api }: Context,
@@ -55,14 +63,15 @@ async function checkReplaceable(
   passphrase: string,
   made: SwarmBackupSummary,
 ): Promise<void> {
-  if (!existsSync(path)) return
+  if (!statSync(path, { throwIfNoEntry: false })?.size) return
   const refuse = (reason: string): Error => conflict(`${path} ${reason}, and stays: name another file, or remove it`)
   const old = await readFileWith(path, (file) => api.swarmBackups.verify(file, passphrase)).catch((thrown: unknown) => {
     if (kindOf(thrown) === 'forbidden') throw refuse('has another passphrase')
     if (kindOf(thrown) === 'unsupported') throw refuse('is a backup of a newer release')
-    if (kindOf(thrown) !== 'invalid') throw thrown
+    throw kindOf(thrown) === 'invalid' ? refuse('is no backup of a swarm, or a damaged one') : thrown
   })
-  if (old && old.ClusterID !== made.ClusterID) throw refuse(`is a backup of another swarm (${old.ClusterID})`)
+  if (old.ClusterID !== made.ClusterID) throw refuse(`is a backup of another swarm (${old.ClusterID})`)
+  if (old.Confirmed && !made.Confirmed) throw refuse('may be newer than the state of this manager without a majority')
 }
 
 /** `swarm init --from`: restores the swarm, and says what came back. */
