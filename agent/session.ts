@@ -6,7 +6,7 @@ import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Logger } from '#base/log.js'
 import { jittered, type Rng } from '#base/rng.js'
 import { Sequencer } from '#base/sequencer.js'
-import { CertificateState, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
+import { CertificateState, NodeRole, type Node, type NodeDescription } from '#model/node.js'
 import {
   dispatcherService,
   type AnswerQuestionRequest,
@@ -96,6 +96,8 @@ export class Session {
   private last: { address: string; left: AbortController } | undefined
   /** Callers that wait for a session. */
   private readonly waiting = new Set<() => void>()
+  /** See `isRestoredSwarm`. They are not called again, because each call makes this node ready there for a while. */
+  private readonly restoredAddresses = new Set<string>()
 
   constructor(private readonly deps: SessionDeps) {
     this.pace = new ReconnectPace(deps.rng)
@@ -199,6 +201,7 @@ export class Session {
         try {
           if (address === undefined)
             throw new StatusError('unavailable', 'no manager is known: leave the swarm with --force and join again')
+          if (this.restoredAddresses.has(address)) throw restoredSwarmError(address)
           await this.once(address, signal, () => this.pace.reset())
         } catch (thrown) {
           if (signal.aborted) return
@@ -236,7 +239,7 @@ export class Session {
     setMaxListeners(0, signal)
     const dispatcher = clientOf(dispatcherService, this.deps.connections.to(address))
     try {
-      const stream = await this.begin(dispatcher, signal)
+      const stream = await this.begin(address, dispatcher, signal)
       begun()
       this.deps.managers.recordSuccess(address)
       this.current = { connected: true, manager: address }
@@ -269,6 +272,7 @@ export class Session {
   }
 
   private async begin(
+    address: string,
     dispatcher: Client<DispatcherMethods>,
     signal: AbortSignal,
   ): Promise<AsyncIterator<SessionMessage>> {
@@ -286,12 +290,30 @@ export class Session {
     try {
       const first = await stream.next()
       if (first.done) throw new StatusError('unavailable', 'the manager ended the session at once')
+      if (this.isRestoredSwarm(address, first.value)) {
+        this.restoredAddresses.add(address)
+        throw restoredSwarmError(address)
+      }
       this.sessionId = first.value.sessionId
       await this.take(first.value)
       return stream
     } finally {
       timer.cancel()
     }
+  }
+
+  /**
+   * Whether a new node has taken the address of a manager, knows none of this manager's peers as managers, and demotes
+   * it. A swarm that was restored from a backup does so, and the demotion would erase a log that is newer than the backup.
+   */
+  private isRestoredSwarm(address: string, { node, managers }: SessionMessage): boolean {
+    const { known } = this.deps.managers
+    if (this.deps.identity.role !== NodeRole.manager || node?.spec.role !== NodeRole.worker) return false
+    return (
+      known.some((peer) => peer.address === address && peer.nodeId !== '') &&
+      managers.some((peer) => peer.address === address) &&
+      !managers.some(({ nodeId }) => known.some((peer) => peer.nodeId === nodeId))
+    )
   }
 
   private async follow(stream: AsyncIterator<SessionMessage>): Promise<void> {
@@ -385,6 +407,13 @@ export class Session {
       await delay(clock, assignmentRetryMs, signal)
     }
   }
+}
+
+function restoredSwarmError(address: string): StatusError {
+  return new StatusError(
+    'unavailable',
+    `the manager at ${address} is a new one, as in a swarm that was restored from a backup: to give up this manager's state and become a worker there, run "skep swarm join ${address}"`,
+  )
 }
 
 /** Rejects with the first failure, after everything has stopped. */

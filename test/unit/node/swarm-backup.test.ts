@@ -106,6 +106,26 @@ describe('a swarm that is restored from a backup', function () {
     await eventually('it is back with its id', () => view().get('node', workerId ?? '')?.status.state === 'ready')
   })
 
+  it('does not demote a surviving manager from the address of a lost one, until that is told to join', async () => {
+    const [lost, survivor, options] = [start('lost'), start('survivor'), await loopbackOptions()]
+    await lost.init({ ...options, spec: founding.spec })
+    const remoteAddrs = [options.advertiseAddr]
+    const { joinTokens } = (await lost.control().getCluster()).rootCa
+    await survivor.join({ ...(await loopbackOptions()), remoteAddrs, joinToken: joinTokens.manager })
+    await eventually('both vote', () => survivor.membership?.state.managers.filter((one) => one.nodeId).length === 2)
+    const content = await buffer(swarmBackupsBackend(lost, systemClock).backUp(passphrase))
+    await lost[Symbol.asyncDispose]()
+    await restore(start('successor'), content, options)
+    const hasMet = (): boolean => {
+      const state = survivor.membership?.session.state
+      return !survivor.membership?.manager || (state?.connected === false && /was restored/.test(state.error))
+    }
+    await eventually('it has met the restored swarm', hasMet, { timeoutMs: 60_000, everyMs: 10 })
+    assert.ok(survivor.membership?.manager, 'it has kept its log')
+    await survivor.join({ ...options, advertiseAddr: '', remoteAddrs, joinToken: '' })
+    await eventually('it is a worker there', () => survivor.membership?.identity.role === 'worker')
+  })
+
   it('is no swarm after a crash before its state file was written', async () => {
     const folder = join(root, 'restored/swarm')
     await cp(folder, join(root, 'crashed/swarm'), { recursive: true, filter: (path) => !path.endsWith('state.json') })
