@@ -8,6 +8,7 @@ import { runsAtLeast } from '#model/release.js'
 import { hasEnded } from '#model/volume-move.js'
 import {
   volumeRestoresSince,
+  type BackupSource,
   type PendingRestore,
   type RestoreOrder,
   type RestoreReport,
@@ -204,7 +205,7 @@ class RestoreLoop implements LoopHandler {
     const name = nodeName(target)
     try {
       await store.update((tx) => this.endMoves(tx, job))
-      const { lacking = [], momentMs = 0 } = await this.askUntilDone(job, target)
+      const { lacking = [], momentMs = 0 } = await this.askForVolumes(job, target)
       const missing = group.volumes.filter((volume) => lacking.includes(volume))
       if (missing.length === 0) await store.update((tx) => signal.aborted || this.finish(tx, job, momentMs))
       else {
@@ -228,15 +229,31 @@ class RestoreLoop implements LoopHandler {
     this.wake()
   }
 
-  private async askUntilDone({ group, aborter: { signal } }: Job, target: Node): Promise<Partial<RestoreReport>> {
+  private async askForVolumes(job: Job, target: Node): Promise<Partial<RestoreReport>> {
+    const { group } = job
     // Such a node is only ever the old one, and has made no backups that could be newer than its data.
     if (!runsAtLeast(target, volumeRestoresSince)) return {}
-    const { store, clock } = this.deps
+    const view = this.deps.store.view()
+    let sources: BackupSource[]
+    try {
+      sources = listSources(view, findBackupRecords(view, group))
+    } catch (thrown) {
+      // The old node needs no secret if it still has the data.
+      const report = target.id === group.sourceId ? await this.repeatOrder(job, []) : undefined
+      if (report?.lacking?.length === 0) return report
+      throw thrown
+    }
+    return this.repeatOrder(job, sources)
+  }
+
+  private async repeatOrder(
+    { group, targetId, aborter: { signal } }: Job,
+    sources: BackupSource[],
+  ): Promise<Partial<RestoreReport>> {
     const { volumes, sourceId, pending } = group
-    const sources = listSources(store.view(), findBackupRecords(store.view(), group))
-    const order = { volumes, sourceId, targetId: target.id, backupTimeMs: pending.backupTimeMs, sources }
-    for (; ; await delay(clock, pollDelayMs, signal)) {
-      const report = reportShape(await this.deps.sendOrder(target.id, order, signal), 'the answer')
+    const order = { volumes, sourceId, targetId, backupTimeMs: pending.backupTimeMs, sources }
+    for (; ; await delay(this.deps.clock, pollDelayMs, signal)) {
+      const report = reportShape(await this.deps.sendOrder(targetId, order, signal), 'the answer')
       if (report.isDone) return report
     }
   }

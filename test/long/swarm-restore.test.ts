@@ -137,7 +137,8 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
     assert.equal(await describeSwarm(manager), original)
     for (const name of stores) assert.equal(await execIn(manager, name, 'cat /data/file /log/file'), `${name}\nlogged`)
     assert.equal(await execIn(manager, 'web0', 'cat /run/secrets/password'), 'hunter2')
-    await eventually('a service reaches another', () => execIn(manager, 'web0', 'wget -qO- -T 3 http://web44'), slowly)
+    const fetchByName = `wget -qO- -T 3 "http://$(nslookup web44 | awk '/^Address: 10/ { print $2 }')"`
+    assert.match(await execIn(manager, 'web0', fetchByName), /^version 1/)
     const acknowledged = load?.acknowledged ?? []
     assert.ok(acknowledged.some(({ atMs }) => atMs < databaseBackupMs))
     loadOn(manager).acknowledged.push(...acknowledged)
@@ -147,6 +148,7 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
 
   it('takes an old worker back: its only copy is used, and its newer database is set aside', async () => {
     const [manager, worker] = [lab.host(3), lab.host(2)]
+    assert.match((await manager.trySkep('doctor')).stdout, /h2 is down\n +-> run "skep swarm join MANAGER" there/)
     await worker.startDaemon()
     await worker.skep('swarm', 'join', `${manager.ipv4}:2377`)
     assert.equal(await execIn(manager, 'unsaved', 'cat /data/file'), 'unsaved')

@@ -22,6 +22,16 @@ export function betweenHosts(nodes: readonly Node[], answers: ReadonlyMap<string
 function nodeFindings(node: Node, answer: NodeAnswer | string | undefined): Finding[] {
   const { status, managerStatus } = node
   const name = nodeName(node)
+  // The nodes from a swarm's backup have no address, and do not know the new managers.
+  if (status.state === 'down' && status.address === '')
+    return [
+      {
+        Check: 'nodes',
+        Level: 'problem',
+        Message: `${name} is down`,
+        Remedy: `run "skep swarm join MANAGER" there, or give it up with "skep node rm ${node.id}"`,
+      },
+    ]
   if (status.state === 'down')
     return [
       {

@@ -172,6 +172,16 @@ describe('the volumes of a swarm that was restored', () => {
     assert.deepEqual([stateOf('db'), stateOf('other'), await control.listVolumeMoves()], ['n1', 'n1', []])
   })
 
+  it('wait for a secret that was removed, except on their old node', async () => {
+    await deploy('db')
+    await control.removeSecret('restic')
+    await restoreSwarm()
+    assert.match(stateOf('db'), /secret restic not found: create it/)
+    await setState('n1', 'ready')
+    await settle(30_000)
+    assert.deepEqual([stateOf('db'), targets()], ['n1', ['n1']])
+  })
+
   it('are restored two at a time on a node', async () => {
     const names = ['a', 'b', 'c', 'd', 'e']
     for (const name of names) await deploy(name)
