@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { onAbort } from '#base/abort.js'
 import { internal, StatusError } from '#base/errors.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
-import { envProgram, programEnvironment } from '#engine/volume/rsync.js'
+import { envProgram, programEnvironment } from '#engine/volume/programs.js'
 import { isAtLeast } from '#model/release.js'
 
 /** An older restic replaces the bytes of a link's target that are not UTF-8, and reports nothing. */

@@ -1,5 +1,5 @@
+import { programEnvironment } from '#engine/volume/programs.js'
 import { exec } from '#sys/exec.js'
-import { programEnvironment } from '#engine/volume/rsync.js'
 import { changedLaterLabel, supersededLabel, type KeptVolume } from '#model/kept-volume.js'
 import type { MoveDeps } from './move-records.js'
 

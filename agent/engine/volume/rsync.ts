@@ -3,6 +3,7 @@ import { StatusError } from '#base/errors.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 import { spawnWithFds, type DescriptorUse, type SpawnedProcess } from '../kernel/spawn.js'
+import { envProgram, programEnvironment } from './programs.js'
 
 /** 3.2 brought `--atimes` and xxHash, and distributions began with 3.2.3. */
 const oldestVersion = '3.2.3'
@@ -13,18 +14,10 @@ const oldestVersion = '3.2.3'
  */
 const launcher = ['setpriv', '--pdeathsig', 'KILL', 'unshare', '--pid', '--fork', '--kill-child', 'rsync']
 
-/** Finds a program on the `PATH`. */
-export const envProgram = '/usr/bin/env'
-
 const messageCharactersMax = 2000
 
 /** With large pipes, rsync and the daemon each work for long before they have to wait for the other. */
 export const pipeBytes = 1024 * 1024
-
-/** Only `PATH` is passed on, because variables such as `RSYNC_OLD_ARGS` change what rsync does. */
-export function programEnvironment(environment: NodeJS.ProcessEnv): Record<string, string> {
-  return { PATH: environment['PATH'] ?? '/usr/local/bin:/usr/bin:/bin', LC_ALL: 'C' }
-}
 
 /** Throws `unsupported` with the remedy unless this host has an rsync that copies everything. */
 export async function checkRsync(environment: NodeJS.ProcessEnv): Promise<void> {

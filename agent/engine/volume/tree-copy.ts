@@ -8,8 +8,9 @@ import { execOk } from '#sys/exec.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { openPipe } from '../kernel/posix-spawn.js'
 import { encodeVerdict, readFrames, writeFrames } from './copy-frames.js'
+import { programEnvironment } from './programs.js'
 import { NoRoomError } from './room.js'
-import { pipeBytes, programEnvironment, startRsync, type RsyncEnd } from './rsync.js'
+import { pipeBytes, startRsync, type RsyncEnd } from './rsync.js'
 import { surveyFiles } from './tree-size.js'
 
 /**

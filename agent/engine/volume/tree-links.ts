@@ -1,7 +1,7 @@
 import { internal } from '#base/errors.js'
 import { exec } from '#sys/exec.js'
+import { programEnvironment } from './programs.js'
 import { NoRoomError } from './room.js'
-import { programEnvironment } from './rsync.js'
 
 /** Copies a directory that nobody changes to a new path, with hard links to its files. Throws `NoRoomError`. */
 export async function linkTree(

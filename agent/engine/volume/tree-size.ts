@@ -5,7 +5,7 @@ import { onAbort } from '#base/abort.js'
 import { internal } from '#base/errors.js'
 import { exec } from '#sys/exec.js'
 import { spawnWithFds } from '../kernel/spawn.js'
-import { envProgram, programEnvironment } from './rsync.js'
+import { envProgram, programEnvironment } from './programs.js'
 
 /** What a directory with its content takes on its disk. */
 export interface TreeSize {
