@@ -1,3 +1,4 @@
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { backupSchedulesQuestion } from '#model/backup-record.js'
 import { csiQuestion, type CsiAnswer } from '#model/csi.js'
 import { keepImageQuestion } from '#model/fixed-image.js'
@@ -64,8 +65,8 @@ export function leaderLoops({
   const certificates = { ...deps, log: deps.log.child({ part: 'ca' }) }
   const orchestration = { ...deps, log: deps.log.child({ part: 'orchestration' }) }
   const askInJson = async <T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T> => {
-    const answer = await dispatcher.ask(nodeId, kind, Buffer.from(JSON.stringify(question)), signal)
-    return JSON.parse(Buffer.from(answer).toString('utf8')) as T
+    const answer = await dispatcher.ask(nodeId, kind, encodeJson(question), signal)
+    return decodeJson(answer) as T
   }
   return [
     signingLoop(
@@ -104,8 +105,7 @@ export function leaderLoops({
     imageCopiesLoop({
       ...orchestration,
       images: dispatcher.images,
-      askToKeep: (nodeId, request, signal) =>
-        dispatcher.ask(nodeId, keepImageQuestion, Buffer.from(JSON.stringify(request)), signal),
+      askToKeep: (nodeId, request, signal) => dispatcher.ask(nodeId, keepImageQuestion, encodeJson(request), signal),
     }),
     schedulerLoop(orchestration),
     taskReaperLoop(orchestration),
