@@ -82,7 +82,9 @@ describe('the lab', function () {
     )
     assert.match((await hosts[0]?.runOk('ip', ['-br', 'addr', 'show', 'eth0'])) ?? '', /10\.77\.0\.1\/24/)
     await lab?.close()
-    assert(server?.killed === false && (server.exitCode !== null || server.signalCode !== null), 'ended by close')
+    // This process learns of the exit a moment after the lab has seen it.
+    await eventually('the server has ended', () => server?.exitCode !== null || server.signalCode !== null)
+    assert.equal(server?.killed, false)
   })
 
   it('starts, freezes, thaws, kills and restarts a daemon', async () => {
