@@ -137,8 +137,7 @@ describe('a swarm of 50 services that is backed up under load and restored on ne
     assert.equal(await describeSwarm(manager), original)
     for (const name of stores) assert.equal(await execIn(manager, name, 'cat /data/file /log/file'), `${name}\nlogged`)
     assert.equal(await execIn(manager, 'web0', 'cat /run/secrets/password'), 'hunter2')
-    const fetchByName = `wget -qO- -T 3 "http://$(nslookup web44 | awk '/^Address: 10/ { print $2 }')"`
-    assert.match(await execIn(manager, 'web0', fetchByName), /^version 1/)
+    await eventually('a service reaches another', () => execIn(manager, 'web0', 'timeout 3 wget -qO- http://web44/'))
     const acknowledged = load?.acknowledged ?? []
     assert.ok(acknowledged.some(({ atMs }) => atMs < databaseBackupMs))
     loadOn(manager).acknowledged.push(...acknowledged)

@@ -120,6 +120,11 @@ describe('the comparison of hosts', () => {
     assert.ok(all.some((one) => one.startsWith('problem mtu: a sends packets of up to 9000 bytes, and b takes 1500')))
   })
 
+  it("names no address for a node from a swarm's backup", () => {
+    const all = found([node('a'), node('b', { state: 'down', address: '' })], answer('a', 0))
+    assert.ok(all.includes('problem nodes: b is down'))
+  })
+
   it('names nodes that are down, silent or cut off', () => {
     const nodes = [
       node('a', {}, 'reachable'),
