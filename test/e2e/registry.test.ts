@@ -242,7 +242,11 @@ describe('a registry that wants credentials, by skep’s command line', function
   it('provides the image of a service with its stored credentials, which are never shown', async () => {
     const credentials = readFileSync(join(host.folder, 'docker-config/config.json'), 'utf8')
     assert.match(credentials, /"auth": "/)
-    // The image must come from the registry, so remove every local copy.
+    // The image must come from the registry, so it must be one that no node has under any name.
+    await host.skep('create', '--name', 'original', 'busybox', 'true')
+    await host.skep('commit', '--change', 'LABEL private=1', 'original', image('private:1'))
+    await host.skep('rm', 'original')
+    await host.skep('push', '-q', image('private:1'))
     await host.skep('rmi', image('private:1'), 'busybox')
     const rest = ['--restart-condition', 'none', image('private:1'), 'sleep', '1000']
     await host.skep('service', 'create', '-d', '--name', 'without', ...rest)
