@@ -156,18 +156,16 @@ function ended(child, report, limitMs) {
  */
 const endToEndBesideOthers = [
   [
-    ...['autolock', 'network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
+    ...['network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh'],
     ...['root-rotation', 'membership', 'docker-answers', 'ipam-plugin', 'image-policies', 'tutorial', 'any-node'],
     'swarm-backup',
   ],
   [
-    ...['plugins', 'logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
+    ...['logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit'],
     ...['build-cache', 'usage', 'own-images', 'standby-copy'],
     ...[
       'network-subnets',
       'rootless',
-      'full-disk',
-      'encrypted-network',
       'compose-check',
       'compose-data',
       'local-volumes',
@@ -234,9 +232,9 @@ const all = {
 const optional = ['long', 'host']
 /** Two of these run at a time. The next one starts when one ends, so the long ones come first. */
 const besideOthers = [
+  'e2e-2',
   'kernel',
   'e2e-1',
-  'e2e-2',
   'unit',
   'sim',
   'conformance',

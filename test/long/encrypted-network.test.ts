@@ -7,8 +7,8 @@ import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { NumberedDatagrams } from '../support/numbered-datagrams.js'
 import { PacketCapture } from '../support/packet-capture.js'
-import { netnsOf } from './network-support.js'
-import { converged, tasks } from './support.js'
+import { netnsOf } from '../e2e/network-support.js'
+import { converged, tasks } from '../e2e/support.js'
 
 const word = 'a-word-that-nobody-may-read'
 

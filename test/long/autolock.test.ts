@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { allWell, runningContainers as containersOf } from './faults.js'
-import { converged, nodes, printLogs, startLab } from './support.js'
+import { allWell, runningContainers as containersOf } from '../e2e/faults.js'
+import { converged, nodes, printLogs, startLab } from '../e2e/support.js'
 
 const onDisk = (host: LabHost, name: string): string => readFileSync(join(host.dataRoot, 'swarm', name), 'utf8')
 const nodeKey = (host: LabHost): string => onDisk(host, 'certificates/swarm-node.key')

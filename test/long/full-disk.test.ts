@@ -6,7 +6,7 @@ import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
-import { printLogs } from './support.js'
+import { printLogs } from '../e2e/support.js'
 
 const megabyte = 1024 * 1024
 

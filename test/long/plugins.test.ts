@@ -11,7 +11,7 @@ import { dockerIsAtLeast } from '../support/docker-client.js'
 import { eventually } from '../support/eventually.js'
 import { registryProgram } from '../support/registry-process.js'
 import { volumePluginConfig, writeVolumePlugin } from '../support/volume-plugin.js'
-import { printLogs, removeContainers, startLab } from './support.js'
+import { printLogs, removeContainers, startLab } from '../e2e/support.js'
 
 const port = 5000
 const name = `127.0.0.1:${port}/team/folders:1`
