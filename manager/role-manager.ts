@@ -1,12 +1,12 @@
 import type { Timer } from '#base/clock.js'
 import { StatusError } from '#base/errors.js'
 import { deepEqual } from '#model/equality.js'
-import { CertificateState, NodeRole, type ManagerStatus, type Node, type Reachability } from '#model/node.js'
+import { CertificateState, NodeRole, Reachability, type ManagerStatus, type Node } from '#model/node.js'
 import { batch } from './store/batch.js'
 import type { ReadTx } from './store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from './store/store-loop.js'
 
-/** A change of role that is not possible now is retried after this time. */
+/** After this time, a change of role that was not possible is retried, and a member's status is read again. */
 const retryPeriodMs = 1_000
 
 /** A member of the Raft group, as the leader sees it. */
@@ -167,6 +167,9 @@ class RoleManager implements LoopHandler {
     const view = this.deps.store.view()
     const ids = new Set([...view.managers().map(({ id }) => id), ...statuses.keys()])
     const changed = [...ids].filter((id) => !deepEqual(view.get('node', id)?.managerStatus, statuses.get(id)))
+    // The group compares samples, so it does not report the end of a short state that only this loop has seen.
+    for (const id of ids)
+      if (changed.includes(id) || statuses.get(id)?.reachability === Reachability.unreachable) this.requeueLater(id)
     await batch(this.deps.store, changed, (tx, id) => {
       const node = tx.get('node', id)
       if (!node) return

@@ -111,12 +111,24 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
   it('keeps running through an upgrade from 0.1.0, host by host', async () => {
     const before = await database()
     const leader = await leaderOf(lab, home)
+    let checks = 0
+    // A leader of 0.1.0 may go on showing a restarted manager as unreachable until a node changes.
+    const waitUntilWell = (host: LabHost): Promise<boolean> =>
+      eventually(
+        `the swarm is well after the restart of ${host.name}`,
+        async () => {
+          await host.docker('node', 'update', '--label-add', `checks=${checks++}`, host.name)
+          await allWell(host, 3_000)
+          return true
+        },
+        { timeoutMs: 60_000 },
+      )
     for (const host of [...lab.hosts.filter((one) => one !== leader), leader]) {
       await host.upgrade()
-      await allWell(host, 60_000)
+      await waitUntilWell(host)
       // This goodbye goes to a leader of 0.1.0, which does not know it.
       if (host !== leader) await host.restart()
-      await allWell(host, 60_000)
+      await waitUntilWell(host)
       await moreRows(lab.hosts)
     }
     assert.equal(await database(), before)

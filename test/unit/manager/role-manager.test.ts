@@ -142,6 +142,22 @@ describe('the role manager', () => {
     assert.equal(run.get('m2').managerStatus?.reachability, 'unreachable')
   })
 
+  it('corrects a reachability that lasted too briefly for the Raft group to report it', async () => {
+    const raft = new FakeRaft('m1', 'm2')
+    await using run = await start(raft, { m1: ['manager', 'manager'], m2: ['manager', 'manager'] })
+    await run.clock.advance(1000)
+    const member = raft.members()[1]!
+    member.reachability = 'unreachable'
+    // Any change of a node makes the loop read the members.
+    await run.store.update((tx) => tx.update('node', run.get('m2')))
+    await run.quiet()
+    assert.equal(run.get('m2').managerStatus?.reachability, 'unreachable')
+    member.reachability = 'reachable'
+    await run.clock.advance(1000)
+    await run.quiet()
+    assert.equal(run.get('m2').managerStatus?.reachability, 'reachable')
+  })
+
   it('does nothing for a node that is neither in the store nor in the Raft group', () => {
     const raft = new FakeRaft('m1')
     assert.equal(roleStep(undefined, undefined, raft).kind, 'none')
