@@ -128,7 +128,7 @@ export class HostBackups implements VolumeBackups {
       const series = this.labelsOf(volume)[backupSeriesLabel]
       const own = (await this.listStored(repository, volume)).filter(({ backup }) => {
         const [first] = backup.Volumes
-        // What a wrong clock has dated in the future must not push out the backup that was just made.
+        // A backup that a wrong clock dated in the future must not replace the one that was just made.
         const isPast = Date.parse(backup.Time) <= this.deps.clock.nowMs()
         return isPast && !backup.Foreign && first?.Name === volume && first.Series === series
       })

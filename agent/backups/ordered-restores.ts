@@ -32,12 +32,12 @@ interface Choice extends FoundBackup {
 /** Provides the volumes that the leader of a restored swarm orders: from this host's own data, or from their backups. */
 export class OrderedRestores implements AsyncDisposable {
   private readonly jobs = new Map<string, Job>()
-  /** What has been restored here for which order. An order that is repeated must not download it again. */
+  /** The finished restores, by `restoredKey`. A repeated order must not download a volume again. */
   private readonly restored = new Set<string>()
 
   constructor(private readonly deps: OrderedRestoresDeps) {}
 
-  /** Answers `volumeRestoreQuestion`. After a result or an error, the same order starts anew. */
+  /** Answers `volumeRestoreQuestion`. Once it has returned a result or an error, asking again starts a new job. */
   async answer(order: RestoreOrder): Promise<RestoreReport> {
     const { clock } = this.deps
     const key = `${order.sourceId} ${order.volumes.join()}`

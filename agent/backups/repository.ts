@@ -14,7 +14,7 @@ const openTimeoutMs = 60_000
 const lockWaitMs = 120_000
 const lockRetryMs = 5_000
 
-/** What a backend says if the server has answered, and has no such file. Before 0.17, every error has the exit code 1. */
+/** restic's errors for a missing repository. Before 0.17, its exit code is 1 for every error. */
 const absentPattern =
   /(unable to open config file|Stat\(<config\/\w*>\) returned error)[^;]*(no such file or directory|file does not exist|The specified (key|bucket) does not exist)/
 

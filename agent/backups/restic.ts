@@ -20,7 +20,7 @@ const lineCharactersMax = 64 * 1024 * 1024
 const inheritedVariables = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'http_proxy', 'https_proxy', 'no_proxy']
 
 /**
- * What runs before restic. Each program replaces itself with the next, so the kernel kills restic when the daemon dies.
+ * The commands that start restic. Each replaces itself with the next, so the kernel kills restic when the daemon dies.
  * There is no PID namespace, because restic recognizes a stale lock by its process id.
  */
 const launcher = 'setpriv --pdeathsig KILL nice -n 10 ionice -t -c 2 -n 7 unshare --mount --propagation slave'.split(

@@ -11,7 +11,7 @@ import { backupEventsOf, backupStatusOf, type BackupStatus } from '#model/backup
 import { deepEqual } from '#model/equality.js'
 import type { BackupCall, BackupRequest, VolumeBackup } from '#model/volume-backup.js'
 
-/** What this host stores about the schedule of a volume, by its name. It never has credentials. */
+/** The stored state of a volume's schedule, by the volume's name. It never has credentials. */
 export interface ScheduleEntry {
   /** Whether the managers have ordered it. Otherwise it comes from the volume's labels. */
   isOfService: boolean
@@ -138,7 +138,7 @@ export class BackupScheduler implements AsyncDisposable {
         await this.save(volume, { ...entry, schedule: { ...schedule, isOverdue: true } })
       if (!entry.isOfService)
         this.startIfDue(volume, entry, () => this.deps.readCredentials(schedule.settings.credentialsFrom))
-      // One that waits for its turn starts when another ends.
+      // A backup that is due but has to wait starts when another backup ends.
       waitMs = Math.min(waitMs, nextMs > clock.nowMs() ? nextMs - clock.nowMs() : checkPeriodMs)
     }
     return waitMs

@@ -15,7 +15,7 @@ export const manifestTag = 'skep-manifest'
 /** The clocks of hosts may differ by this much. */
 const clockSkewMaxMs = 10 * 60_000
 
-/** What a restore needs to know beside the data. */
+/** The description of a backup, which a restore needs beside the files. */
 export interface Manifest {
   volumes: ManifestVolume[]
 }
@@ -29,7 +29,7 @@ export interface ManifestVolume extends TreeSize {
   apparentBytes: number
 }
 
-/** Who makes or asks for a backup. */
+/** The identity of the host that makes or requests a backup. */
 export interface BackupIdentity {
   engineId: string
   hostname: string

@@ -37,7 +37,7 @@ export function prepareRestoredSwarm(
   ]
 }
 
-/** A task that had just started has no record yet, and neither has any while a manager runs 0.1.0. */
+/** Adds the locations that the backup lacks: of tasks that had just started, and all if a manager ran 0.1.0. */
 function recordMissingLocations(tx: WriteTx): void {
   const homes = new VolumeHomes(tx)
   for (const task of tx.list('task')) {

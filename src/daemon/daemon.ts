@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { ErrorBoundary } from '#base/error-boundary.js'
 import { idSource } from '#base/id.js'
 import { errnoOf, StatusError, unavailable } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { Scope } from '#base/scope.js'
 import type { Backends } from '#api/backends.js'
 import { apiRoutes } from '#api/routes.js'
@@ -179,8 +180,8 @@ export async function startDaemon(
       }),
     )
     agent.questions.set(volumeRestoreQuestion, async (body) => {
-      const report = await restores.answer(JSON.parse(Buffer.from(body).toString()) as RestoreOrder)
-      return Buffer.from(JSON.stringify(report))
+      const report = await restores.answer(decodeJson(body) as RestoreOrder)
+      return encodeJson(report)
     })
 
     const standbys = standbysBackend({ volumes: parts.volumes, swarm, agent, clock })

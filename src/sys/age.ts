@@ -11,7 +11,7 @@ import { Sequencer } from '#base/sequencer.js'
 const magic = Buffer.from('age-encryption.org/v1\n')
 const saltLabel = Buffer.from('age-encryption.org/v1/scrypt')
 /** The binary logarithm of scrypt's cost. 18 is the default of `age`, and takes 256 MiB. */
-export const workFactorDefault = 18
+const workFactorDefault = 18
 const workFactorMax = 20
 const keyNonce = Buffer.alloc(12)
 const tagOptions = { authTagLength: 16 }

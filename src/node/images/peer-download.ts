@@ -64,7 +64,7 @@ export async function* downloadFromPeer(
     } catch (thrown) {
       signal.throwIfAborted()
       if (thrown instanceof PeerError) throw thrown
-      // What has arrived from the last source is worth waiting for it.
+      // A partial download gets more tries, above all if no other source is left.
       const mayRetry = ++emptyAttempts < emptyAttemptsMax + Math.sign(offset) || (offset > 0 && pace === anyPace)
       if (kindOf(thrown) !== 'unavailable' || !mayRetry) throw new PeerError('failed', `failed: ${messageOf(thrown)}`)
       await delay(clock, resumeAfterMs * Math.min(4, emptyAttempts), signal)

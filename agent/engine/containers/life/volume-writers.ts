@@ -71,7 +71,7 @@ export async function whileWritersFrozen<T>(
   }
 }
 
-/** What the start of a container has to wait for. Undefined if `whileWritersFrozen` holds none of its volumes. */
+/** Resolves when the container may start. Undefined if `whileWritersFrozen` holds none of its volumes. */
 export function findVolumeHold(context: EngineContext, container: Container): Promise<void> | undefined {
   for (const { names, released } of context.volumeHolds)
     if (writtenVolumes(context, container).some((name) => names.includes(name))) return released
