@@ -113,7 +113,7 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
     const leader = await leaderOf(lab, home)
     let checks = 0
     // A leader of 0.1.0 may go on showing a restarted manager as unreachable until a node changes.
-    const waitUntilWell = (host: LabHost): Promise<boolean> =>
+    const waitUnderOldLeader = (host: LabHost): Promise<boolean> =>
       eventually(
         `the swarm is well after the restart of ${host.name}`,
         async () => {
@@ -125,10 +125,13 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
       )
     for (const host of [...lab.hosts.filter((one) => one !== leader), leader]) {
       await host.upgrade()
-      await waitUntilWell(host)
-      // This goodbye goes to a leader of 0.1.0, which does not know it.
-      if (host !== leader) await host.restart()
-      await waitUntilWell(host)
+      if (host !== leader) {
+        await waitUnderOldLeader(host)
+        // This goodbye goes to a leader of 0.1.0, which does not know it.
+        await host.restart()
+        await waitUnderOldLeader(host)
+      }
+      await allWell(host, 60_000)
       await moreRows(lab.hosts)
     }
     assert.equal(await database(), before)
