@@ -11,7 +11,7 @@ import { judgeHost, unansweredProbesMin } from './host-verdict.js'
 import { peerOf } from './network-tables.js'
 import type { ProbeNode } from './restarting-nodes.js'
 
-interface SilentHostsDeps {
+export interface SilentHostsDeps {
   store: Pick<Store, 'view'>
   /** The id of this manager's node. */
   nodeId: string
