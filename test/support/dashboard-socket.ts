@@ -31,7 +31,7 @@ export async function startDashboardServer(host: string, over: Partial<Dashboard
 }
 
 /** Uses the server's token as a browser does. */
-export async function signIn(server: DashboardServer): Promise<{ cookie: string; key: string }> {
+export async function signIn(server: Pick<DashboardServer, 'signInUrl'>): Promise<{ cookie: string; key: string }> {
   const response = await fetch(server.signInUrl)
   const [cookie = ''] = (response.headers.get('set-cookie') ?? '').split(';')
   return { cookie, key: /data-key="([^"]+)"/.exec(await response.text())?.[1] ?? '' }
