@@ -5,6 +5,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { eventually } from '../support/eventually.js'
 import type { Bench } from './bench.js'
 import type { Figure } from './report.js'
+import type { TableTraffic } from './scale/agents-process.js'
 import { ScaleSwarm, type CpuTimes } from './scale/swarm.js'
 import { rounded } from './statistics.js'
 
@@ -16,6 +17,8 @@ export interface ScaleOptions {
   replicas: number
   /** Whether each service has an overlay network of its own. */
   networks: boolean
+  /** Whether every tenth service publishes a port on all nodes. */
+  ports?: boolean
   /** The phases to leave out. */
   without: readonly string[]
   /** Where to write CPU profiles of the leader and of a follower. */
@@ -78,7 +81,7 @@ interface Measured {
 }
 
 async function measure(
-  { managers, replicas, networks, without, profiles }: ScaleOptions,
+  { managers, replicas, networks, ports = false, without, profiles }: ScaleOptions,
   nodes: number,
   tasks: number,
   say: (text: string) => void,
@@ -126,6 +129,7 @@ async function measure(
       const { leader } = swarm
       await leader.call('counted', { restart: true })
       const beforeMs = await swarm.cpuMs()
+      const before = await swarm.tableTraffic()
       const startMs = Date.now()
       const wanted = await work()
       const counted = await eventually(
@@ -137,6 +141,12 @@ async function measure(
         },
         { timeoutMs, everyMs: 100 },
       )
+      if (networks || ports) {
+        const after = await waitForTables(swarm, nodes)
+        add(`${name}: until all nodes have their tables`, 'ms', after.lastAtMs - startMs)
+        add(`${name}: updates of tables per task`, 'times', (after.updates - before.updates) / wanted)
+        add(`${name}: rows of tables per task`, 'times', (after.rows - before.rows) / wanted)
+      }
       await addCpu(`${name}: CPU per task`, 'ms', beforeMs, wanted)
       add(`${name}: until all run`, 'ms', counted.runningAtMs - startMs)
       if (counted.placed > 0) add(`${name}: placed`, '1/s', counted.placed / ((counted.placedAtMs - startMs) / 1000))
@@ -166,7 +176,7 @@ async function measure(
   const perService = Math.min(replicas, tasks)
   await phase('new tasks', async () => {
     const names = Array.from({ length: services }, (_, at) => `service-${at}`)
-    await swarm.leader.call('createServices', { names, replicas: perService, networks })
+    await swarm.leader.call('createServices', { names, replicas: perService, networks, ports })
     return services * perService
   })
   await atRest('rest with tasks')
@@ -210,6 +220,20 @@ async function measure(
     })
   }
   return measured
+}
+
+/** Resolves when no node has received network tables for longer than the leader holds changes back. */
+function waitForTables(swarm: ScaleSwarm, nodes: number): Promise<TableTraffic> {
+  const sinceMs = Date.now()
+  const isQuiet = ({ lastAtMs }: TableTraffic): boolean => Date.now() - Math.max(sinceMs, lastAtMs) > 500 + 2 * nodes
+  return eventually(
+    'all nodes have their tables',
+    async () => {
+      const traffic = await swarm.tableTraffic()
+      return isQuiet(traffic) && traffic
+    },
+    { timeoutMs, everyMs: 100 },
+  )
 }
 
 /** A row for each figure, and a column for each size. */

@@ -1,5 +1,6 @@
 import { keepPublishing, type LogPublisher } from '#agent/logs/log-publisher.js'
 import { ManagerList } from '#agent/managers.js'
+import type { NetworkUpdate } from '#agent/network-stream.js'
 import { Reporter } from '#agent/reporter.js'
 import { Session, type AssignmentConsumer, type Assignments } from '#agent/session.js'
 import { UsageReporter, type MeasurableTask } from '#agent/usage/usage-reporter.js'
@@ -21,6 +22,20 @@ import { identitiesOf, type NodeInSwarm, type SwarmCa } from './identities.js'
 const connectingMax = 20
 
 const usageReporters: UsageReporter[] = []
+
+/** The updates of network tables that agents have received, and the time of the last one. */
+export interface TableTraffic {
+  updates: number
+  rows: number
+  lastAtMs: number
+}
+const tableTraffic: TableTraffic = { updates: 0, rows: 0, lastAtMs: 0 }
+
+function countTableUpdate({ changes }: NetworkUpdate): void {
+  tableTraffic.updates++
+  tableTraffic.rows += changes.length
+  tableTraffic.lastAtMs = Date.now()
+}
 
 /**
  * The agents of many nodes. Sessions, heartbeats and reports are those of skepd, each node with a connection and a
@@ -61,7 +76,7 @@ const calls = {
         managers: managerList,
         connections,
         consumer: tasks,
-        networks: { onNetworks: () => undefined },
+        networks: { onNetworks: countTableUpdate },
         reporter,
         clock: systemClock,
         rng: systemRng,
@@ -81,6 +96,8 @@ const calls = {
   stopUsageReports(): void {
     for (const reporter of usageReporters) reporter[Symbol.dispose]()
   },
+
+  tableTraffic: (): TableTraffic => tableTraffic,
 
   cpuMs,
 }

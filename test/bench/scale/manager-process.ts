@@ -88,11 +88,17 @@ const calls = {
   nodesNotReady: (): Promise<number> =>
     manager().store.update((tx) => tx.list('node').filter(({ status }) => status.state !== NodeState.ready).length),
 
-  async createServices(given: { names: string[]; replicas: number; networks: boolean }): Promise<void> {
+  async createServices(given: {
+    names: string[]
+    replicas: number
+    networks: boolean
+    ports?: boolean
+  }): Promise<void> {
     const { control } = manager()
-    await each(given.names, async (name) => {
+    await each([...given.names.entries()], async ([at, name]) => {
       const network = given.networks ? await control.createNetwork(networkSpec(name)) : undefined
-      await control.createService(specOf(name, given.replicas, network?.id))
+      const spec = specOf(name, given.replicas, network?.id)
+      await control.createService(given.ports && at % 10 === 0 ? withPort(spec, 10_000 + at / 10) : spec)
     })
   },
 
@@ -218,6 +224,11 @@ function specOf(name: string, replicas: number, networkId: string | undefined): 
     mode: { kind: 'replicated', replicas },
     update: { parallelism: 0, delayNs: 0, failureAction: 'continue', maxFailureRatio: 0, order: 'stop-first' },
   })
+}
+
+function withPort(spec: ServiceSpec, publishedPort: number): ServiceSpec {
+  const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort, publishMode: 'ingress' } as const
+  return { ...spec, endpoint: { mode: 'vip', ports: [port] } }
 }
 
 async function each<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {

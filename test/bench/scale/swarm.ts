@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { must } from '#base/assert.js'
 import { eventually } from '../../support/eventually.js'
-import type { AgentsCalls } from './agents-process.js'
+import type { AgentsCalls, TableTraffic } from './agents-process.js'
 import { buildProgram } from './build-program.js'
 import { Child } from './child.js'
 import type { SwarmCa } from './identities.js'
@@ -121,6 +121,15 @@ export class ScaleSwarm implements AsyncDisposable {
       sum(this.agents),
     ])
     return { leader, followers, agents }
+  }
+
+  async tableTraffic(): Promise<TableTraffic> {
+    const all = await Promise.all(this.agents.map((child) => child.call('tableTraffic')))
+    return all.reduce((sum, one) => ({
+      updates: sum.updates + one.updates,
+      rows: sum.rows + one.rows,
+      lastAtMs: Math.max(sum.lastAtMs, one.lastAtMs),
+    }))
   }
 
   /** The longest stall of the event loop, or pause of the garbage collector, of any manager since the last call. */
