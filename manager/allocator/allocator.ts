@@ -15,7 +15,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import { Allocations } from './allocations.js'
 import { httpNetworkFor, HttpNetworkKeeper } from './http-network.js'
 import { hostSubnetsOf } from './ipam.js'
-import { findNetwork, ingressNetwork, isUnused } from './network-lookup.js'
+import { findNetwork, isUnused } from './network-lookup.js'
 import { hasLeasedAddresses, PluginAddresses } from './plugin-addresses.js'
 import { PluginNetworks, type NetworkPluginCalls } from './plugin-networks.js'
 import type { ReleasedAddresses } from './released-addresses.js'
@@ -229,7 +229,7 @@ class Allocator implements LoopHandler {
     const service = tx.get('service', id)
     if (!service || service.pendingDelete) return
     const spec = endpointSpecOf(service)
-    const ingress = publishesIngress(spec) ? ingressNetwork(tx) : undefined
+    const ingress = publishesIngress(spec) ? tx.ingressNetwork() : undefined
     try {
       if (publishesIngress(spec) && !ingress) {
         throw new Error(
@@ -323,7 +323,7 @@ class Allocator implements LoopHandler {
       asked.push(isLeased ? this.leaseAddresses(network, task.id, addresses) : addresses)
     }
     if (service && publishesIngress(endpointSpecOf(service))) {
-      const ingress = ingressNetwork(tx)
+      const ingress = tx.ingressNetwork()
       if (!ingress) throw new Error('waiting for the ingress network')
       add(ingress, { aliases: [], driverOptions: {} }, [])
     }

@@ -6,6 +6,7 @@ import { nodeName, NodeState, type Node } from '#model/node.js'
 import {
   addressNumber,
   addressText,
+  aggregate,
   containsPrefix,
   firstFree,
   isSizeRequest,
@@ -125,6 +126,8 @@ export class Subnet {
 /** All subnets of the cluster's networks. None overlaps another. */
 export class Ipam {
   private readonly networks = new Map<string, Subnet[]>()
+  /** All subnets, aggregated, so that a search passes thousands of adjacent ones in a few steps. Unset if outdated. */
+  private taken: Prefix[] | undefined
 
   /** Subnets of `subnetSize` bits are cut from these CIDRs, in this order. */
   constructor(
@@ -200,6 +203,7 @@ export class Ipam {
       subnets.push(new Subnet({ ...config, subnet: prefixText(block), gateway }))
     }
     this.networks.set(networkId, subnets)
+    this.taken &&= aggregate([...this.taken, ...subnets.map(({ block }) => block)])
     return subnets.map(({ config }) => config)
   }
 
@@ -234,10 +238,11 @@ export class Ipam {
       networkId,
       configs.map((config) => new Subnet(config)),
     )
+    this.taken = undefined
   }
 
   removeNetwork(networkId: string): void {
-    this.networks.delete(networkId)
+    if (this.networks.delete(networkId)) this.taken = undefined
   }
 
   /** Allocates one address per family of the network, as CIDRs, or none at all. */
@@ -336,7 +341,8 @@ export class Ipam {
   }
 
   private takenPrefixes(hosts: readonly HostSubnet[]): Prefix[] {
-    return [...hosts, ...[...this.networks.values()].flat()].map(({ block }) => block)
+    this.taken ??= aggregate([...this.networks.values()].flat().map(({ block }) => block))
+    return [...hosts.map(({ block }) => block), ...this.taken]
   }
 }
 

@@ -10,7 +10,7 @@ import { addressesIn, hasAddress } from './address-list.js'
 import { addressRestMs } from './ipam.js'
 import { GivenTwiceError, isRefusal, LeaseBook, type IpamPlugin } from './lease-book.js'
 import { borrowNextPart, plainAddress } from './leased-subnets.js'
-import { findNetwork, ingressNetwork, isUnused } from './network-lookup.js'
+import { findNetwork, isUnused } from './network-lookup.js'
 import { isReady, virtualIpNetworks } from './vip.js'
 
 /** The task or service that needs an address. */
@@ -201,7 +201,7 @@ export class LeaseKeeper implements Disposable {
     const networkId = this.network.id
     if (!service || service.pendingDelete || service.endpoint?.virtualIps.some((vip) => vip.networkId === networkId))
       return false
-    const networks = virtualIpNetworks(service, (target) => findNetwork(tx, target), ingressNetwork(tx))
+    const networks = virtualIpNetworks(service, (target) => findNetwork(tx, target), tx.ingressNetwork())
     return networks.some((network) => network.id === networkId)
   }
 

@@ -2,10 +2,6 @@ import type { Network } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import type { ReadTx } from '../store/store.js'
 
-export function ingressNetwork(tx: ReadTx): Network | undefined {
-  return tx.list('network').find(({ spec }) => spec.ingress)
-}
-
 /** By id or name. */
 export function findNetwork(tx: ReadTx, target: string): Network | undefined {
   return tx.get('network', target) ?? tx.byName('network', target)

@@ -180,6 +180,8 @@ export function checkNodeAddresses(spec: NetworkSpec, nodes: readonly Node[]): v
  * Nodes that are down do not count: they may never come back.
  */
 export function checkHostNetworks(spec: NetworkSpec, nodes: readonly Node[]): void {
+  const subnets = subnetsOf(spec)
+  if (subnets.length === 0) return
   const checked = new Set<string>()
   for (const node of nodes) {
     if (node.status.state === NodeState.down) continue
@@ -187,7 +189,7 @@ export function checkHostNetworks(spec: NetworkSpec, nodes: readonly Node[]): vo
       // Thousands of hosts may be on the same network.
       if (checked.has(own)) continue
       checked.add(own)
-      const clash = subnetsOf(spec).find((subnet) => overlap(subnet, own))
+      const clash = subnets.find((subnet) => overlap(subnet, own))
       if (clash) throw overlapError(`${clash} overlaps with ${own}, which the host of node ${nodeName(node)} is on`)
     }
   }

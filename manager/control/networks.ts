@@ -40,7 +40,7 @@ export class NetworkControl {
       validateNetwork(spec)
       if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)
       const networks = tx.list('network')
-      const ingress = spec.ingress && networks.find((network) => network.spec.ingress)
+      const ingress = spec.ingress && tx.ingressNetwork()
       if (ingress) throw conflict(`ingress network (${ingress.spec.name}) is already present`)
       checkSubnets(spec, networks)
       checkVni(spec, networks)

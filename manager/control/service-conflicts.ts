@@ -157,7 +157,7 @@ export function checkPorts(tx: ReadTx, spec: ServiceSpec, serviceId: string): vo
  */
 export function checkIngress(tx: ReadTx, spec: ServiceSpec): void {
   if (!spec.endpoint?.ports.some(({ publishMode }) => publishMode === PublishMode.ingress)) return
-  if (tx.list('network').some((network) => network.spec.ingress)) return
+  if (tx.ingressNetwork()) return
   throw invalid(
     'service needs ingress network, but no ingress network is present: make one with "network create --driver overlay --ingress NAME", or publish with mode=host',
   )

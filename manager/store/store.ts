@@ -21,6 +21,8 @@ export interface ReadTx {
   listInParts<K extends TableName>(table: K): Iterable<readonly Tables[K][]>
   /** The nodes that have a `managerStatus`, ordered by id. */
   managers(): Node[]
+  /** The network for ports that are published on all nodes. It may be waiting for its removal. */
+  ingressNetwork(): Tables['network'] | undefined
   /** The ids of the nodes that offer this public key for encrypted networks. */
   nodesWithKey(publicKey: string): string[]
   /** How many objects a table has. */

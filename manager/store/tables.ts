@@ -69,6 +69,9 @@ export const configTable = table('config', { name: (config) => config.spec.name,
 export const networkTable = table('network', {
   name: (network) => (network.pendingDelete ? undefined : network.spec.name),
   uniqueNames: true,
+  indexes: {
+    ingress: { keysOf: ({ spec }) => (spec.ingress ? [''] : []), isUnchanged: (old, next) => old.spec === next.spec },
+  },
 })
 
 /** Several hosts may have the same name. Users then refer to nodes by id. */

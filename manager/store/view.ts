@@ -30,6 +30,11 @@ export class View implements ReadTx {
     return idsIn(this.state, 'node', 'managers', '').flatMap((id) => this.get('node', id) ?? [])
   }
 
+  ingressNetwork(): Tables['network'] | undefined {
+    const [id] = idsIn(this.state, 'network', 'ingress', '')
+    return id === undefined ? undefined : this.get('network', id)
+  }
+
   nodesWithKey(publicKey: string): string[] {
     // A node can make up a key that has the index's separator, and begins with the key of another node.
     const hasIt = (id: string): boolean =>

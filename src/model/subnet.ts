@@ -83,6 +83,27 @@ export function overlaps(a: Prefix, b: Prefix): boolean {
   return a.family === b.family && a.base <= lastAddress(b) && b.base <= lastAddress(a)
 }
 
+/** The same addresses in fewer prefixes: the two halves of a prefix become that prefix. */
+export function aggregate(prefixes: readonly Prefix[]): Prefix[] {
+  const merged: Prefix[] = []
+  for (let next of prefixes.toSorted((a, b) => a.family - b.family || byBase(a, b))) {
+    for (let last = merged.at(-1); last && areHalves(last, next); last = merged.at(-1)) {
+      merged.pop()
+      next = { ...last, length: last.length - 1 }
+    }
+    merged.push(next)
+  }
+  return merged
+}
+
+function areHalves(low: Prefix, high: Prefix): boolean {
+  if (low.family !== high.family || low.length !== high.length) return false
+  const size = sizeOf(low.family, low.length)
+  return (low.base & size) === 0n && high.base === low.base + size
+}
+
+const byBase = (a: Prefix, b: Prefix): number => (a.base < b.base ? -1 : a.base > b.base ? 1 : 0)
+
 /**
  * The first subnet of `length` bits in `bases`, in order, that overlaps nothing in `taken`. Undefined if there is none.
  * It goes through the taken prefixes once, whatever the size of a base.
@@ -91,7 +112,7 @@ export function firstFree(
   bases: readonly { base: Prefix; length: number }[],
   taken: readonly Prefix[],
 ): Prefix | undefined {
-  const ascending = taken.toSorted((a, b) => (a.base < b.base ? -1 : a.base > b.base ? 1 : 0))
+  const ascending = taken.toSorted(byBase)
   for (const { base, length } of bases) {
     const size = sizeOf(base.family, length)
     let [first, after] = [base.base, base.base + size]

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import {
   addressNumber,
   addressText,
+  aggregate,
   containsAddress,
   containsPrefix,
   firstFree,
@@ -72,6 +73,14 @@ describe('subnets', () => {
     })
     assert.deepEqual(firstFree([{ base: parseSubnet('10.0.0.0/8'), length: 24 }], taken), parseSubnet('10.3.232.0/24'))
     assert(looks < 20_000, `${looks} looks`)
+  })
+
+  it('are aggregated where two are the halves of a larger one', () => {
+    const aggregated = (texts: string[]): string[] => aggregate(texts.map(parseSubnet)).map(prefixText)
+    const adjacent = Array.from({ length: 1_025 }, (_, at) => `10.${at >> 8}.${at & 255}.0/24`)
+    assert.deepEqual(aggregated(adjacent.toReversed()), ['10.0.0.0/14', '10.4.0.0/24'])
+    const apart = ['10.0.1.0/24', '10.0.2.0/24', '10.0.3.0/25', '::a00:380/121']
+    assert.deepEqual(aggregated(apart), apart)
   })
 
   it('are allocated quickly from a huge pool', () => {
