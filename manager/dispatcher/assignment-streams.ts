@@ -13,6 +13,14 @@ import type { Session, Sessions } from './sessions.js'
  */
 const completeSetsBudgetMs = 8
 
+export interface AssignmentStreamsDeps {
+  store: Store
+  clock: Clock
+  sessions: Sessions
+  /** Sends the node the changes of its network tables that were held back: its new tasks wait for them. */
+  sendTables: (nodeId: string) => void
+}
+
 interface AssignmentStream {
   readonly set: AssignmentSet
   complete: boolean
@@ -25,7 +33,7 @@ export class AssignmentStreams {
   /** Paces complete assignment sets after an election. It is not the store's budget, or they would delay the loops. */
   private readonly completeSets: TurnBudget
 
-  constructor(private readonly deps: { store: Store; clock: Clock; sessions: Sessions }) {
+  constructor(private readonly deps: AssignmentStreamsDeps) {
     this.flood = new PlacementFlood(deps.clock)
     this.completeSets = new TurnBudget(deps.clock, completeSetsBudgetMs)
   }
@@ -48,6 +56,7 @@ export class AssignmentStreams {
         if (stream.complete) await this.completeSets.nextTurn()
         const { complete } = stream
         stream.complete = false
+        this.deps.sendTables(session.nodeId)
         const changes = stream.set.take()
         // A complete set names everything there is. What it leaves out is gone.
         yield* complete

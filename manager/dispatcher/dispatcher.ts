@@ -81,7 +81,8 @@ export class Dispatcher {
   constructor(private readonly deps: DispatcherDeps) {
     const { store, clock, ids, nodeId } = deps
     this.sessions = new Sessions(ids, clock, () => this.assignmentStreams.restMs)
-    this.assignmentStreams = new AssignmentStreams({ store, clock, sessions: this.sessions })
+    const sendTables = (nodeId: string): void => this.networkTables.sendPending(nodeId)
+    this.assignmentStreams = new AssignmentStreams({ store, clock, sessions: this.sessions, sendTables })
     this.updates = new NodeUpdates(store)
     this.liveness = new NodeLiveness({
       ...deps,

@@ -2,12 +2,14 @@ import { onAbort } from '#base/abort.js'
 import { delay, type Clock } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { NodeState } from '#model/node.js'
-import type { NetworkFeed } from './network-feed.js'
+import { smallSwarmMax, type NetworkFeed } from './network-feed.js'
 
 export interface DrainWatchDeps {
   clock: Clock
   /** The newest tables on the node's stream. Undefined while it has none. */
   feedOf: (nodeId: string) => NetworkFeed | undefined
+  /** Sends the node the changes that were held back, which it has to acknowledge too. */
+  sendPending: (nodeId: string) => void
   /** `down` also for a node that is not part of the swarm. */
   stateOf: (nodeId: string) => NodeState
 }
@@ -16,6 +18,8 @@ export interface DrainWatchDeps {
 const silentMaxMs = 5_000
 /** The longest time that a living but slow node delays the end of a task. */
 const drainMaxMs = 15_000
+/** Waits for many nodes that begin within this time become one, because each costs a timer and listeners per node. */
+const shareWithinMs = 200
 
 /**
  * Waits until nodes have applied a change of their tables. A node that is reconnecting still routes connections by its
@@ -25,6 +29,8 @@ const drainMaxMs = 15_000
 export class DrainWatch {
   private readonly lastContactMs = new Map<string, number>()
   private readonly waiting = new Set<() => void>()
+  /** The shared wait that has not begun yet. */
+  private shared: { nodeIds: Set<string>; done: Promise<void> } | undefined
   private stopped = new AbortController()
 
   constructor(private readonly deps: DrainWatchDeps) {}
@@ -48,6 +54,7 @@ export class DrainWatch {
   /** Ends all waits: the callers have to ask the next leader. */
   clear(): void {
     this.lastContactMs.clear()
+    this.shared = undefined
     this.stopped.abort(unavailable('this manager is no longer the leader'))
     this.stopped = new AbortController()
   }
@@ -56,20 +63,43 @@ export class DrainWatch {
    * Resolves when these nodes have applied what they were sent until now, as far as each is waited for, but not before
    * `ready`. Throws `unavailable` if this manager stops leading.
    */
-  async done(ready: (ended: AbortSignal) => Promise<readonly string[]>, signal: AbortSignal): Promise<void> {
+  done(ready: (ended: AbortSignal) => Promise<readonly string[]>, signal: AbortSignal): Promise<void> {
+    return this.runWithLimit(async (ended) => {
+      const nodeIds = await ready(ended)
+      await (nodeIds.length > smallSwarmMax ? this.joinSharedWait(nodeIds) : this.waitForNodes(nodeIds, ended))
+    }, signal)
+  }
+
+  private joinSharedWait(nodeIds: readonly string[]): Promise<void> {
+    if (!this.shared) {
+      const all = new Set<string>()
+      const done = this.runWithLimit(async (ended) => {
+        await delay(this.deps.clock, shareWithinMs, ended)
+        this.shared = undefined
+        await this.waitForNodes([...all], ended)
+      }, this.stopped.signal)
+      this.shared = { nodeIds: all, done }
+    }
+    for (const id of nodeIds) this.shared.nodeIds.add(id)
+    return this.shared.done
+  }
+
+  private async runWithLimit(wait: (ended: AbortSignal) => Promise<void>, signal: AbortSignal): Promise<void> {
     const over = new AbortController()
     const stopped = this.stopped.signal
     const ended = AbortSignal.any([signal, over.signal, stopped])
     const bound = delay(this.deps.clock, drainMaxMs, ended).catch(() => undefined)
     try {
-      await Promise.race([
-        bound,
-        ready(ended).then((nodeIds) => Promise.all(nodeIds.map((id) => this.nodeDone(id, ended)))),
-      ])
+      await Promise.race([bound, wait(ended)])
     } finally {
       over.abort(new Error('the wait is over'))
     }
     stopped.throwIfAborted()
+  }
+
+  private async waitForNodes(nodeIds: readonly string[], ended: AbortSignal): Promise<void> {
+    for (const id of nodeIds) this.deps.sendPending(id)
+    await Promise.all(nodeIds.map((id) => this.nodeDone(id, ended)))
   }
 
   private async nodeDone(nodeId: string, outer: AbortSignal): Promise<void> {

@@ -5,9 +5,10 @@ import type { NetworksMessage, NetworksRequest } from '#wire/services/dispatcher
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { DrainWatch } from './drain-watch.js'
-import { everyPeer, NetworkFeed, NetworkFollowers } from './network-feed.js'
+import { everyPeer, NetworkFeed, NetworkFollowers, smallSwarmMax } from './network-feed.js'
 import { hasNetworks, NetworkTables, type TableChange } from './network-tables.js'
 import type { Session, Sessions } from './sessions.js'
+import { TablePace } from './table-pace.js'
 
 export interface NetworkDispatchDeps {
   store: Pick<Store, 'view'>
@@ -20,7 +21,7 @@ const cancelLeavingAfterMs = 60_000
 
 /**
  * News of other nodes are sent to this many nodes per second in a large swarm, because each node that joins is news for
- * many others. Nodes need them to check their data path. The addresses of tasks do not wait.
+ * many others. Nodes need them to check their data path.
  */
 const newsPerSecondMax = 200
 /** A smaller swarm gets them at once. */
@@ -33,8 +34,7 @@ export class NetworkDispatch {
   private readonly followers = new NetworkFollowers()
   /** Feeds that may have something to send. */
   private readonly due = new Set<NetworkFeed>()
-  /** Set while news of nodes wait. */
-  private later: Timer | undefined
+  private readonly pace: TablePace
   private readonly drains: DrainWatch
   /** Tasks that their nodes are about to stop, with the latest time for it. */
   private readonly leaving = new Map<string, Timer>()
@@ -44,7 +44,9 @@ export class NetworkDispatch {
   constructor(private readonly deps: NetworkDispatchDeps) {
     const { clock, store } = deps
     const stateOf = (id: string): NodeState => store.view().get('node', id)?.status.state ?? 'down'
-    this.drains = new DrainWatch({ clock, feedOf: (id) => this.feeds.get(id), stateOf })
+    const sendPending = (id: string): void => this.sendPending(id)
+    this.drains = new DrainWatch({ clock, feedOf: (id) => this.feeds.get(id), sendPending, stateOf })
+    this.pace = new TablePace(clock, () => this.notifyAll())
   }
 
   /** Starts over from a snapshot of the store: every node gets all its tables again. */
@@ -67,7 +69,8 @@ export class NetworkDispatch {
       const task = tx.get('task', event.object.id)
       if (task) feed.taskChanged(task)
       else feed.taskGone(event.object)
-      this.due.add(feed)
+      if (this.isGathering) this.pace.gatherFor(this.feeds.size)
+      else this.due.add(feed)
     }
     this.notify()
   }
@@ -76,8 +79,7 @@ export class NetworkDispatch {
     for (const feed of this.feeds.values()) feed.close()
     this.feeds.clear()
     this.due.clear()
-    this.later?.cancel()
-    this.later = undefined
+    this.pace.cancel()
     this.drains.clear()
     for (const timer of this.leaving.values()) timer.cancel()
     this.leaving.clear()
@@ -106,6 +108,7 @@ export class NetworkDispatch {
       wakeup.notify()
       while (await wakeup.wait()) {
         if (feed.isEmpty) continue
+        this.pace.countMessage()
         const dataPathPort = this.deps.store.view().list('cluster')[0]?.dataPathPort ?? defaults.dataPathPort
         for (const message of feed.take()) yield { ...message, dataPathPort, nodeCount: this.tables.peers.size }
       }
@@ -114,6 +117,11 @@ export class NetworkDispatch {
       if (this.feeds.get(session.nodeId) === feed) this.feeds.delete(session.nodeId)
       this.drains.onNodesChanged()
     }
+  }
+
+  /** Sends the node its changes now, including those that were held back. */
+  sendPending(nodeId: string): void {
+    if (this.feeds.get(nodeId)?.isEmpty === false) this.deps.sessions.streamOf(nodeId, 'networks')?.notify()
   }
 
   acknowledge(session: Session, sequence: string): void {
@@ -131,16 +139,12 @@ export class NetworkDispatch {
       // The agent may hear of the task's end before the tables do: both follow from the same change.
       while (this.tables.isServing(taskId) && !ended.aborted)
         await delay(this.deps.clock, 5, ended).catch(() => undefined)
-      const nodeIds = this.tables.nodesBeside(taskId)
-      // These nodes also have to acknowledge the changes that were held back for later.
-      for (const id of nodeIds) this.notifyOf(id)
-      return nodeIds
+      return this.tables.nodesBeside(taskId)
     }, signal)
   }
 
   async waitForAllNodes(signal: AbortSignal): Promise<void> {
     const nodes = this.deps.store.view().list('node')
-    this.notifyAll()
     await this.drains.done(async () => nodes.map(({ id }) => id), signal)
     signal.throwIfAborted()
   }
@@ -166,39 +170,56 @@ export class NetworkDispatch {
 
   private publishChanges(changes: readonly TableChange[]): void {
     for (const change of changes) {
-      const { networkId } = change
-      const { network, endpoint, peer, action } = change.change
-      const feeds = peer
-        ? [...this.followers.of(everyPeer), ...this.followers.of(peer.nodeId)]
-        : networkId === undefined || (network?.spec.ingress === true && action === 'update')
-          ? [...this.feeds.values()]
-          : this.followers.of(networkId)
-      // A node's own endpoint on the network of the HTTP proxies makes it follow that network.
-      const own = endpoint && this.feeds.get(endpoint.taskId)
-      if (own && !feeds.includes(own)) feeds.push(own)
-      const waits = peer !== undefined && !peer.encryption && feeds.length > fewFeeds
+      const { peer } = change.change
+      const feeds = this.feedsOf(change)
+      const isSlowNews = peer !== undefined && !peer.encryption && feeds.length > fewFeeds
+      const gathers = change.step !== undefined && this.isGathering
       for (const feed of feeds) {
         feed.tableChanged(change)
-        if (!waits) this.due.add(feed)
+        if (!isSlowNews && (!gathers || this.needsAtOnce(feed, change))) this.due.add(feed)
       }
-      if (waits)
-        this.later ??= this.deps.clock.setTimer((feeds.length / newsPerSecondMax) * 1000, () => {
-          this.later = undefined
-          this.notifyAll()
-        })
+      if (isSlowNews) this.pace.sendAllWithin((feeds.length / newsPerSecondMax) * 1000)
+      if (gathers) this.pace.gatherFor(this.feeds.size)
     }
   }
 
+  /** The feeds that get a change. */
+  private feedsOf({ networkId, change: { network, endpoint, peer, action }, step }: TableChange): NetworkFeed[] {
+    if (peer) return [...this.followers.of(everyPeer), ...this.followers.of(peer.nodeId)]
+    if (networkId === undefined || (network?.spec.ingress === true && action === 'update'))
+      return [...this.feeds.values()]
+    // Other nodes send nothing to a task behind a published port or a route before it serves.
+    if (endpoint && step === 'added' && this.isLarge && this.tables.isOnEveryNode(networkId)) {
+      const own = this.feeds.get(endpoint.nodeId)
+      return own ? [own] : []
+    }
+    const feeds = this.followers.of(networkId)
+    // A node's own endpoint on the network of the HTTP proxies makes it follow that network.
+    const own = endpoint && this.feeds.get(endpoint.taskId)
+    if (own && !feeds.includes(own)) feeds.push(own)
+    return feeds
+  }
+
+  /** A task may connect to others from its first moment, so the nodes that run those need its address to answer. */
+  private needsAtOnce(feed: NetworkFeed, { networkId = '', step }: TableChange): boolean {
+    return step === 'added' && !this.tables.isOnEveryNode(networkId) && feed.hasSent(networkId)
+  }
+
+  private get isLarge(): boolean {
+    return this.tables.peers.size > smallSwarmMax
+  }
+
+  /** Whether changes that take no backend away wait for the node's next assignments, or for the next round. */
+  private get isGathering(): boolean {
+    return this.isLarge && this.pace.isBusy
+  }
+
   private notify(): void {
-    for (const { nodeId } of this.due) this.notifyOf(nodeId)
+    for (const { nodeId } of this.due) this.sendPending(nodeId)
     this.due.clear()
   }
 
   private notifyAll(): void {
-    for (const nodeId of this.feeds.keys()) this.notifyOf(nodeId)
-  }
-
-  private notifyOf(nodeId: string): void {
-    if (this.feeds.get(nodeId)?.isEmpty === false) this.deps.sessions.streamOf(nodeId, 'networks')?.notify()
+    for (const nodeId of this.feeds.keys()) this.sendPending(nodeId)
   }
 }

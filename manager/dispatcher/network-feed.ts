@@ -12,7 +12,7 @@ import { overlaysOf, type NetworkTables, type TableChange } from './network-tabl
 const sentMax = 1_000
 
 /** In a swarm of at most this many nodes, each knows all others. */
-const smallSwarmMax = 100
+export const smallSwarmMax = 100
 /** In a larger one, each knows this many besides those that it needs, to check the data path with them. */
 const probedPeers = 10
 
@@ -57,6 +57,8 @@ export class NetworkFeed {
    * before that, the node keeps its rows, and needs every change of them.
    */
   private readonly unused = new Set<string>()
+  /** Networks that the node gets with its next message. */
+  private readonly unsent = new Set<string>()
   /** The ids of the nodes that it has, or only `everyPeer`. */
   private readonly peers = new Set<string>()
   private readonly pending = new Map<string, NetworkChange>()
@@ -84,6 +86,11 @@ export class NetworkFeed {
     return this.pending.size === 0 && this.unused.size === 0 && !this.complete
   }
 
+  /** Whether the network was sent to the node. Before that, no task runs on it there. */
+  hasSent(networkId: string): boolean {
+    return !this.unsent.has(networkId)
+  }
+
   /** Starts over with everything pending. */
   reset(tx: ReadTx): void {
     this.users.clear()
@@ -94,7 +101,7 @@ export class NetworkFeed {
     this.queued++
     if (!this.neededPeersOnly || this.tables.peers.size <= smallSwarmMax) this.showAllPeers()
     else for (const id of [this.nodeId, ...this.tables.somePeers(probedPeers)]) this.showPeer(id)
-    for (const id of this.tables.ingressIds()) this.show(id)
+    for (const id of this.tables.ingressIds) this.show(id)
     const httpId = this.tables.http.networkOf(this.nodeId)
     if (httpId !== undefined) this.addUser(httpId, this.nodeId)
     for (const task of tx.tasksByNode(this.nodeId)) this.taskChanged(task)
@@ -131,6 +138,7 @@ export class NetworkFeed {
   take(): SetMessage<NetworkChange>[] {
     for (const networkId of this.unused) this.hide(networkId)
     this.unused.clear()
+    this.unsent.clear()
     const changes = [...this.pending.values()]
     this.pending.clear()
     const type = this.complete ? 'complete' : 'incremental'
@@ -198,6 +206,7 @@ export class NetworkFeed {
   private show(networkId: string): void {
     if (this.known.has(networkId) || !this.tables.networks.has(networkId)) return
     this.known.add(networkId)
+    this.unsent.add(networkId)
     this.followers.add(networkId, this)
     for (const change of this.tables.rowsOf(networkId)) this.put(change)
   }
@@ -264,7 +273,17 @@ function networkIdOf({ network, endpoint, service, http }: NetworkChange): strin
   return network?.id ?? endpoint?.networkId ?? service?.networkId ?? http?.networkId
 }
 
-function keyOf({ network, endpoint, service, peer, http }: NetworkChange): string {
+/** By row, because thousands of feeds get the same one. */
+const keys = new WeakMap<object, string>()
+
+function keyOf(change: NetworkChange): string {
+  const row = change.endpoint ?? change.peer ?? change.service ?? change
+  let key = keys.get(row)
+  if (key === undefined) keys.set(row, (key = buildKey(change)))
+  return key
+}
+
+function buildKey({ network, endpoint, service, peer, http }: NetworkChange): string {
   if (network) return `network/${network.id}`
   if (endpoint) return `endpoint/${endpoint.networkId}/${endpoint.taskId}`
   if (service) return `service/${service.networkId}/${service.serviceId}`

@@ -32,6 +32,11 @@ export interface NetworkTable {
 export interface TableChange {
   networkId: string | undefined
   change: NetworkChange
+  /**
+   * Set for the usual steps that take no backend away: a new service or a new task that does not serve yet is `added`, a
+   * task starts `serving`, and a task that no longer serves has `ended`.
+   */
+  step?: 'added' | 'serving' | 'ended' | undefined
 }
 
 /**
@@ -42,6 +47,8 @@ export class NetworkTables {
   readonly networks = new Map<string, NetworkTable>()
   readonly peers = new Map<string, NetworkPeer>()
   readonly http = new HttpTable(this.networks, this.peers)
+  /** The ids of the ingress networks, in which every node takes part. */
+  readonly ingressIds = new Set<string>()
   private nextPeers: Iterator<string> = this.peers.keys()
   /** The networks on which a task or service has rows. */
   private readonly placed = new Map<string, Set<string>>()
@@ -60,7 +67,7 @@ export class NetworkTables {
 
   /** Starts over from a snapshot of the store. */
   *read(tx: ReadTx): Steps {
-    for (const map of [this.networks, this.peers, this.placed]) map.clear()
+    for (const map of [this.networks, this.ingressIds, this.peers, this.placed]) map.clear()
     for (const network of tx.list('network')) this.setNetwork(network)
     for (const nodes of tx.listInParts('node')) {
       for (const node of nodes) this.setPeer(node.id, node)
@@ -144,9 +151,9 @@ export class NetworkTables {
     ]
   }
 
-  /** The ids of the ingress networks, in which every node takes part. */
-  ingressIds(): string[] {
-    return [...this.networks.values()].filter(({ network }) => network.spec.ingress).map(({ network }) => network.id)
+  /** Whether nodes have the network without a task on it: the ingress, and the network of the HTTP proxies. */
+  isOnEveryNode(networkId: string): boolean {
+    return this.ingressIds.has(networkId) || networkId === this.http.networkId
   }
 
   /** Whether some node may send new connections to the task. */
@@ -172,6 +179,7 @@ export class NetworkTables {
     const present = this.networks.get(network.id)
     // Leases change with each address from an IPAM plugin, and concern no node.
     if (present && deepEqual(present.network, leases ? { ...network, meta: present.network.meta } : network)) return []
+    if (network.spec.ingress) this.ingressIds.add(network.id)
     if (present) present.network = network
     else this.networks.set(network.id, { network, endpoints: new Map(), services: new Map(), httpRows: new Map() })
     return [{ networkId: network.id, change: { action: 'update', network } }]
@@ -181,6 +189,7 @@ export class NetworkTables {
     const table = this.networks.get(id)
     if (!table) return []
     this.networks.delete(id)
+    this.ingressIds.delete(id)
     return [{ networkId: id, change: { action: 'remove', network: table.network } }]
   }
 
@@ -230,7 +239,7 @@ export class NetworkTables {
   }
 
   /** Replaces an object's rows, by network. */
-  private replaceRows<Row>(
+  private replaceRows<Row extends NetworkEndpoint | NetworkService>(
     id: string,
     rows: ReadonlyMap<string, Row>,
     select: (table: NetworkTable) => Map<string, Row>,
@@ -243,14 +252,15 @@ export class NetworkTables {
       const before = table && select(table).get(id)
       if (!table || before === undefined || rows.has(networkId)) continue
       select(table).delete(id)
-      changes.push({ networkId, change: changeOf('remove', before) })
+      changes.push({ networkId, change: changeOf('remove', before), step: stepOf(before, undefined) })
     }
     for (const [networkId, row] of rows) {
       if (!this.networks.has(networkId)) missing(networkId)
       const table = this.networks.get(networkId)
-      if (!table || deepEqual(select(table).get(id), row)) continue
+      const before = table && select(table).get(id)
+      if (!table || deepEqual(before, row)) continue
       select(table).set(id, row)
-      changes.push({ networkId, change: changeOf('update', row) })
+      changes.push({ networkId, change: changeOf('update', row), step: stepOf(before, row) })
     }
     if (rows.size > 0) this.placed.set(id, new Set(rows.keys()))
     else this.placed.delete(id)
@@ -263,6 +273,17 @@ export class NetworkTables {
     const node = tx.get('node', nodeId)
     return node ? peerOf(node).address : ''
   }
+}
+
+function stepOf<Row extends NetworkEndpoint | NetworkService>(
+  before: Row | undefined,
+  after: Row | undefined,
+): TableChange['step'] {
+  const serves = (row: Row | undefined): boolean => row !== undefined && 'serving' in row && row.serving
+  if (serves(before)) return undefined
+  if (!before) return serves(after) ? undefined : 'added'
+  if (!after) return 'serving' in before ? 'ended' : undefined
+  return serves(after) ? 'serving' : undefined
 }
 
 /** Whether a change concerns a task on some network. */

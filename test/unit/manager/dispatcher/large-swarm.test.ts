@@ -95,6 +95,7 @@ describe('the dispatcher of a large swarm', () => {
     }
     assert.deepEqual((await busy()).endpoints, ['n101'])
     await run('t3', 'n101', network)
+    await fixture.change('t3', { status: { ...task('t3').status, state: TaskState.running } })
     assert.deepEqual(await idle(), { endpoints: ['n100', 't3'], peers: [...ids.slice(0, 10), 'n100', 'n101'] })
     assert.deepEqual(await busy(), { endpoints: [...ids, 't3'], peers: ids })
     await fixture.store.update((tx) => tx.remove('node', 'n299'))
