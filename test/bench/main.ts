@@ -49,6 +49,7 @@ import { benchRun } from './run.js'
 import { benchScale, sizesOf } from './scale.js'
 import { benchService } from './service.js'
 import { probed, SkepEngine } from './skep-engine.js'
+import { benchStack } from './stack.js'
 import { benchStalls } from './stalls.js'
 import { benchStats } from './stats.js'
 import { benchNodeUsage, benchUsage } from './usage.js'
@@ -94,6 +95,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
   move: (context) => benchMove(context, resolve(values.daemon)),
   backup: (context) => benchBackup(context, resolve(values.daemon)),
   rollout: (context) => benchRollout(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
+  stack: (context) => benchStack(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   wake: (context) => benchWake(context, { daemon: resolve(values.daemon), peer: values.peer === 'docker' }),
   autoscale: (context) => benchAutoscale(context, resolve(values.daemon)),
   dashboard: benchDashboard,

@@ -21,6 +21,7 @@ export class SkepEngine implements MeasuredEngine {
   constructor(
     readonly host: LabHost,
     private readonly probeFolder?: string,
+    private readonly furtherArgs: readonly string[] = [],
   ) {}
 
   async loopStall(): Promise<LoopStall> {
@@ -34,7 +35,7 @@ export class SkepEngine implements MeasuredEngine {
   }
 
   start(): Promise<void> {
-    return this.host.startDaemon(['--log-level', 'info'])
+    return this.host.startDaemon(['--log-level', 'info', ...this.furtherArgs])
   }
 
   stop(): Promise<void> {
