@@ -8,6 +8,7 @@ import { DependencyWatch } from './dependency-watch.js'
 import { FailedAttempts } from './failed-attempts.js'
 import { failureReport, reportOfMessage, reportOfRollback } from './failure-report.js'
 import { ProgressLines } from './lines.js'
+import { StableTasks } from './stable-tasks.js'
 import { isDone, isJob, isWanted } from './task-states.js'
 import { updaterFor, type Updater } from './updater.js'
 import { WaitingReasons } from './waiting-reasons.js'
@@ -21,7 +22,7 @@ const monitorDefaultMs = 5_000
  * with the reason, if the service does not start, a job does not complete, or an update is paused or rolled back. With
  * `wantsRollback`, the user asked for the rollback. Draws nothing with `quiet`. `beganMs` is when the command began to
  * wait, by the monotonic clock. An update that stops at its canary has succeeded, unless figures are to decide
- * and `awaitsCanary` is set: then their decision is followed too.
+ * and `awaitsCanary` is set: then their decision is followed too. `stable` knows how long tasks ran before this call.
  */
 export async function followConvergence(
   context: Context,
@@ -30,6 +31,7 @@ export async function followConvergence(
   wantsRollback = false,
   beganMs = context.clock.monotonicMs(),
   awaitsCanary = true,
+  stable?: StableTasks,
 ): Promise<void> {
   const lines = new ProgressLines(quiet ? undefined : context.stdout)
   let interrupt = (): void => undefined
@@ -125,7 +127,7 @@ export async function followConvergence(
       )
     }
     const found = await unlessInterrupted(
-      Promise.all([currentTasks(service.ID ?? serviceId), context.api.nodes.list()]),
+      Promise.all([currentTasks(service.ID ?? serviceId), context.api.nodes.list(), stable?.refresh()]),
     )
     if (!found) return leave()
     const [tasks, nodes] = found
@@ -151,8 +153,11 @@ export async function followConvergence(
     }
     if (converged) {
       if (job) return
-      convergedAtMs ??= now
+      const isNew = convergedAtMs === undefined
+      convergedAtMs ??= stable?.sinceMs(tasks, now) ?? now
       const waitMs = monitorMs - (now - convergedAtMs)
+      // The tasks were stable for long enough while other services were followed.
+      if (isNew && waitMs <= 0) continue
       if (waitMs >= 0) {
         lines.show({
           id: 'verify',
@@ -182,10 +187,11 @@ export async function warnAndFollow(
 /** Follows services one after another, and continues after a failure. Returns the exit code: 1 if one failed. */
 export async function followAll(context: Context, serviceIds: readonly string[], quiet: boolean): Promise<number> {
   const beganMs = context.clock.monotonicMs()
+  const stable = new StableTasks(context, serviceIds)
   let failed = 0
   for (const id of serviceIds) {
     try {
-      await followConvergence(context, id, quiet, false, beganMs)
+      await followConvergence(context, id, quiet, false, beganMs, true, stable)
     } catch (thrown) {
       // The other services are still worth waiting for.
       failed++
