@@ -6,6 +6,7 @@ import type { Network } from '#model/network.js'
 import type { Task } from '#model/task.js'
 import type { AttachNetworkRequest, AttachNetworkResponse } from '#wire/services/dispatcher-service.js'
 import type { NetworkProvider } from '#engine/containers/net/ports.js'
+import type { WantedConnection } from '#engine/network/container-connections.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { EndpointInfo, EndpointSettings, SandboxInfo, SandboxMode } from '#engine/network/types.js'
 import { TaskError } from './controller.js'
@@ -140,6 +141,14 @@ export class AttachedNetworks implements NetworkProvider {
       if (kindOf(thrown) === 'unavailable') this.stranded.add(containerId)
       throw thrown
     }
+  }
+
+  /** A user's container joins one network after another, because each may need an attachment. */
+  async connectAll(containerId: string, wanted: readonly WantedConnection[]): Promise<EndpointInfo[]> {
+    if (this.containers?.isOfTask(containerId)) return this.deps.controller.connectAll(containerId, wanted)
+    const endpoints: EndpointInfo[] = []
+    for (const { network, settings } of wanted) endpoints.push(await this.connect(containerId, network, settings))
+    return endpoints
   }
 
   async disconnect(containerId: string, ref: string): Promise<void> {

@@ -318,6 +318,29 @@ describe('overlay networks in the kernel', function () {
     )
   })
 
+  it('are joined together, so that the rules of a container are written once, or not at all', async () => {
+    const [back, front] = [clusterNetwork('back'), clusterNetwork('front', {}, '10.0.9.0/24')]
+    front.driverState = { name: 'overlay', options: { 'com.docker.network.driver.overlay.vxlanid_list': '4998' } }
+    await one.apply('incremental', [{ action: 'update', network: front }])
+    const { controller, cluster } = one
+    assert.ok(controller && cluster)
+    for (const network of [back, front]) await cluster.ensure(network)
+    const seen: string[][] = []
+    controller.watch({
+      changed: (_id, _path, endpoints) => void seen.push(endpoints.map(({ interfaceName }) => interfaceName)),
+      removed: () => undefined,
+    })
+    const to = (network: string, ipv4Address: string) => ({ network, settings: { containerName: 'a', ipv4Address } })
+    await controller.createSandbox('a')
+
+    await assert.rejects(controller.connectAll('a', [to(back.id, '10.0.1.3'), to('missing', '10.0.9.3')]), /missing/)
+    assert.deepEqual([controller.endpointsOf('a'), seen], [[], []])
+
+    await controller.connectAll('a', [to(back.id, '10.0.1.3'), to(front.id, '10.0.9.3')])
+    // The second interface is on the gateway's bridge.
+    assert.deepEqual(seen, [['eth0', 'eth1', 'eth2']])
+  })
+
   it('give containers egress, unless they are internal', async () => {
     const a = await one.container('a', '10.0.1.3')
     await hosts.serve(hosts.client, 8000, 'outside')

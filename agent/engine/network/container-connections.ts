@@ -29,53 +29,44 @@ export interface ContainerConnectionsDeps {
   ipamPlugins?: IpamPlugins
 }
 
+/** A network to connect to, by name or id. */
+export interface WantedConnection {
+  network: string
+  settings: EndpointSettings
+}
+
+interface Joined {
+  network: StoredNetwork
+  endpoint: Endpoint
+}
+
 /** Connects containers to networks and disconnects them. Each connection is an endpoint. */
 export class ContainerConnections {
   constructor(private readonly deps: ContainerConnectionsDeps) {}
 
-  /** Connects the container, whose sandbox exists, to a network. A failure leaves nothing behind. */
-  async connect(containerId: string, networkRef: string, settings: EndpointSettings): Promise<EndpointInfo> {
-    const { networks, endpoints, linked, ports, watchers } = this.deps
-    const network = networks.resolve(networkRef)
-    if (network.configOnly)
-      throw new StatusError('forbidden', `cannot connect to ${network.name}: it only has settings for other networks`)
-    const driver = networks.driverOf(network)
-    if (driver.prepare) await driver.prepare(network)
-    const check = (): void =>
-      checkConnect(endpoints.runningSandbox(containerId), network, settings, endpoints.ofNetwork(network.id))
-    check()
-    const pluginAddresses = network.pools ? await this.addressesOfPlugin(network, settings, check) : undefined
-    const sandbox = endpoints.runningSandbox(containerId)
-    let endpoint = this.create(network, containerId, settings, pluginAddresses)
-    const saved = endpoints.add(endpoint)
-    if (driver.createEndpoint) endpoint = await this.createByPlugin(network, endpoint, settings, saved)
-    let moved: boolean
-    const wasNone = sandbox.mode.kind === 'none' && driver.hasAddresses
-    if (wasNone) sandbox.mode = { kind: 'own' }
+  /**
+   * Connects the container, whose sandbox exists, to networks in this order. Returns their endpoints. The watchers learn of
+   * all together, so that they write the container's rules once. A failure leaves nothing behind.
+   */
+  async connect(containerId: string, wanted: readonly WantedConnection[]): Promise<EndpointInfo[]> {
+    const joined: Joined[] = []
+    const asked: Endpoint[] = []
     try {
-      this.join(network, endpoint)
-      this.setSysctls(endpoint)
-      linked.reconcile(network)
-      moved = ports.move(sandbox)
+      for (const { network: networkRef, settings } of wanted) {
+        const one = await this.addEndpoint(containerId, networkRef, settings)
+        joined.push(one)
+        asked.push(one.endpoint)
+        if (this.needsGateway(one)) {
+          const { id } = await this.deps.networks.gateway()
+          joined.push(await this.addEndpoint(containerId, id, { containerName: settings.containerName }))
+        }
+      }
+      await this.makeReachable(containerId, joined)
     } catch (thrown) {
-      await saved
-      await this.remove(endpoint)
-      if (thrown instanceof StatusError) throw thrown
-      throw cannotConnect(network, settings, thrown)
+      for (const { endpoint } of joined.reverse()) await this.remove(endpoint)
+      throw thrown
     }
-    await saved
-    if (moved || wasNone) await endpoints.saveSandbox(sandbox)
-    try {
-      watchers.changed(containerId)
-      await Promise.all([driver.waitUntilReachable?.(network), watchers.ready(containerId)])
-      await this.choosePublisher(containerId)
-    } catch (thrown) {
-      await this.remove(endpoint)
-      throw cannotConnect(network, settings, thrown)
-    }
-    if ((network.driver === 'overlay' && !network.internal) || endpoint.plugin?.needsGateway)
-      await this.connectGateway(containerId, settings.containerName)
-    return publicEndpoint(endpoint)
+    return asked.map(publicEndpoint)
   }
 
   /** Disconnects the container from a network. Throws `forbidden` if it is not connected. */
@@ -211,6 +202,58 @@ export class ContainerConnections {
     if (network) await networks.attempt(network, () => linked.reconcile(network))
   }
 
+  /** Creates an endpoint with its interface, and saves it. A failure leaves nothing behind. */
+  private async addEndpoint(containerId: string, networkRef: string, settings: EndpointSettings): Promise<Joined> {
+    const { networks, endpoints, linked, ports } = this.deps
+    const network = networks.resolve(networkRef)
+    if (network.configOnly)
+      throw new StatusError('forbidden', `cannot connect to ${network.name}: it only has settings for other networks`)
+    const driver = networks.driverOf(network)
+    if (driver.prepare) await driver.prepare(network)
+    const check = (): void =>
+      checkConnect(endpoints.runningSandbox(containerId), network, settings, endpoints.ofNetwork(network.id))
+    check()
+    const pluginAddresses = network.pools ? await this.addressesOfPlugin(network, settings, check) : undefined
+    const sandbox = endpoints.runningSandbox(containerId)
+    let endpoint = this.create(network, containerId, settings, pluginAddresses)
+    const saved = endpoints.add(endpoint)
+    if (driver.createEndpoint) endpoint = await this.createByPlugin(network, endpoint, settings, saved)
+    let moved: boolean
+    const wasNone = sandbox.mode.kind === 'none' && driver.hasAddresses
+    if (wasNone) sandbox.mode = { kind: 'own' }
+    try {
+      this.join(network, endpoint)
+      this.setSysctls(endpoint)
+      linked.reconcile(network)
+      moved = ports.move(sandbox)
+    } catch (thrown) {
+      await saved
+      await this.remove(endpoint)
+      if (thrown instanceof StatusError) throw thrown
+      throw cannotConnect(network, settings, thrown)
+    }
+    await saved
+    if (moved || wasNone) await endpoints.saveSandbox(sandbox)
+    return { network, endpoint }
+  }
+
+  /** Informs the watchers and plugins of new endpoints, and waits until packets pass. */
+  private async makeReachable(containerId: string, joined: readonly Joined[]): Promise<void> {
+    const { networks, watchers } = this.deps
+    const [first] = joined
+    if (!first) return
+    const waitForNetwork = async ({ network }: Joined): Promise<void> =>
+      networks.driverOf(network).waitUntilReachable?.(network)
+    try {
+      watchers.changed(containerId)
+      await Promise.all([...joined.map(waitForNetwork), watchers.ready(containerId)])
+      await this.choosePublisher(containerId)
+    } catch (thrown) {
+      const names = joined.map(({ network }) => network.name).filter((name) => name !== gatewayNetworkName)
+      throw cannotConnect({ name: names.join(', ') || gatewayNetworkName }, first.endpoint, thrown)
+    }
+  }
+
   /** The record of a new endpoint, with its addresses and the names of its devices. */
   private create(
     network: StoredNetwork,
@@ -321,15 +364,16 @@ export class ContainerConnections {
     )
   }
 
-  /** Connects a container of an overlay network to the outside, unless it already is. */
-  private async connectGateway(containerId: string, containerName: string): Promise<void> {
-    const { networks, endpoints, ports } = this.deps
-    if (ports.endpointOf(containerId)) return
-    const { id } = await networks.gateway()
-    endpoints.runningSandbox(containerId)
-    await this.connect(containerId, id, { containerName })
+  /** Whether the endpoint's network has no way to the outside, and the container has none yet. */
+  private needsGateway({ network, endpoint }: Joined): boolean {
+    const isClosed = (network.driver === 'overlay' && !network.internal) || endpoint.plugin?.needsGateway === true
+    return isClosed && !this.deps.ports.endpointOf(endpoint.containerId)
   }
 }
 
-const cannotConnect = (network: StoredNetwork, { containerName }: EndpointSettings, thrown: unknown): StatusError =>
+const cannotConnect = (
+  network: { name: string },
+  { containerName }: { containerName: string },
+  thrown: unknown,
+): StatusError =>
   internal(`cannot connect container ${containerName} to network ${network.name}: ${messageOf(thrown)}`, thrown)

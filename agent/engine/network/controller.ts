@@ -1,3 +1,4 @@
+import { assert } from '#base/assert.js'
 import { dirname, join } from 'node:path'
 import type { Clock } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
@@ -8,7 +9,7 @@ import { deepEqual } from '#model/equality.js'
 import { isHttpNetwork } from '#model/http-network.js'
 import { AddressBook } from './address-book.js'
 import { LinkedContainers } from './drivers/bridge/linked-containers.js'
-import { ContainerConnections } from './container-connections.js'
+import { ContainerConnections, type WantedConnection } from './container-connections.js'
 import { ContainerPorts, createPublisher } from './ports/container-ports.js'
 import { ContainerSandboxes } from './container-sandboxes.js'
 import { DnsService } from './dns/dns-service.js'
@@ -337,8 +338,15 @@ export class NetworkController implements Disposable {
   }
 
   /** Connects the container, whose sandbox exists, to a network. A failure leaves nothing behind. */
-  connect(containerId: string, networkRef: string, settings: EndpointSettings): Promise<EndpointInfo> {
-    return this.connections.connect(containerId, networkRef, settings)
+  async connect(containerId: string, networkRef: string, settings: EndpointSettings): Promise<EndpointInfo> {
+    const [endpoint] = await this.connectAll(containerId, [{ network: networkRef, settings }])
+    assert(endpoint, 'each network gets an endpoint')
+    return endpoint
+  }
+
+  /** Connects the container to several networks, which is faster than one by one. Returns an endpoint for each. */
+  connectAll(containerId: string, wanted: readonly WantedConnection[]): Promise<EndpointInfo[]> {
+    return this.connections.connect(containerId, wanted)
   }
 
   /** Disconnects the container from a network. Throws `forbidden` if it is not connected. */

@@ -209,17 +209,15 @@ const network: SetUpStep = {
   up: async (context, container, draft) => {
     const startMs = context.clock.monotonicMs()
     const plan = planNetwork(container.record, (ref) => networkDonor(context, container, ref))
-    const names = new Map<string, string>()
     const made = context.network.createSandbox(container.id, plan.mode, draft.user?.networkPath)
     // The sandbox exists at once. Only the store is awaited, for both together.
-    const [first, ...others] = plan.connections.filter((one) => one.network !== 'bridge' || context.network.hasDefault)
-    const connected = first && context.network.connect(container.id, first.network, first.settings)
-    connected?.catch(() => undefined)
+    const wanted = plan.connections.filter((one) => one.network !== 'bridge' || context.network.hasDefault)
+    const connected = context.network.connectAll(container.id, wanted)
+    connected.catch(() => undefined)
     const sandbox = await made
     draft.network = sandbox.path === undefined ? 'host' : { path: sandbox.path }
-    if (first && connected) names.set(first.network, (await connected).networkName)
-    for (const { network: name, settings } of others)
-      names.set(name, (await context.network.connect(container.id, name, settings)).networkName)
+    const endpoints = await connected
+    const names = new Map(wanted.map(({ network: ref }, index) => [ref, endpoints[index]?.networkName]))
     // Now the name is also known for a network that only the swarm's managers had.
     container.record.networks = Object.fromEntries(
       Object.entries(container.record.networks).map(([name, settings]) => [names.get(name) ?? name, settings]),

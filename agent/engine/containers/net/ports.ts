@@ -31,6 +31,7 @@ export type NetworkProvider = Pick<
   | 'createSandbox'
   | 'sandbox'
   | 'connect'
+  | 'connectAll'
   | 'disconnect'
   | 'publish'
   | 'published'
