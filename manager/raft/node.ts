@@ -83,6 +83,8 @@ export class RaftNode implements RaftReceiver, AsyncDisposable {
       openSnapshot: (meta) => this.snapshotter.openForSending(meta),
       events: {
         unreachable: (id) => this.callCore(() => this.raft.reportUnreachable(id)),
+        gone: (id) => this.callCore(() => this.raft.reportGone(id)),
+        isLeader: (id) => id === this.raft.leader,
         snapshotDone: (id, delivered) => this.callCore(() => this.raft.reportSnapshot(id, delivered)),
         removed: () => this.end({ reason: 'removed' }),
       },

@@ -81,7 +81,9 @@ export class CoreGroup {
     if (dice < 420) this.deliver()
     else if (dice < 620) this.advance(member)
     else if (dice < 660) member.raft?.sendHeldBack(member.raft.committed)
-    else if (dice < 900) member.raft?.tick()
+    else if (dice < 895) member.raft?.tick()
+    // Most of these reports are wrong.
+    else if (dice < 900) member.raft?.reportGone(1 + rng.below(this.members.length))
     else if (dice < 950) this.propose(member)
     else if (dice < 975) this.read(member)
     else if (dice < 981) this.crash(member)

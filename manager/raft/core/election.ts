@@ -75,6 +75,22 @@ export function handleTimeoutNow(r: RaftState, _m: TimeoutNow): void {
   campaign(r, 'transfer')
 }
 
+/** The ticks between the campaigns of two members whose leader is gone: time for one to win, so that no vote is split. */
+const campaignGapTicks = 3
+
+/**
+ * A leader whose process is gone is not waited for. Its lease ends, and the voters campaign in the order of their ids.
+ * A message of the leader takes that back, and the pre-vote fails unless a majority has lost the leader. A pre-vote
+ * that came before the others knew is repeated in the same way.
+ */
+export function handleGone(r: RaftState, id: PeerId): void {
+  const isWaiting = r.role === Role.preCandidate || (r.role === Role.follower && r.leader === id)
+  if (!isWaiting || r.electionElapsed >= r.config.electionTicks) return
+  const earlier = r.conf.voters.filter((voter) => voter !== id && voter < r.id).length
+  r.electionElapsed = r.config.electionTicks
+  r.electionTimeout = r.config.electionTicks + campaignGapTicks * (earlier + 1)
+}
+
 /** A leader steps down if it has not heard from a majority for an election timeout. Returns true if it did. */
 export function checkQuorum(r: RaftState): boolean {
   const active = new Map<PeerId, boolean>()

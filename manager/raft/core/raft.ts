@@ -1,6 +1,6 @@
 import { assert, unreachable } from '#base/assert.js'
 import { changedConf, confChangeRefusal, encodeConfChange, type ConfChange } from './confchange.js'
-import { campaign, checkQuorum, handleTimeoutNow, handleVoteReply, handleVoteRequest } from './election.js'
+import { campaign, checkQuorum, handleGone, handleTimeoutNow, handleVoteReply, handleVoteRequest } from './election.js'
 import {
   EntryKind,
   noPeer,
@@ -385,6 +385,11 @@ export class Raft {
   /** The transport could not deliver to a peer. */
   reportUnreachable(id: PeerId): void {
     handleUnreachable(this.r, id)
+  }
+
+  /** The process of a peer is known to be gone. A wrong report is safe, and costs at most a pre-vote. */
+  reportGone(id: PeerId): void {
+    handleGone(this.r, id)
   }
 
   /** Reports whether a snapshot of a `Ready` was delivered. Required for each. */

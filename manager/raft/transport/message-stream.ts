@@ -14,6 +14,8 @@ export interface MessageStreamEvents {
   broken(thrown: unknown): void
   /** The other side reports that this member was removed. */
   removed(): void
+  /** Whether a broken stream is opened again although no message waits. */
+  isWatched?(): boolean
 }
 
 /** If the queue is longer, only the newest messages are kept. Raft repeats what it needs. */
@@ -100,6 +102,7 @@ export class MessageStream {
       // The waiting messages are outdated: the core sends entries again from where the member is. Only the newest of the
       // others may still be useful.
       this.queue = this.queue.filter((message) => message.kind !== 'append').slice(-64)
+      if (this.events.isWatched?.()) this.wantsBatch = true
     }
   }
 

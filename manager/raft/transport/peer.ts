@@ -1,9 +1,10 @@
 import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
+import { ConnectionRefusedError } from '#wire/grpc/error-status.js'
 import type { InstallSnapshot, Message, PeerId } from '../core/message.js'
 import type { Member, Roster } from '../membership.js'
-import { MessageStream, type SendBatches } from './message-stream.js'
+import { MessageStream, type MessageStreamEvents, type SendBatches } from './message-stream.js'
 
 /** A channel to one peer. The other side handles everything in order, or it is lost. */
 export interface PeerChannel {
@@ -27,6 +28,10 @@ export interface PeerDialer {
 /** The events that a peer reports to its owner. */
 export interface PeerEvents {
   unreachable(id: PeerId): void
+  /** The member's host refuses connections: its process is gone. */
+  gone(id: PeerId): void
+  /** A follower only answers its leader. To find out why that connection broke, it has to connect without a message. */
+  isLeader(id: PeerId): boolean
   snapshotDone(id: PeerId, delivered: boolean): void
   /** The other side reports that this member was removed. */
   removed(by: PeerId): void
@@ -62,17 +67,20 @@ export class Peer {
     private readonly log: Logger,
   ) {
     const channel = dialer.dial(member)
-    const open = (broken: (thrown: unknown) => void): MessageStream =>
+    const open = (own: Omit<MessageStreamEvents, 'removed'>): MessageStream =>
       new MessageStream(
         (batches, signal) => channel.send(batches, signal),
-        { broken, removed: () => events.removed(member.raftId) },
+        { ...own, removed: () => events.removed(member.raftId) },
         clock,
         rng,
         this.stopping.signal,
       )
     this.channel = channel
-    this.appends = open(() => events.unreachable(member.raftId))
-    this.others = open((thrown) => this.lostConnection(thrown))
+    this.appends = open({ broken: () => events.unreachable(member.raftId) })
+    this.others = open({
+      broken: (thrown) => this.lostConnection(thrown),
+      isWatched: () => events.isLeader(member.raftId),
+    })
   }
 
   /** Whether the last attempt to reach it failed. */
@@ -96,6 +104,7 @@ export class Peer {
   }
 
   private lostConnection(thrown: unknown): void {
+    if (thrown instanceof ConnectionRefusedError) this.events.gone(this.member.raftId)
     if (thrown === undefined || this.unreachable) return
     const { nodeId, address } = this.member
     this.log.warn('lost the connection to a manager', { peer: nodeId, address, err: thrown })

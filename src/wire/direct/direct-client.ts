@@ -5,7 +5,7 @@ import { messageOf, unavailable, type StatusError } from '#base/errors.js'
 import { answerBatchCodec, callBatchCodec, noBytes } from '../batch/batch-messages.js'
 import { FrameReader, keepalivePeriodMs, writeEndMark, writeFrame } from './direct-frames.js'
 import type { EncodedMessage } from '../encoding/encoded-message.js'
-import { abortError, fromFailure, NotAppliedError } from '../grpc/error-status.js'
+import { abortError, ConnectionRefusedError, fromFailure, NotAppliedError } from '../grpc/error-status.js'
 import type { IdentitySource, TlsIdentity } from '../grpc/tls-identity.js'
 import type { Transport, TransportOptions } from '../transport.js'
 
@@ -109,7 +109,9 @@ class DirectCall {
     } catch (thrown) {
       if (this.isSecure && !this.failure) return false
       const cause = this.failure ?? thrown
-      throw new NotAppliedError(`cannot connect to ${this.address}: ${messageOf(cause)}`, { cause })
+      const isRefused = (cause as NodeJS.ErrnoException).code === 'ECONNREFUSED'
+      const Failure = isRefused ? ConnectionRefusedError : NotAppliedError
+      throw new Failure(`cannot connect to ${this.address}: ${messageOf(cause)}`, { cause })
     }
   }
 

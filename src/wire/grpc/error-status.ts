@@ -13,6 +13,9 @@ export class NotAppliedError extends StatusError {
   }
 }
 
+/** The host answers that no process listens at the address. A manager that is only slow or frozen never causes this. */
+export class ConnectionRefusedError extends NotAppliedError {}
+
 /** `forbidden`: only managers may make the call, and the caller is not a manager, or no longer one. */
 export class NotAManagerError extends StatusError {
   constructor(path: string, nodeId: string, why: string) {

@@ -4,7 +4,7 @@ import { notFound, StatusError, unavailable } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import type { Connections, Listener, ManagerNetwork } from '#manager/manager-network.js'
 import type { EncodedMessage } from '#wire/encoding/encoded-message.js'
-import { fromStatus, NotAppliedError, toStatus } from '#wire/grpc/error-status.js'
+import { ConnectionRefusedError, fromStatus, NotAppliedError, toStatus } from '#wire/grpc/error-status.js'
 import type { CallContext } from '#wire/service-table.js'
 import type { ServedMethod, TransportOptions } from '#wire/transport.js'
 import type { SimClock } from '../sim-clock.js'
@@ -224,12 +224,12 @@ export class SimWire {
       const isCut = this.isCut(client.host, host) || this.isCut(host, client.host)
       if (client.dead) return new Promise(() => undefined)
       if (!isCut && server) return server
-      const why = isCut ? 'it takes too long' : 'connection refused'
       const pauseMs = isCut ? retryMs : 1
       await delay(this.clock, pauseMs, signal).catch(() => {
         throw new NotAppliedError(`cannot connect to ${address}: ${reasonOf(signal).message}`)
       })
-      if (!isCut || waitedMs >= connectMs) throw new NotAppliedError(`cannot connect to ${address}: ${why}`)
+      if (!isCut) throw new ConnectionRefusedError(`cannot connect to ${address}: connection refused`)
+      if (waitedMs >= connectMs) throw new NotAppliedError(`cannot connect to ${address}: it takes too long`)
     }
   }
 }

@@ -47,6 +47,17 @@ describe('a Raft member', () => {
     }
   })
 
+  it('replaces a leader that refuses connections without waiting for the election timeout', async () => {
+    const settings = () => ({ ...raftSettingsDefault, electionTicks: 1_000_000 })
+    const { group, members } = await startGroup(3, { settings })
+    await using _ = group
+    await (await leaderOf(group)).node.propose(bytes('a'))
+    await allHave(members, ['a'])
+    await group.stop('m1')
+    await (await leaderOf(group)).node.propose(bytes('b'))
+    await allHave(group.members.values(), ['a', 'b'])
+  })
+
   it('leads alone, keeps its entries over a restart, and refuses to remove itself', async () => {
     const group = await LoopbackGroup.create(fast)
     await using _ = group

@@ -85,6 +85,7 @@ export class Group {
     },
     read: ([id, context]) => this.raft(id).readIndex(Number(context)),
     unreachable: ([id, peer]) => this.raft(id).reportUnreachable(Number(peer)),
+    gone: ([id, peer]) => this.raft(id).reportGone(Number(peer)),
     delivered: ([id, peer, how]) => this.raft(id).reportSnapshot(Number(peer), how !== 'failed'),
     ready: ([id]) => void this.turn(Number(id)),
     send: ([route]) => {

@@ -8,7 +8,13 @@ import { ManualClock, settle } from '#test/support/manual-clock.js'
 const heartbeat: Message = { kind: 'heartbeat', from: 1, to: 2, term: 1, commit: 0, context: 0 } as unknown as Message
 
 describe('the channel to another member', () => {
-  const events = { unreachable: () => undefined, snapshotDone: () => undefined, removed: () => undefined }
+  const events = {
+    unreachable: () => undefined,
+    gone: () => undefined,
+    isLeader: () => false,
+    snapshotDone: () => undefined,
+    removed: () => undefined,
+  }
 
   function peer(sent: Message[][]): Peer {
     const channel: PeerChannel = {
