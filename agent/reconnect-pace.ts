@@ -16,6 +16,8 @@ const spreadFactorMax = 4
 export class ReconnectPace {
   /** Over how much time the nodes spread their new sessions, as the last manager said. 0 in a small swarm. */
   spreadMs = 0
+  /** The shorter spread of the first attempt. 0 if the managers offer none. */
+  firstSpreadMs = 0
   private factor = 1
   private readonly backoff: Backoff
 
@@ -31,18 +33,18 @@ export class ReconnectPace {
 
   /** The pause after a session that had begun. */
   afterSession(): number {
-    return this.backoff.nextMs() + this.spread()
+    return this.backoff.nextMs() + this.randomMs(this.firstSpreadMs || this.spreadMs)
   }
 
   /** The pause after an attempt that failed after `tookMs`. */
   afterAttempt(tookMs: number): number {
     if (tookMs < slowRefusalMs) return this.backoff.nextMs()
-    const pauseMs = this.backoff.nextMs() + this.spread()
+    const pauseMs = this.backoff.nextMs() + this.randomMs(this.spreadMs * this.factor)
     this.factor = Math.min(spreadFactorMax, this.factor * 2)
     return pauseMs
   }
 
-  private spread(): number {
-    return this.spreadMs > 0 ? this.rng.below(Math.min(2 ** 32, this.spreadMs * this.factor)) : 0
+  private randomMs(spreadMs: number): number {
+    return spreadMs > 0 ? this.rng.below(Math.min(2 ** 32, spreadMs)) : 0
   }
 }

@@ -256,6 +256,9 @@ export class Session {
           // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
           if (hadBegun && this.pace.spreadMs > 0 && kindOf(thrown) !== 'deadline') this.nextAddress ??= address
           else if (address !== undefined) managers.recordFailure(address)
+          // Another attempt with a silent manager would fail late, and be followed by the whole spread.
+          if (address !== undefined && this.pace.spreadMs > 0 && kindOf(thrown) === 'deadline' && hadBegun)
+            managers.recordLoss(address)
           if (address !== undefined) this.deps.connections.stopConnecting?.(address)
           if (address !== undefined && kindOf(thrown) === 'deadline') this.deps.connections.check?.(address)
           this.current = { connected: false, error: messageOf(thrown) }
@@ -413,6 +416,7 @@ export class Session {
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
       periodMs = nextMs
       this.pace.spreadMs = answer.reconnectSpreadMs
+      this.pace.firstSpreadMs = answer.firstSpreadMs ?? 0
       this.deps.reporter.holdBack(answer.reportDelayMs, clock)
       // Slightly early, because the transfer takes time too.
       const waitMs = answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1))

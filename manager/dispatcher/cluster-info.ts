@@ -1,6 +1,7 @@
 import type { Node } from '#model/node.js'
-import { reconnectingAtOnce } from '#model/reconnect-spread.js'
-import type { WeightedPeer } from '#wire/services/dispatcher-service.js'
+import { reconnectingAtOnce, reconnectSpreadMsOf } from '#model/reconnect-spread.js'
+import { runsAtLeast } from '#model/release.js'
+import type { HeartbeatResponse, WeightedPeer } from '#wire/services/dispatcher-service.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Managers that an agent may connect to. */
@@ -31,9 +32,28 @@ export function heartbeatSpacingMsOf(tx: ReadTx): number {
   return (tx.count('node') * 1_000) / heartbeatsPerSecondMax
 }
 
+/** Managers that let new sessions wait for their turn can be offered this many times as many. */
+const firstAttemptFactor = 4
+
+/** The spread of the nodes' first attempt at a new session. 0 while a manager of 0.1.0 may become the next leader. */
+function firstSpreadMsOf(tx: ReadTx): number {
+  const spreadMs = reconnectSpreadMsOf(tx)
+  if (spreadMs === 0 || !tx.managers().every((node) => runsAtLeast(node, '0.2.0'))) return 0
+  return Math.ceil(spreadMs / firstAttemptFactor)
+}
+
 /** How long nodes hold back the steps of a starting task. Each report is a write on all managers. */
-export function reportDelayMsOf(tx: ReadTx): number {
+function reportDelayMsOf(tx: ReadTx): number {
   return tx.count('node') > reconnectingAtOnce ? 1_000 : 0
+}
+
+/** The times with which the answer to a heartbeat slows down the nodes of a large swarm. */
+export function pacingOf(tx: ReadTx): Omit<HeartbeatResponse, 'periodMs' | 'waitMs'> {
+  return {
+    reconnectSpreadMs: reconnectSpreadMsOf(tx),
+    firstSpreadMs: firstSpreadMsOf(tx),
+    reportDelayMs: reportDelayMsOf(tx),
+  }
 }
 
 /** The heartbeat period of the cluster, in milliseconds. */

@@ -6,7 +6,6 @@ import type { Logger } from '#base/log.js'
 import type { Rng } from '#base/rng.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { Node } from '#model/node.js'
-import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
 import { isUnreachable, type ProbeHost } from '#model/unreachable-host.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type {
@@ -30,7 +29,7 @@ import { finishSteps, stepForAWhile } from '../store/steps.js'
 import type { Store, StoreEvent } from '../store/store.js'
 import { AssignmentStreams } from './assignment-streams.js'
 import { Attachments } from './attachments.js'
-import { reportDelayMsOf } from './cluster-info.js'
+import { pacingOf } from './cluster-info.js'
 import { CopyCheck } from './copies.js'
 import { DataPaths } from './data-paths.js'
 import { ImageTracker } from './image-tracker.js'
@@ -204,12 +203,7 @@ export class Dispatcher {
     using _left = onAbort(call.signal, () => this.news.isCurrent(nodeId, news) && this.questions.forget(nodeId))
     this.liveness.onSessionBegun(nodeId)
     this.deps.log.info('node registered', { node: nodeId, session: session.id })
-    await this.updates.ready(
-      nodeId,
-      request.description,
-      request.advertiseAddress || call.remoteAddress,
-      call.caller?.role,
-    )
+    await this.liveness.markReady(session, request, call)
     stream.notify()
     while (await stream.wait()) {
       const message = this.news.takeMessage(session, news)
@@ -224,7 +218,7 @@ export class Dispatcher {
     const { periodMs, waitMs } = this.liveness.onHeartbeat(nodeId)
     if (goodbye) await this.liveness.beginGrace(nodeId)
     else if (isUnreachable(view.get('node', nodeId))) this.ignoreLoss(this.markReachable(nodeId))
-    return { periodMs, waitMs, reconnectSpreadMs: reconnectSpreadMsOf(view), reportDelayMs: reportDelayMsOf(view) }
+    return { periodMs, waitMs, ...pacingOf(view) }
   }
 
   private async markReachable(nodeId: string): Promise<void> {

@@ -1,15 +1,18 @@
 import type { Timer } from '#base/clock.js'
 import { notFound } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
+import { Semaphore } from '#base/semaphore.js'
 import { defaults } from '#model/defaults.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
+import type { CallContext } from '#wire/service-table.js'
+import type { SessionRequest } from '#wire/services/dispatcher-service.js'
 import type { ReadTx, Store } from '../store/store.js'
 import { heartbeatPeriodMsOf, heartbeatSpacingMsOf } from './cluster-info.js'
 import { Heartbeats } from './heartbeats.js'
 import { peerOf } from './network-tables.js'
 import { orphanTasks, type NodeUpdates } from './node-updates.js'
 import { RestartingNodes, type ProbeNode } from './restarting-nodes.js'
-import type { Sessions } from './sessions.js'
+import type { Session, Sessions } from './sessions.js'
 import { SilentHosts, type SilentHostsDeps } from './silent-hosts.js'
 
 /**
@@ -21,6 +24,12 @@ const reconnectGraceMsMax = 5_000
 
 /** The time that a new node has for its first session. It needs its certificate first, perhaps from an external CA. */
 const firstSessionMs = 120_000
+
+/**
+ * New sessions whose writes may be under way at once. A node asks for its tasks and tables only after that write, and a
+ * write takes longer the busier the leader and its followers are. So nodes come back as fast as the managers can bear.
+ */
+const sessionWritesMax = 32
 
 interface NodeLivenessDeps extends Omit<SilentHostsDeps, 'periodMs' | 'onUnreachable'> {
   store: Store
@@ -43,6 +52,7 @@ export class NodeLiveness {
   private readonly silentHosts: SilentHosts
   /** Nodes that are down, with the time when their tasks are given up. */
   private readonly downUntil = new Map<string, number>()
+  private readonly sessionWrites = new Semaphore(sessionWritesMax)
   private periodMs = defaults.heartbeatPeriodNs / 1e6
   private orphanTimer: Timer | undefined
   private isRunning = false
@@ -100,6 +110,18 @@ export class NodeLiveness {
     this.restarting.forget(nodeId)
     this.silentHosts.forget(nodeId)
     this.downUntil.delete(nodeId)
+  }
+
+  /** Waits for the session's turn, and records that its node is ready. Rejects if the session has ended by then. */
+  markReady(
+    { id, nodeId }: Session,
+    { description, advertiseAddress }: SessionRequest,
+    call: CallContext,
+  ): Promise<void> {
+    return this.sessionWrites.run(() => {
+      this.deps.sessions.get(nodeId, id)
+      return this.deps.updates.ready(nodeId, description, advertiseAddress || call.remoteAddress, call.caller?.role)
+    }, call.signal)
   }
 
   /** Returns when the next heartbeat is due: see `HeartbeatResponse`. */

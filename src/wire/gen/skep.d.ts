@@ -17244,6 +17244,9 @@ export namespace skep {
             /** HeartbeatResponse reportDelayMs. */
             reportDelayMs: number;
 
+            /** HeartbeatResponse firstSpreadMs. */
+            firstSpreadMs: number;
+
             /**
              * Creates a new HeartbeatResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -17287,6 +17290,9 @@ export namespace skep {
 
                 /** HeartbeatResponse reportDelayMs */
                 reportDelayMs?: (number|null);
+
+                /** HeartbeatResponse firstSpreadMs */
+                firstSpreadMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

@@ -26237,6 +26237,7 @@ export const skep = $root.skep = (() => {
             HeartbeatResponse.prototype.reconnectSpreadMs = 0;
             HeartbeatResponse.prototype.waitMs = 0;
             HeartbeatResponse.prototype.reportDelayMs = 0;
+            HeartbeatResponse.prototype.firstSpreadMs = 0;
 
             HeartbeatResponse.create = function(properties) {
                 return new HeartbeatResponse(properties);
@@ -26257,6 +26258,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(24).uint32(message.waitMs);
                 if (message.reportDelayMs != null && message.reportDelayMs !== 0)
                     writer.uint32(32).uint32(message.reportDelayMs);
+                if (message.firstSpreadMs != null && message.firstSpreadMs !== 0)
+                    writer.uint32(40).uint32(message.firstSpreadMs);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26324,6 +26327,15 @@ export const skep = $root.skep = (() => {
                                 message.reportDelayMs = value;
                             else
                                 delete message.reportDelayMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.firstSpreadMs = value;
+                            else
+                                delete message.firstSpreadMs;
                             continue;
                         }
                     }

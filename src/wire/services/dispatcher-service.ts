@@ -59,6 +59,7 @@ export interface HeartbeatResponse {
   reconnectSpreadMs: number
   waitMs: number
   reportDelayMs: number
+  firstSpreadMs?: number
 }
 
 export interface AssignmentsRequest {

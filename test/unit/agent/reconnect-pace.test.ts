@@ -19,4 +19,9 @@ describe('the pause before a new session', () => {
     pace.reset()
     assert.deepEqual(minutes([pace.afterSession()]), [1])
   })
+
+  it('is shorter before the first attempt if the managers offer that, until one answers late', () => {
+    const pace = Object.assign(longest(), { spreadMs: 240_000, firstSpreadMs: 60_000 })
+    assert.deepEqual(minutes([pace.afterSession(), pace.afterAttempt(15_000), pace.afterAttempt(15_000)]), [1, 4, 8])
+  })
 })

@@ -62,6 +62,7 @@ class FakeDispatcher {
   sessions: SessionRequest[] = []
   heartbeats = 0
   reconnectSpreadMs = 0
+  firstSpreadMs = 0
   waitMs = 0
   heartbeatFailure: Error | undefined
   hang = false
@@ -94,7 +95,8 @@ class FakeDispatcher {
         if (this.hang)
           await new Promise((_, reject) => call.signal.addEventListener('abort', () => reject(new Error('aborted'))))
         if (this.heartbeatFailure) throw this.heartbeatFailure
-        return { periodMs: 1_000, waitMs: this.waitMs, reportDelayMs: 0, reconnectSpreadMs: this.reconnectSpreadMs }
+        const { waitMs, reconnectSpreadMs, firstSpreadMs } = this
+        return { periodMs: 1_000, waitMs, reportDelayMs: 0, reconnectSpreadMs, firstSpreadMs }
       },
       assignments: (_request, call) => {
         this.assignmentCalls++
@@ -421,6 +423,15 @@ describe('the session of a node', () => {
       const first = await startWithThree()
       await lose('m1')
       assert.deepEqual([session.state, first.sessions.length], [{ connected: true, manager: 'm1:2377' }, 1])
+    })
+
+    it('leaves a silent manager of a large swarm within the first spread, and does not choose it again', async () => {
+      const first = Object.assign(await startWithThree(), { reconnectSpreadMs: 40_000, firstSpreadMs: 100 })
+      await clock.advance(1_000)
+      first.hang = true
+      await clock.advance(12_500)
+      assert(session.state.connected && session.state.manager !== 'm1:2377')
+      assert(!Array.from({ length: 200 }, () => managers.choose()).includes('m1:2377'))
     })
 
     const staying: Record<string, { lost: string[]; reconnectSpreadMs: number }> = {
