@@ -3,6 +3,7 @@
  *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd] [--compose PROGRAM] [--scale 0.2]
  *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
  *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--without rest,update,drain,death] [--profiles FOLDER]
+ *       [--silent-leader]
  *       [--daemon PATH] [--json FILE]
  */
 import { spawnSync } from 'node:child_process'
@@ -110,6 +111,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
       sizes: sizesOf(values.nodes, values.tasks),
       replicas: positive('replicas'),
       networks: values.networks,
+      silentLeader: values['silent-leader'] ?? false,
       without: values.without?.split(',') ?? [],
       ...(values.profiles !== undefined && { profiles: resolve(values.profiles) }),
     }),
@@ -129,6 +131,7 @@ const { values, positionals } = parseArgs({
     tasks: { type: 'string', default: '2000' },
     replicas: { type: 'string', default: '1000' },
     networks: { type: 'boolean', default: false },
+    'silent-leader': { type: 'boolean' },
     without: { type: 'string' },
     profiles: { type: 'string' },
     daemon: { type: 'string', default: join(repositoryRoot, 'dist/skepd') },

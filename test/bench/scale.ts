@@ -19,6 +19,8 @@ export interface ScaleOptions {
   networks: boolean
   /** Whether every tenth service publishes a port on all nodes. */
   ports?: boolean
+  /** Whether the leader is frozen instead of killed, so that its connections stay open. */
+  silentLeader: boolean
   /** The phases to leave out. */
   without: readonly string[]
   /** Where to write CPU profiles of the leader and of a follower. */
@@ -81,7 +83,7 @@ interface Measured {
 }
 
 async function measure(
-  { managers, replicas, networks, ports = false, without, profiles }: ScaleOptions,
+  { managers, replicas, networks, ports = false, silentLeader, without, profiles }: ScaleOptions,
   nodes: number,
   tasks: number,
   say: (text: string) => void,
@@ -195,7 +197,7 @@ async function measure(
 
   if (managers > 2 && !without.includes('death')) {
     const diedMs = Date.now()
-    await swarm.killLeader()
+    await swarm.loseLeader(silentLeader ? 'freeze' : 'kill')
     add("leader's death: until another one serves", 'ms', Date.now() - diedMs)
     await profile("leader's death", async () => {
       const { leader } = swarm

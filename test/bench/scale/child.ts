@@ -66,6 +66,11 @@ export class Child<C extends Calls> {
     await this.ended
   }
 
+  /** Stops it without closing its connections, as on a host that has lost its power. */
+  freeze(): void {
+    this.process.kill('SIGSTOP')
+  }
+
   private take({ id, result, failure }: Answer): void {
     const waiting = this.open.get(id)
     this.open.delete(id)

@@ -31,6 +31,7 @@ type ManagerChild = Child<ManagerCalls>
 /** A swarm of real managers and simulated nodes, in processes of their own. */
 export class ScaleSwarm implements AsyncDisposable {
   private readonly managers: ManagerChild[] = []
+  private readonly lost: ManagerChild[] = []
   private readonly agents: Child<AgentsCalls>[] = []
   private readonly addresses: string[] = []
   private leading: ManagerChild | undefined
@@ -151,12 +152,13 @@ export class ScaleSwarm implements AsyncDisposable {
     return this.leader !== before
   }
 
-  /** Kills the leader. Resolves when another manager leads. */
-  async killLeader(): Promise<void> {
+  /** Kills or freezes the leader. Resolves when another manager leads. */
+  async loseLeader(how: 'kill' | 'freeze'): Promise<void> {
     await this.findLeader()
     const dead = this.leader
     this.managers.splice(this.managers.indexOf(dead), 1)
-    await dead.kill()
+    this.lost.push(dead)
+    await dead[how]()
     await this.findLeader()
   }
 
@@ -172,7 +174,7 @@ export class ScaleSwarm implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.agents, ...this.managers].map((child) => child.kill()))
+    await Promise.all([...this.agents, ...this.managers, ...this.lost].map((child) => child.kill()))
     await rm(this.dir, { recursive: true, force: true })
   }
 }
