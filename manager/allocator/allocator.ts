@@ -30,7 +30,7 @@ export interface AllocatorDeps extends LoopDeps {
 /** Tasks per transaction. */
 const batchMax = 200
 
-/** New networks per transaction. The search for a subnet looks at all others, and at all nodes. */
+/** New networks per transaction. The search for a subnet looks at the networks of all hosts. */
 const searchesMax = 32
 
 /** A failed allocation is retried after this time, and whenever something becomes free. */
