@@ -2,9 +2,8 @@
  * Runs benches and prints their figures as a table, then as one line of JSON. See `scripts/bench.sh`.
  *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd] [--compose PROGRAM] [--scale 0.2]
  *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
- *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--without rest,update,drain,death] [--profiles FOLDER]
- *       [--silent-leader]
- *       [--daemon PATH] [--json FILE]
+ *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--ports] [--without rest,update,drain,death]
+ *       [--profiles FOLDER] [--silent-leader] [--daemon PATH] [--json FILE]
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -111,6 +110,7 @@ const otherBenches: Readonly<Record<string, Bench>> = {
       sizes: sizesOf(values.nodes, values.tasks),
       replicas: positive('replicas'),
       networks: values.networks,
+      ports: values.ports,
       silentLeader: values['silent-leader'] ?? false,
       without: values.without?.split(',') ?? [],
       ...(values.profiles !== undefined && { profiles: resolve(values.profiles) }),
@@ -132,6 +132,7 @@ const { values, positionals } = parseArgs({
     replicas: { type: 'string', default: '1000' },
     networks: { type: 'boolean', default: false },
     'silent-leader': { type: 'boolean' },
+    ports: { type: 'boolean', default: false },
     without: { type: 'string' },
     profiles: { type: 'string' },
     daemon: { type: 'string', default: join(repositoryRoot, 'dist/skepd') },

@@ -18,7 +18,7 @@ export interface ScaleOptions {
   /** Whether each service has an overlay network of its own. */
   networks: boolean
   /** Whether every tenth service publishes a port on all nodes. */
-  ports?: boolean
+  ports: boolean
   /** Whether the leader is frozen instead of killed, so that its connections stay open. */
   silentLeader: boolean
   /** The phases to leave out. */
@@ -83,7 +83,7 @@ interface Measured {
 }
 
 async function measure(
-  { managers, replicas, networks, ports = false, silentLeader, without, profiles }: ScaleOptions,
+  { managers, replicas, networks, ports, silentLeader, without, profiles }: ScaleOptions,
   nodes: number,
   tasks: number,
   say: (text: string) => void,
