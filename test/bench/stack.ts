@@ -63,7 +63,8 @@ export async function benchStack(context: BenchContext, deps: { daemon: string; 
         // That time is mostly the services' `monitor`, which does not vary.
         if (side.waits && round > 1) continue
         const taken = [await deploy(lab, side, 1), await deploy(lab, side, 2)]
-        context.say(`stack: round ${round} of ${rounds}, ${name}: ${taken.map(({ tookMs }) => Math.round(tookMs))} ms`)
+        const times = taken.map(({ tookMs }) => `${Math.round(tookMs)} ms`).join(', ')
+        context.say(`stack: round ${round} of ${rounds}, ${name}: ${times}`)
         samples.get(name)?.push(taken)
         await removeStack(side)
       }
