@@ -1,6 +1,6 @@
 /**
  * Runs benches and prints their figures as a table, then as one line of JSON. See `scripts/bench.sh`.
- *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd] [--compose PROGRAM] [--scale 0.2]
+ *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd|0.1.0] [--compose PROGRAM] [--scale 0.2]
  *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
  *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--ports] [--without rest,update,drain,death]
  *       [--profiles FOLDER] [--silent-leader] [--daemon PATH] [--json FILE]
@@ -15,6 +15,7 @@ import { repositoryRoot } from '../lab/lab-paths.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
+import { isEarlierRelease } from '../support/earlier-release.js'
 import { benchAnyNode } from './any-node.js'
 import { benchAutoscale } from './autoscale.js'
 import { benchBackup } from './backup.js'
@@ -27,6 +28,7 @@ import { benchCopy } from './copy.js'
 import { benchDashboard } from './dashboard.js'
 import { benchDeadHost } from './dead-host.js'
 import { DockerEngine } from './docker-engine.js'
+import { besideEarlier, measureRelease } from './earlier-figures.js'
 import { benchEncrypted } from './encrypted.js'
 import { benchHttpChanges } from './http-changes.js'
 import { benchHttpCpu } from './http-cpu.js'
@@ -117,8 +119,9 @@ const otherBenches: Readonly<Record<string, Bench>> = {
     }),
 }
 
-const { values, positionals } = parseArgs({
+const { values, positionals, tokens } = parseArgs({
   allowPositionals: true,
+  tokens: true,
   options: {
     peer: { type: 'string' },
     compose: { type: 'string' },
@@ -146,30 +149,35 @@ async function main(): Promise<void> {
   if (unknown !== undefined) throw new Error(`there is no bench '${unknown}' (known: ${Object.keys(all).join(', ')})`)
   if (values.peer === 'etcd' && positionals.join() !== 'writes')
     throw new Error('etcd is a peer for one bench only: writes --peer etcd')
-  if (values.peer !== undefined && values.peer !== 'etcd' && !(values.peer in peers))
-    throw new Error(`there is no peer '${values.peer}' (known: ${Object.keys(peers).join(', ')})`)
+  const release = isEarlierRelease(values.peer) ? values.peer : undefined
+  if (values.peer !== undefined && values.peer !== 'etcd' && release === undefined && !(values.peer in peers))
+    throw new Error(`there is no peer '${values.peer}' (known: ${Object.keys(peers).join(', ')}, etcd, 0.1.0)`)
   const scale = Number(values.scale)
   if (!(scale > 0)) throw new Error(`--scale takes a number above 0, not '${values.scale}'`)
   const wanted = positionals.length > 0 ? positionals : Object.keys(all)
   const context = { scale, say: (line: string) => void process.stderr.write(`-- ${line}\n`) }
   const machine = machineFacts()
 
-  const figures: Figure[] = []
+  const earlier = release === undefined ? [] : await measureRelease(release, argsForRelease(), context.say)
+  const own: Figure[] = []
   const onEngines = wanted.filter((name) => name in engineBenches)
   // A daemon with a probe must not be used for measuring memory and speed.
   const [watched, plain] = [
     onEngines.filter((name) => probedBenches.has(name)),
     onEngines.filter((name) => !probedBenches.has(name)),
   ]
-  if (plain.length > 0) figures.push(...(await runOnEngines(plain, context, false)))
-  if (watched.length > 0) figures.push(...(await runOnEngines(watched, context, true)))
-  for (const name of wanted) figures.push(...((await otherBenches[name]?.({ ...context, engines: [] })) ?? []))
+  if (plain.length > 0) own.push(...(await runOnEngines(plain, context, false)))
+  if (watched.length > 0) own.push(...(await runOnEngines(watched, context, true)))
+  for (const name of wanted) own.push(...((await otherBenches[name]?.({ ...context, engines: [] })) ?? []))
+  const figures = besideEarlier(own, earlier)
 
   const report: Report = {
     at: new Date().toISOString(),
     machine,
     skep: versionOf(values.daemon),
-    ...(values.peer !== undefined && { peer: versionOf(values.peer === 'docker' ? 'dockerd' : values.peer) }),
+    ...(values.peer !== undefined && {
+      peer: release ?? versionOf(values.peer === 'docker' ? 'dockerd' : values.peer),
+    }),
     figures: figures.map((figure) => {
       const peerToSkep = ratio(figure)
       return { ...figure, ...(peerToSkep !== undefined && { peerToSkep }) }
@@ -181,6 +189,16 @@ async function main(): Promise<void> {
     `${machine.system}, Linux ${machine.kernel}, ${machine.cores} x ${machine.cpu}, Node.js ${machine.node}, load ${machine.loadBefore}\n`,
   )
   process.stdout.write(`${formatTable(figures, values.peer ?? peerName(figures))}\n${JSON.stringify(report)}\n`)
+}
+
+/** The arguments, without those that concern only the current source. */
+function argsForRelease(): string[] {
+  const options = tokens.filter((token) => token.kind === 'option')
+  const shared = options.filter(({ name }) => !['peer', 'daemon', 'json', 'profiles'].includes(name))
+  return [
+    ...positionals,
+    ...shared.map(({ name, value }) => (value === undefined ? `--${name}` : `--${name}=${value}`)),
+  ]
 }
 
 function positive(option: 'managers' | 'replicas'): number {
@@ -198,12 +216,12 @@ async function runOnEngines(
 ): Promise<Figure[]> {
   const probeFolder = probe ? mkdtempSync(join(tmpdir(), 'skep-bench-probe-')) : undefined
   const program = resolve(values.daemon)
+  const peer = peers[values.peer ?? '']
   const lab = await Lab.create({
-    hosts: values.peer === undefined ? 1 : 2,
+    hosts: peer ? 2 : 1,
     daemon: probeFolder === undefined ? [program] : probed(program, probeFolder),
   })
   const engines: MeasuredEngine[] = [new SkepEngine(lab.host(1), probeFolder)]
-  const peer = peers[values.peer ?? '']
   if (peer) engines.push(peer(lab.host(2)))
   try {
     const archive = join(lab.folder, 'busybox.tar')

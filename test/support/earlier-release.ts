@@ -5,17 +5,29 @@ import { execOk } from '#sys/exec.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const commits = { '0.1.0': 'cdadb80' } as const
+export type EarlierRelease = keyof typeof commits
+
+export const isEarlierRelease = (name: string | undefined): name is EarlierRelease =>
+  name !== undefined && Object.hasOwn(commits, name)
 
 /** The command of an earlier release's skepd. The first call builds it from the git history into `.cache`. */
-export async function earlierDaemon(release: keyof typeof commits): Promise<string[]> {
+export async function earlierDaemon(release: EarlierRelease): Promise<string[]> {
   const programs = join(root, '.cache', `skep-${release}`)
-  if (!existsSync(programs)) await build(commits[release], programs)
+  if (!existsSync(programs)) await build(release, { packages: '--omit=dev', keep: 'dist', target: programs })
   return [process.execPath, join(programs, 'skepd')]
 }
 
-async function build(commit: string, programs: string): Promise<void> {
+/** The directory of an earlier release's built source, with the packages of its tests. The first call makes it. */
+export async function earlierSource(release: EarlierRelease): Promise<string> {
+  const source = join(root, '.cache', `skep-${release}-source`)
+  if (!existsSync(source)) await build(release, { packages: '--include=dev', keep: '.', target: source })
+  return source
+}
+
+async function build(release: EarlierRelease, how: { packages: string; keep: string; target: string }): Promise<void> {
+  const commit = commits[release]
   mkdirSync(join(root, '.cache'), { recursive: true })
-  const source = mkdtempSync(`${programs}-source-`)
+  const source = mkdtempSync(`${how.target}-unfinished-`)
   try {
     await execOk('git', ['-C', root, 'archive', '-o', join(source, 'source.tar'), commit]).catch((cause: unknown) => {
       throw new Error(`this clone lacks commit ${commit}: get its history with "git fetch --unshallow"`, { cause })
@@ -23,11 +35,11 @@ async function build(commit: string, programs: string): Promise<void> {
     const steps = [
       'cd "$0"',
       'tar -xf source.tar',
-      'npm ci --omit=dev --ignore-scripts --prefer-offline --no-fund --no-audit',
+      `npm ci ${how.packages} --ignore-scripts --prefer-offline --no-fund --no-audit`,
       'node scripts/build.mjs',
     ]
     await execOk('sh', ['-c', steps.join(' && '), source])
-    renameSync(join(source, 'dist'), programs)
+    renameSync(join(source, how.keep), how.target)
   } finally {
     rmSync(source, { recursive: true, force: true })
   }
