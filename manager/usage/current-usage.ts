@@ -59,34 +59,21 @@ export class CurrentUsage {
 
   /** Adds up the fresh figures of tasks, such as those of a service. Tasks that have ended are left out. */
   sum(tasks: readonly Task[]): UsageSum {
-    const view = this.deps.store.view()
-    const oldestMs = this.oldestFreshMs()
-    const sum: UsageSum = { placed: [], started: 0, measured: 0, usage: {} }
-    for (const task of tasks) {
-      if (!isPlaced(task) || task.serviceId === '') continue
-      const report = this.reports.get(task.nodeId)
-      const isFresh =
-        report && report.receivedMs >= oldestMs && view.get('node', task.nodeId)?.status.state !== NodeState.down
-      const usage = isFresh ? report.tasks.get(task.id) : undefined
-      // A task that was replaced on a lost node stays `running` for a day.
-      if (!usage && task.desiredState >= TaskState.shutdown) continue
-      sum.placed.push(task)
-      if (usage || task.status.state >= TaskState.starting) sum.started++
-      if (!usage) continue
-      sum.measured++
-      for (const name of usageFigureNames) {
-        const value = usage[name]
-        if (value !== undefined) sum.usage[name] = (sum.usage[name] ?? 0) + value
-      }
-    }
-    if (sum.started === 0) for (const name of usageFigureNames) sum.usage[name] = 0
-    return sum
+    const sum = emptySum()
+    for (const task of tasks) if (isMeasurable(task)) addTask(sum, task, this.freshUsageOn(task.nodeId)?.get(task.id))
+    return finishSum(sum)
   }
 
-  /** As `sum`, for the tasks of a node. A node without tasks does not report, so it uses 0 as long as it is ready. */
+  /** As `sum`, for the tasks of a node. */
   sumOfNode(node: Node): UsageSum {
-    const sum = this.sum(this.deps.store.view().tasksByNode(node.id))
-    return sum.started === 0 && absenceOf(node) !== undefined ? { ...sum, usage: {} } : sum
+    return finishNodeSum(this.sum(this.deps.store.view().tasksByNode(node.id)), node)
+  }
+
+  /** The figures of a node's tasks by their ids. Undefined if its report is too old, or the node is down. */
+  freshUsageOn(nodeId: string): ReadonlyMap<string, Usage> | undefined {
+    const report = this.reports.get(nodeId)
+    if (!report || report.receivedMs < this.oldestFreshMs()) return undefined
+    return this.deps.store.view().get('node', nodeId)?.status.state === NodeState.down ? undefined : report.tasks
   }
 
   /** Why a node has no figures, as the rest of a sentence that begins with its name. */
@@ -99,6 +86,36 @@ export class CurrentUsage {
   oldestFreshMs(): number {
     return this.deps.clock.monotonicMs() - 2 * this.periodMs - 3_000
   }
+}
+
+export const emptySum = (): UsageSum => ({ placed: [], started: 0, measured: 0, usage: {} })
+
+/** Whether the task belongs to a service and holds resources on a node. */
+export const isMeasurable = (task: Task): boolean => isPlaced(task) && task.serviceId !== ''
+
+/** Adds a measurable task with its fresh figures, if it has any. */
+export function addTask(sum: UsageSum, task: Task, usage: Usage | undefined): void {
+  // A task that was replaced on a lost node stays `running` for a day.
+  if (!usage && task.desiredState >= TaskState.shutdown) return
+  sum.placed.push(task)
+  if (usage || task.status.state >= TaskState.starting) sum.started++
+  if (!usage) return
+  sum.measured++
+  for (const name of usageFigureNames) {
+    const value = usage[name]
+    if (value !== undefined) sum.usage[name] = (sum.usage[name] ?? 0) + value
+  }
+}
+
+/** Call it after the last task: tasks that have not started use nothing. */
+export function finishSum(sum: UsageSum): UsageSum {
+  if (sum.started === 0) for (const name of usageFigureNames) sum.usage[name] = 0
+  return sum
+}
+
+/** As `finishSum`. A node without tasks does not report, so it uses 0 only as long as it is ready. */
+export function finishNodeSum(sum: UsageSum, node: Node): UsageSum {
+  return sum.started === 0 && absenceOf(node) !== undefined ? { ...sum, usage: {} } : finishSum(sum)
 }
 
 function absenceOf(node: Node): string | undefined {

@@ -4,7 +4,15 @@ import { usageFigureNames, usageFigures, usageScopes, type UsageHistoryJson, typ
 import { TimeSlice } from '#sys/time-slice.js'
 import type { UsageHistoryChunk, UsageSeries } from '#wire/services/usage-service.js'
 import type { Store } from '../store/store.js'
-import type { CurrentUsage, UsageSum } from './current-usage.js'
+import {
+  addTask,
+  emptySum,
+  finishNodeSum,
+  finishSum,
+  isMeasurable,
+  type CurrentUsage,
+  type UsageSum,
+} from './current-usage.js'
 import { History } from './history.js'
 
 /** The values of a point. */
@@ -23,27 +31,40 @@ export class UsageHistory {
     this.scopes = { services: create(), tasks: create(), nodes: create() }
   }
 
-  /** Adds the current figures. `periodMs` is the time between two calls. */
+  /** Adds the current figures, in one pass over the tasks. `periodMs` is the time between two calls. */
   async record(periodMs: number): Promise<void> {
     const { store, current } = this.deps
+    const view = store.view()
     const slice = new TimeSlice()
-    const add = (scope: UsageScope, key: string, { started, measured, usage }: UsageSum): void => {
-      const figures = usageFigureNames.map((name) => usage[name] ?? Number.NaN)
-      this.scopes[scope].record(key, [started, measured, ...figures], periodMs)
+    const add = (scope: UsageScope, key: string, { started, measured, usage }: Omit<UsageSum, 'placed'>): void => {
+      const reading = [started, measured]
+      for (const name of usageFigureNames) reading.push(usage[name] ?? Number.NaN)
+      this.scopes[scope].record(key, reading, periodMs)
     }
-    for (const { id } of store.view().list('service')) {
-      const sum = current.sum(store.view().tasksByService(id))
-      add('services', id, sum)
-      for (const task of sum.placed) {
-        const own = current.sum([task])
-        if (own.measured > 0) add('tasks', slotKey(task), own)
-        const pause = slice.pause()
-        if (pause) await pause
+    const services = new Map(view.list('service').map(({ id }) => [id as string, emptySum()]))
+    const nodes = new Map(
+      view
+        .list('node')
+        .map((node) => [node.id as string, { node, sum: emptySum(), fresh: current.freshUsageOn(node.id) }]),
+    )
+    for (const tasks of view.listInParts('task')) {
+      for (const task of tasks) {
+        if (!isMeasurable(task)) continue
+        const ofNode = nodes.get(task.nodeId)
+        const ofService = services.get(task.serviceId)
+        const usage = ofNode?.fresh?.get(task.id)
+        if (ofNode) addTask(ofNode.sum, task, usage)
+        if (ofService) addTask(ofService, task, usage)
+        if (ofService && usage) add('tasks', slotKey(task), { started: 1, measured: 1, usage })
       }
       await slice.pause()
     }
-    for (const node of store.view().list('node')) {
-      add('nodes', node.id, current.sumOfNode(node))
+    for (const [id, sum] of services) {
+      add('services', id, finishSum(sum))
+      await slice.pause()
+    }
+    for (const { node, sum } of nodes.values()) {
+      add('nodes', node.id, finishNodeSum(sum, node))
       await slice.pause()
     }
   }
