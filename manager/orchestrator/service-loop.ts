@@ -53,6 +53,12 @@ interface Filling {
 /** Task changes per transaction. Others get their turn between two of them. */
 const stepsMax = 200
 
+/**
+ * Transactions of updates that may wait for their commit at once. A replaced task takes four steps, so with one
+ * transaction at a time, the latency of commits would set the pace of a large update.
+ */
+const updateCommitsMax = 4
+
 /** The most tasks to look at in one transaction. A new leader has to look at all of them. */
 const checksPerPassMax = 2_000
 
@@ -135,22 +141,34 @@ export class ServiceLoop implements LoopHandler {
   }
 
   async run(): Promise<void> {
-    while (this.hasWork()) {
-      try {
-        await this.deps.store.update((tx) => this.round(tx))
-        this.budget = Math.min(stepsMax, this.budget * 2)
-        if (this.hasWork()) await this.deps.store.nextTurn()
-      } catch (thrown) {
-        // Large specs need smaller transactions, from a new snapshot.
-        if (thrown instanceof TransactionTooLargeError) this.budget = Math.max(1, Math.floor(this.budget / 4))
-        throw thrown
-      }
+    const commits: Promise<void>[] = []
+    const failures: unknown[] = []
+    // After a failure, this loop remembers decisions that the store does not have. No round may build on them.
+    while (failures.length === 0 && this.hasWork()) {
+      commits.push(this.commitRound().catch((thrown: unknown) => void failures.push(thrown)))
+      while (commits.length >= (this.updates.hasReady ? updateCommitsMax : 1)) await commits.shift()
+      if (this.hasWork()) await this.deps.store.nextTurn()
     }
+    await Promise.all(commits)
+    if (failures.length > 0) throw failures[0]
   }
 
   stop(): void {
     this.restarts.reset()
     this.updates.reset()
+  }
+
+  private async commitRound(): Promise<void> {
+    const { budget } = this
+    try {
+      await this.deps.store.update((tx) => this.round(tx))
+      // A later round may have lowered it meanwhile.
+      if (this.budget === budget) this.budget = Math.min(stepsMax, budget * 2)
+    } catch (thrown) {
+      // Large specs need smaller transactions, from a new snapshot.
+      if (thrown instanceof TransactionTooLargeError) this.budget = Math.max(1, Math.floor(this.budget / 4))
+      throw thrown
+    }
   }
 
   private hasWork(): boolean {

@@ -177,7 +177,7 @@ export class RestartSupervisor {
   observe(change: StoreChange): void {
     if (change.table === 'task') {
       const task = change.object
-      this.held.observe(task, change.action === 'remove')
+      this.held.observe(task, change.old, change.action === 'remove')
       if (change.action === 'remove') this.cancel(task.id)
       if (change.action === 'remove' || !isWanted(task)) this.runningSinceMs.delete(task.id)
       else if (task.status.state === TaskState.running && !this.runningSinceMs.has(task.id)) this.noteRunning(task, 0)

@@ -13,6 +13,11 @@ export function startsBesideOld(task: Task, { order }: UpdateConfig): boolean {
   return order === UpdateOrder.startFirst && task.status.state >= TaskState.assigned && !task.inPlace
 }
 
+/** Whether a new task is not prepared yet and has met no obstacle. The old tasks of its slot then run on. */
+export function isOnItsWay({ status: { state, err, message } }: Task): boolean {
+  return state < TaskState.ready && err === '' && message !== waitsForPredecessor
+}
+
 /**
  * Why the old tasks of a slot have to stop now. Undefined while they run on: they stop only when the new task has come as
  * far as it can beside them.

@@ -6,7 +6,7 @@ import { TaskState } from '#model/task-state.js'
 import { waitsForStartOrder, type Task } from '#model/task.js'
 import { isWanted, type Slot, type SlotKey } from '../slots.js'
 import type { NewTask } from '../task-factory.js'
-import { reasonToStopOld, rolloutConfigOf } from './order.js'
+import { isOnItsWay, reasonToStopOld, rolloutConfigOf } from './order.js'
 
 /** The newest state of the service's tasks, as a rollout sees it. */
 export interface RolloutView {
@@ -336,6 +336,7 @@ export class Rollout {
     }
     const task = view.task(work.taskId)
     if (task && isWanted(task) && !this.failed.has(task.id)) {
+      if (isOnItsWay(task)) return
       const olds = view.slot(key).filter((other) => other.id !== task.id && isWanted(other))
       this.stopOlds(task, olds, actions)
       if (task.status.state < TaskState.running && (!isUnplaced(task) || this.lacksNode(task, key, view))) return

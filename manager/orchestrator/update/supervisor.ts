@@ -17,7 +17,7 @@ import { raiseDesired, type Plan } from '../plan.js'
 import { isAwaitable } from '../restart/predecessors.js'
 import type { RestartSupervisor } from '../restart/supervisor.js'
 import { groupBySlot, isGlobal, isWanted, slotKey, type SlotKey } from '../slots.js'
-import { isTaskDirty, newTask, type TaskFactory } from '../task-factory.js'
+import { isTaskDirty, neighbouringIds, newTask, type TaskFactory } from '../task-factory.js'
 import { rollBack } from './roll-back.js'
 import { isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 
@@ -199,6 +199,8 @@ export class UpdateSupervisor {
   ): RolloutView {
     const global = isGlobal(service)
     let withoutNode: number | undefined
+    let hasOldManager: boolean | undefined
+    let factory: TaskFactory | undefined
     const countWithoutNode = (): number => {
       const tasks = tx.tasksByService(service.id)
       countChecked(tasks.length)
@@ -217,10 +219,10 @@ export class UpdateSupervisor {
       isStopping: (task) => !isWanted(task) && isAwaitable(tx, task),
       withoutNode: () => (withoutNode ??= countWithoutNode()),
       mustWait: () => !mayStart(tx.get('service', service.id) ?? service, service.specVersion),
-      hasOldManager: () => tx.managers().some((node) => !runsAtLeast(node, preparesAheadSince)),
+      hasOldManager: () => (hasOldManager ??= tx.managers().some((node) => !runsAtLeast(node, preparesAheadSince))),
       make: (_, like) =>
         newTask(
-          this.factory,
+          (factory ??= { ...this.factory, ids: neighbouringIds(this.factory.ids) }),
           cluster,
           service,
           global ? { nodeId: like.nodeId } : { slot: like.slot },

@@ -8,6 +8,7 @@ import type { ServiceKind } from '#manager/orchestrator/service-loop.js'
 import { ServiceLoop } from '#manager/orchestrator/service-loop.js'
 import type { StoreChange } from '#manager/store/store-loop.js'
 import { reconcileReplicated } from '#manager/orchestrator/replicated/reconcile.js'
+import { settle } from '#test/support/manual-clock.js'
 import { TestManager } from '#test/support/manager-loops.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { cluster, node, service, serviceSpec, task } from '#test/support/objects.js'
@@ -150,6 +151,65 @@ describe('a service with very many replicas', () => {
     await store.update((tx) => tx.list('service').forEach((one) => updates.update(tx, one, [])))
     assert.deepEqual(await statesAfterStep(), ['completed', 'completed', 'updating', 'updating'])
     assert.deepEqual(await statesAfterStep(), ['completed', 'completed', 'completed', 'completed'])
+  })
+
+  /** An orchestrator with an update of 1,000 replicas ahead. The test settles each of its commits. */
+  async function beginUpdate() {
+    const { store, clock, ids } = createTestStore()
+    const update = {
+      parallelism: 0,
+      delayNs: 0,
+      failureAction: 'pause',
+      maxFailureRatio: 0,
+      order: 'stop-first',
+    } as const
+    const spec = serviceSpec('web', { mode: { kind: 'replicated', replicas: 1_000 }, update })
+    await store.update((tx) => {
+      tx.create(
+        'service',
+        service('web', { spec: { ...spec, task: { ...spec.task, forceUpdate: 1 } }, specVersion: 9 }),
+      )
+      for (let slot = 1; slot <= 1_000; slot++)
+        tx.create('task', task(`t${slot}`, { serviceId: 'web' as ServiceId, slot }))
+    }, Infinity)
+    const commits: { resolve: () => void; reject: (why: Error) => void }[] = []
+    const updateSlowly = async (...args: Parameters<typeof store.update>): Promise<void> => {
+      const settled = new Promise<void>((resolve, reject) => commits.push({ resolve, reject }))
+      await Promise.all([store.update(...args), settled])
+    }
+    const slow = Object.create(store, {
+      update: { value: updateSlowly },
+      nextTurn: { value: () => Promise.resolve() },
+    }) as typeof store
+    const deps = { store: slow, clock, ids, rng: seededRng(1), log: nullLogger }
+    const loop = new ServiceLoop(deps, kindWith({ updates: true }), () => undefined)
+    finishSteps(loop.read(store.view()))
+    const running = loop.run()
+    await settle()
+    return { store, commits, running }
+  }
+
+  it('is updated with four transactions under way, whose new tasks have neighbouring ids', async () => {
+    const { store, commits } = await beginUpdate()
+    assert.equal(commits.length, 4)
+    commits[0]?.resolve()
+    await settle()
+    assert.equal(commits.length, 5)
+    const made = store
+      .view()
+      .list('task')
+      .filter(({ specVersion }) => specVersion === 9)
+    assert.ok(made.length > 50)
+    assert.ok(new Set(made.map(({ id }) => id.slice(0, 2))).size <= commits.length)
+  })
+
+  it('gets no further transaction after one of its update has failed', async () => {
+    const { commits, running } = await beginUpdate()
+    commits[2]?.reject(new Error('no longer the leader'))
+    await settle()
+    for (const { resolve } of commits) resolve()
+    await assert.rejects(running, /no longer the leader/)
+    assert.equal(commits.length, 4)
   })
 
   it('is updated all at once, in as many transactions as it takes', async () => {
