@@ -85,6 +85,7 @@ export function assertManager(node: Pick<Node, 'spec'> | undefined, nodeId: stri
  */
 class RoleManager implements LoopHandler {
   readonly name = 'role manager'
+  readonly ignoresTasks = true
   private readonly nodes = new Set<string>()
   private timer: Timer | undefined
   private unsubscribe: (() => void) | undefined

@@ -33,6 +33,7 @@ const sleepMsMax = 10 * 60_000
 /** Orders and renews the certificates whose source is ACME. Without such a name it does nothing. */
 class AcmeLoop implements LoopHandler {
   readonly name = 'ACME loop'
+  readonly ignoresTasks = true
   private readonly names = new Set<string>()
   private readonly running = new Set<string>()
   /** The failures in a row of each name under this leader. Those that cost no order are recorded nowhere else. */

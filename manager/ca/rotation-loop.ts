@@ -19,6 +19,7 @@ const reissueAfterMs = 30_000
  */
 class Rotation implements LoopHandler {
   readonly name = 'root rotation'
+  readonly ignoresTasks = true
   private readonly issuers = new Map<string, Issuer>()
   private readonly waitingSinceMs = new Map<NodeId, number>()
   private timer: Timer | undefined

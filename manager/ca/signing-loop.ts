@@ -13,6 +13,7 @@ const atOnce = 16
 /** Signs nodes' certificate requests: `pending` becomes `issued`, or `failed` with the reason. */
 class Signing implements LoopHandler {
   readonly name = 'certificate signing'
+  readonly ignoresTasks = true
   private readonly pending = new Set<NodeId>()
   /** Nodes whose request is being handled. */
   private readonly inFlight = new Map<NodeId, Promise<void>>()

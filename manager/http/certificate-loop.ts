@@ -36,6 +36,7 @@ type Content = Omit<HttpCertificate, 'meta'>
  */
 class CertificateKeeper implements LoopHandler {
   readonly name = 'HTTP certificates'
+  readonly ignoresTasks = true
   private readonly routed = new Map<string, Service>()
   private wanted: ReadonlyMap<string, WantedCertificate> = new Map()
   private extraDomains: string[] = []

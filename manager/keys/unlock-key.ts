@@ -42,6 +42,7 @@ type ApplyUnlockKey = (key: Uint8Array | undefined, version: number) => Promise<
 /** Passes on the unlock key whenever the cluster object changes. */
 class UnlockFollower implements LoopHandler {
   readonly name = 'unlock key'
+  readonly ignoresTasks = true
   private cluster: Cluster | undefined
 
   constructor(private readonly apply: ApplyUnlockKey) {}

@@ -34,6 +34,7 @@ interface Outage {
  */
 class FailoverLoop implements LoopHandler {
   readonly name = 'automatic promotion'
+  readonly ignoresTasks = true
   /** By the id of the standby record. */
   private readonly outages = new Map<string, Outage>()
   private readonly stopped = new AbortController()

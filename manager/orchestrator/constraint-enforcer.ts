@@ -82,6 +82,7 @@ function hasResources({ spec, assignedGenericResources }: Task): boolean {
 /** Rejects tasks that no longer fit their node after a change of the node. Orchestrators replace them. */
 class ConstraintEnforcer implements LoopHandler {
   readonly name = 'constraint enforcer'
+  readonly ignoresTasks = true
   private readonly nodes = new Set<string>()
 
   constructor(private readonly deps: LoopDeps) {}

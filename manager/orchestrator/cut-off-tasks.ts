@@ -26,6 +26,7 @@ export function stoppedAfterMs({ spec }: Pick<Task, 'spec'>): number | undefined
  */
 class CutOffTasks implements LoopHandler {
   readonly name = 'tasks of nodes that are cut off'
+  readonly ignoresTasks = true
   /** By node that is down. */
   private readonly timers = new Map<string, Timer[]>()
   /** By task: whether its time is over, or has only begun. */

@@ -45,6 +45,7 @@ interface Needed {
 /** Has two nodes, and each manager that has it anyway, keep every image that no registry has. */
 class ImageCopies implements LoopHandler {
   readonly name = 'image copies'
+  readonly ignoresTasks = true
   private needed = new Map<string, Needed>()
   private readonly openByNode = new Map<string, number>()
   private readonly stopped = new AbortController()

@@ -45,6 +45,7 @@ interface Progress {
 /** Keeps a record for the volumes whose labels ask for a standby copy, and runs their rounds in the background. */
 class StandbyLoop implements LoopHandler {
   readonly name = 'standby copies'
+  readonly ignoresTasks = true
   /** The services whose mounts ask for copies, and the nodes whose volumes do. */
   private readonly serviceIds = new Set<string>()
   private readonly nodeIds = new Set<string>()

@@ -24,6 +24,8 @@ export type StoreChange = Exclude<StoreEvent, { table: 'commit' | 'restore' }>
 export interface LoopHandler {
   /** The name of the loop in the log. */
   readonly name: string
+  /** Changes of tasks, which are most of all changes, neither reach `observe` nor cause a run. */
+  readonly ignoresTasks?: boolean
   /** Forgets everything and reads the whole store. Called at the start, and whenever changes may have been missed. */
   reset(tx: ReadTx): void
   /** The part of `reset` that may take long. Neither `observe` nor `run` is called before it has ended. */
@@ -35,6 +37,9 @@ export interface LoopHandler {
   /** Cancels timers. Called once more when an unfinished run has ended. */
   stop?(): void
 }
+
+const isNotCommit = ({ table }: StoreEvent): boolean => table !== 'commit'
+const isNotOfTask = ({ table }: StoreEvent): boolean => table !== 'task' && table !== 'commit'
 
 /**
  * Runs a handler on the store while this manager leads. Changes that arrive while a run waits for its commit are
@@ -89,7 +94,7 @@ export class StoreLoop implements AsyncDisposable {
 
   private resubscribe(): void {
     this.subscription?.close()
-    const { tx, events } = this.deps.store.viewAndWatch()
+    const { tx, events } = this.deps.store.viewAndWatch(this.handler.ignoresTasks ? isNotOfTask : isNotCommit)
     this.subscription = events
     this.handler.reset(tx)
     const backlog: StoreEvent[][] = []

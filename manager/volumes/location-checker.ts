@@ -24,6 +24,7 @@ const withoutNodeMaxMs = 7 * 24 * 3_600_000
  */
 class LocationChecker implements LoopHandler {
   readonly name = 'volume location checker'
+  readonly ignoresTasks = true
   /** Ids of records that are unchecked or whose service was removed. */
   private readonly due = new Set<string>()
   /** Nodes that have not answered yet. */

@@ -56,6 +56,7 @@ interface Watch {
  */
 class Canaries implements LoopHandler {
   readonly name = 'canaries'
+  readonly ignoresTasks = true
   private readonly watches = new Map<string, Watch | undefined>()
   private timer: Timer | undefined
 
