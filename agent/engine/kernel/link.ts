@@ -251,6 +251,18 @@ export class LinkRemover implements Disposable {
     return this.requests.run(() => this.socket.batchElsewhere(requests))
   }
 
+  /** Resolves when these links are down. Missing ones are ignored. */
+  setDown(names: readonly string[]): Promise<void> {
+    const requests = names.map((name) => ({
+      what: `set link ${name} down`,
+      type: RouteType.setLink,
+      flags: 0,
+      body: setLinkBody(0, { name, up: false }),
+      tolerate: ['ENODEV'],
+    }))
+    return this.requests.run(() => this.socket.batchElsewhere(requests))
+  }
+
   [Symbol.dispose](): void {
     void this.requests.run(() => this.socket.close())
   }

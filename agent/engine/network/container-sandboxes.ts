@@ -2,11 +2,14 @@ import { conflict, internal, messageOf } from '#base/errors.js'
 import type { ContainerConnections } from './container-connections.js'
 import type { ContainerPorts } from './ports/container-ports.js'
 import type { EndpointTable } from './endpoint-table.js'
-import type { Sandbox } from './endpoint.js'
+import type { Endpoint, Sandbox } from './endpoint.js'
 import type { Networks } from './networks.js'
 import type { SandboxWatchers } from './sandbox-watchers.js'
 import type { ContainerNamespaces } from './container-namespaces.js'
 import type { SandboxInfo, SandboxMode } from './types.js'
+
+/** With fewer containers on the host, the kernel destroys a namespace quickly. */
+export const manySandboxes = 64
 
 export interface ContainerSandboxesDeps {
   networks: Networks
@@ -84,13 +87,14 @@ export class ContainerSandboxes {
           namespaces.withExisting(containerId, (opened) => driver.release?.(endpoint, opened)),
         )
     }
+    const isHeld = this.holdIfCrowded(containerId, connected)
     // The kernel removes the interfaces with the namespace in the background, which is faster than to delete them.
     namespaces.remove(containerId)
     const deleted = [
       ...connected.map((endpoint) => {
         const network = networks.get(endpoint.networkId)
         return connections.retire(endpoint, () =>
-          network ? networks.driverOf(network).cleanUpEndpoint?.(network, endpoint) : undefined,
+          network && !isHeld ? networks.driverOf(network).cleanUpEndpoint?.(network, endpoint) : undefined,
         )
       }),
       endpoints.deleteSandbox(containerId),
@@ -110,6 +114,21 @@ export class ContainerSandboxes {
       const network = networks.get(endpoint.networkId)
       if (network) connections.join(network, endpoint)
     }
+  }
+
+  /**
+   * Hands the namespace to `EndedNamespaces` on a host with many containers. Only one with nothing but veth pairs on
+   * bridges, because other drivers' interfaces occupy an address or a device for as long as they exist.
+   */
+  private holdIfCrowded(containerId: string, connected: readonly Endpoint[]): boolean {
+    const { networks, endpoints, namespaces } = this.deps
+    const { endedNamespaces: ended, name: bridge } = networks.bridgeDriver
+    if (endpoints.sandboxCount + ended.count < manySandboxes || connected.length === 0) return false
+    if (connected.some(({ networkId }) => networks.get(networkId)?.driver !== bridge)) return false
+    if (!namespaces.exists(containerId)) return false
+    const hostLinks = connected.map(({ hostLink }) => hostLink)
+    ended.hold(namespaces.path(containerId), hostLinks)
+    return true
   }
 
   private pathOf(sandbox: Sandbox): string | undefined {

@@ -30,7 +30,7 @@ export class EndpointTable {
     return this.byNetwork.get(networkId) ?? []
   }
   find(containerId: string, networkId: string): Endpoint | undefined {
-    return this.ofNetwork(networkId).find((one) => one.containerId === containerId)
+    return this.ofContainer(containerId).find((one) => one.networkId === networkId)
   }
 
   /** Readable at once. The promise resolves when it is durable. */
@@ -66,6 +66,9 @@ export class EndpointTable {
     return this.store.delete(`endpoint/${endpoint.endpointId}`)
   }
 
+  get sandboxCount(): number {
+    return this.sandboxes.size
+  }
   allSandboxes(): Sandbox[] {
     return [...this.sandboxes.values()]
   }

@@ -10,6 +10,7 @@ import { unlessAborted } from '#base/abort.js'
 import { prefixesOf } from './address-book.js'
 import type { AddressBook } from './address-book.js'
 import { BridgeDriver, tableNetwork } from './drivers/bridge/bridge-driver.js'
+import { EndedNamespaces } from './drivers/bridge/ended-namespaces.js'
 import { LingeringLinks } from './drivers/bridge/lingering-links.js'
 import { checkConfigOnly, withConfiguration } from './config-network.js'
 import { DevicelessDriver } from './drivers/deviceless-driver.js'
@@ -81,7 +82,9 @@ export class Networks {
 
   constructor(private readonly deps: NetworksDeps) {
     this.table = new NetworkTable(deps.store)
-    this.bridgeDriver = new BridgeDriver(deps.kernel, deps.table, deps.options.mtu ?? 1500, new LingeringLinks(deps))
+    const lingering = new LingeringLinks(deps)
+    const ended = new EndedNamespaces(deps, lingering)
+    this.bridgeDriver = new BridgeDriver(deps.kernel, deps.table, deps.options.mtu ?? 1500, lingering, ended)
     this.overlayDriver = new OverlayDriver(deps.kernel, deps.overlayDir, deps.encryption, deps.log)
     const onParents = [new MacvlanDriver(deps.kernel), new IpvlanDriver(deps.kernel)]
     this.parentDrivers = new Map(onParents.map((driver) => [driver.name, driver]))

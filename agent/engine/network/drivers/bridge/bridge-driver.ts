@@ -13,6 +13,7 @@ import type { TableNetwork } from '../../firewall/host-ruleset.js'
 import type { Family, NetworkSpec } from '../../types.js'
 import { checkGatewayModes, readBridgeOptions } from './bridge-options.js'
 import type { BridgeOptions } from './bridge-options.js'
+import type { EndedNamespaces } from './ended-namespaces.js'
 import type { LingeringLinks } from './lingering-links.js'
 
 /** Networks on this host: a Linux bridge, a veth pair for each endpoint, and rules in the host's nftables table. */
@@ -25,6 +26,7 @@ export class BridgeDriver implements NetworkDriver {
     private readonly table: HostTable,
     private readonly defaultMtu: number,
     private readonly lingering: LingeringLinks,
+    readonly endedNamespaces: EndedNamespaces,
   ) {}
 
   validate(spec: NetworkSpec): void {
@@ -76,6 +78,8 @@ export class BridgeDriver implements NetworkDriver {
         'internal',
         `network ${network.name}: its bridge ${options.device} is gone; restart the daemon to make it again`,
       )
+    // A held namespace still has its port on a bridge, which has only 1,023.
+    this.endedNamespaces.release(1)
     this.makePair(endpoint, bridge.index, options, sandbox)
     const link = sandbox.links.find(endpoint.interfaceName)
     if (!link)
@@ -100,6 +104,7 @@ export class BridgeDriver implements NetworkDriver {
 
   /** Deletes the interfaces that ended containers have left. Interfaces of running containers stay. */
   close(): void {
+    this.endedNamespaces[Symbol.dispose]()
     this.lingering[Symbol.dispose]()
   }
 
