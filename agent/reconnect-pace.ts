@@ -31,9 +31,10 @@ export class ReconnectPace {
     this.factor = 1
   }
 
-  /** The pause after a session that had begun. */
-  afterSession(): number {
-    return this.backoff.nextMs() + this.randomMs(this.firstSpreadMs || this.spreadMs)
+  /** The pause after a session that had begun. If it has timed out, the managers may be overloaded already. */
+  afterSession(hasTimedOut = false): number {
+    const isShort = this.firstSpreadMs > 0 && !hasTimedOut
+    return this.backoff.nextMs() + this.randomMs(isShort ? this.firstSpreadMs : this.spreadMs)
   }
 
   /** The pause after an attempt that failed after `tookMs`. */

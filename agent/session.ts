@@ -253,17 +253,19 @@ export class Session {
           }
           if (kindOf(thrown) === 'conflict' && this.deps.onCopy) return this.deps.onCopy(messageOf(thrown))
           const hadBegun = this.current.connected
+          const hasTimedOut = kindOf(thrown) === 'deadline'
           // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
-          if (hadBegun && this.pace.spreadMs > 0 && kindOf(thrown) !== 'deadline') this.nextAddress ??= address
+          if (hadBegun && this.pace.spreadMs > 0 && !hasTimedOut) this.nextAddress ??= address
           else if (address !== undefined) managers.recordFailure(address)
           // Another attempt with a silent manager would fail late, and be followed by the whole spread.
-          if (address !== undefined && this.pace.spreadMs > 0 && kindOf(thrown) === 'deadline' && hadBegun)
-            managers.recordLoss(address)
+          if (address !== undefined && this.pace.spreadMs > 0 && hasTimedOut && hadBegun) managers.recordLoss(address)
           if (address !== undefined) this.deps.connections.stopConnecting?.(address)
-          if (address !== undefined && kindOf(thrown) === 'deadline') this.deps.connections.check?.(address)
+          if (address !== undefined && hasTimedOut) this.deps.connections.check?.(address)
           this.current = { connected: false, error: messageOf(thrown) }
           log.warn(`session with manager ${address ?? '(none)'} ended`, { err: thrown })
-          const pauseMs = hadBegun ? this.pace.afterSession() : this.pace.afterAttempt(clock.monotonicMs() - startMs)
+          const pauseMs = hadBegun
+            ? this.pace.afterSession(hasTimedOut)
+            : this.pace.afterAttempt(clock.monotonicMs() - startMs)
           await delay(clock, pauseMs, signal).catch(() => undefined)
         }
       }

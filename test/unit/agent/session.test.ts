@@ -425,11 +425,13 @@ describe('the session of a node', () => {
       assert.deepEqual([session.state, first.sessions.length], [{ connected: true, manager: 'm1:2377' }, 1])
     })
 
-    it('leaves a silent manager of a large swarm within the first spread, and does not choose it again', async () => {
+    it('leaves a silent manager of a large swarm within the whole spread, and does not choose it again', async () => {
       const first = Object.assign(await startWithThree(), { reconnectSpreadMs: 40_000, firstSpreadMs: 100 })
       await clock.advance(1_000)
       first.hang = true
       await clock.advance(12_500)
+      assert.deepEqual([checked, first.sessions.length, 'manager' in session.state], [['m1:2377'], 1, false])
+      await clock.advance(40_000)
       assert(session.state.connected && session.state.manager !== 'm1:2377')
       assert(!Array.from({ length: 200 }, () => managers.choose()).includes('m1:2377'))
     })
@@ -469,6 +471,15 @@ describe('the session of a node', () => {
     await clock.advance(5_000)
     assert.equal(dispatcher.sessions.length, 1)
     for (let step = 0; step < 100 && dispatcher.sessions.length === 1; step++) await clock.advance(10_000)
+    assert.equal(dispatcher.sessions.length, 2)
+  })
+
+  it('comes back within the first spread if its session has ended without a timeout', async () => {
+    const dispatcher = Object.assign(await start(), { reconnectSpreadMs: 1_000_000, firstSpreadMs: 100 })
+    await clock.advance(1_100)
+    dispatcher.session.close(unavailable('the leader changed'))
+    await settle()
+    await clock.advance(300)
     assert.equal(dispatcher.sessions.length, 2)
   })
 
