@@ -22,26 +22,35 @@ interface NftObject {
 }
 type Tables = [unknown[], unknown[], unknown[], unknown[], unknown[], { nftables: NftObject[] }, number]
 
-/** Counts the entries of the kernel's network tables, in a host's namespace and in all that its daemon has created. */
+const countNft = (tables: Tables, kind: keyof NftObject): number => tables[5].nftables.filter((one) => one[kind]).length
+
+const measures: [name: string, tolerance: number, count: (tables: Tables) => number][] = [
+  ['interfaces', 8, (tables) => tables[0].length],
+  ['neighbours', 15, (tables) => tables[1].length],
+  ['routes', 10, (tables) => tables[2].length],
+  ['routing rules', 4, (tables) => tables[3].length],
+  ['FDB entries', 25, (tables) => tables[4].length],
+  ['nftables tables', 2, (tables) => countNft(tables, 'table')],
+  ['nftables chains', 8, (tables) => countNft(tables, 'chain')],
+  ['nftables rules', 20, (tables) => countNft(tables, 'rule')],
+  ['nftables set elements', 20, (tables) => tables[5].nftables.flatMap(({ set, map }) => (set ?? map)?.elem ?? []).length],
+  ['conntrack entries', 300, (tables) => tables[6]],
+]
+
+/**
+ * Counts the entries of the kernel's network tables: in a host's namespace, plus in the fullest one that its daemon has
+ * created. A sum of all would rise and fall with each container, and hide a slow leak.
+ */
 export async function measureKernelTables(host: LabHost): Promise<Reading[]> {
   const namespaces = netnsFilesOf(host.folder)
   const lines = (await host.runOk('sh', ['-c', listAllTables, listTables, ...namespaces])).split('\n')
   const all: Tables[] = []
   while (lines.length > 0) all.push(lines.splice(0, 7).map((line) => JSON.parse(line) as unknown) as Tables)
-  const sum = (count: (tables: Tables) => number): number => all.reduce((total, tables) => total + count(tables), 0)
-  const nft = all.flatMap((tables) => tables[5].nftables)
-  const elements = nft.flatMap(({ set, map }) => (set ?? map)?.elem ?? [])
   return [
     { name: 'network namespaces', value: namespaces.length, tolerance: 3 },
-    { name: 'interfaces', value: sum((tables) => tables[0].length), tolerance: 15 },
-    { name: 'neighbours', value: sum((tables) => tables[1].length), tolerance: 30 },
-    { name: 'routes', value: sum((tables) => tables[2].length), tolerance: 30 },
-    { name: 'routing rules', value: sum((tables) => tables[3].length), tolerance: 10 },
-    { name: 'FDB entries', value: sum((tables) => tables[4].length), tolerance: 30 },
-    { name: 'nftables tables', value: nft.filter(({ table }) => table).length, tolerance: 6 },
-    { name: 'nftables chains', value: nft.filter(({ chain }) => chain).length, tolerance: 12 },
-    { name: 'nftables rules', value: nft.filter(({ rule }) => rule).length, tolerance: 20 },
-    { name: 'nftables set elements', value: elements.length, tolerance: 15 },
-    { name: 'conntrack entries', value: sum((tables) => tables[6]), tolerance: 400 },
+    ...measures.map(([name, tolerance, count]) => {
+      const [own = 0, ...others] = all.map(count)
+      return { name, value: own + Math.max(0, ...others), tolerance }
+    }),
   ]
 }
