@@ -4,6 +4,7 @@ import { waitForDrain, unlessAborted } from '#base/abort.js'
 import {
   experimental,
   logVerbosity,
+  Metadata,
   Server,
   setLogVerbosity,
   type sendUnaryData,
@@ -137,9 +138,11 @@ export class GrpcServer implements AsyncDisposable {
       if (served.method.kind === CallKind.unary)
         this.registerUnary(served.path, (call, signal) => only(respondTo(call, once(call.request), signal)))
       else
-        this.register(served.path, (call, signal) =>
-          unlessAborted(respond(call, respondTo(call, requestsOf(call, signal), signal), signal), signal),
-        )
+        this.register(served.path, (call, signal) => {
+          // Until the headers arrive, the caller's library keeps each request for a retry (gRFC A6).
+          if (served.method.kind !== CallKind.serverStream) call.sendMetadata(new Metadata())
+          return unlessAborted(respond(call, respondTo(call, requestsOf(call, signal), signal), signal), signal)
+        })
     }
   }
 

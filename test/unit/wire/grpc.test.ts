@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
 import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { connect, TLSSocket } from 'node:tls'
-import { credentials } from '@grpc/grpc-js'
+import { Client, credentials } from '@grpc/grpc-js'
 import { ErrorKind, StatusError } from '#base/errors.js'
 import { nullLogger } from '#base/log.js'
 import { Scope } from '#base/scope.js'
@@ -155,6 +156,22 @@ describe('the gRPC server and client', () => {
     assert.deepEqual(upperCase, ['A', 'B'])
     assert.deepEqual(calls[0]?.caller, { nodeId: 'caller', role: 'manager', clusterId: 'cluster1' })
     assert.equal(calls[0]?.remoteAddress, '127.0.0.1')
+  })
+
+  it('send the headers of a stream of requests at once, so that the caller keeps no request for a retry', async () => {
+    const { rootsPem, keyPem, certPem } = (await cluster.identity('caller', 'manager')).current()
+    const tls = credentials.createSsl(Buffer.from(rootsPem), Buffer.from(keyPem), Buffer.from(certPem))
+    const raw = new Client(address, tls, {
+      'grpc.ssl_target_name_override': 'swarm-manager',
+      'grpc.enable_http_proxy': 0,
+    })
+    scope.defer(() => raw.close())
+    const asIs = (bytes: Buffer): Buffer => bytes
+    for (const { path } of servedMethods(table, handlers).filter((one) => /join|upper/i.test(one.path))) {
+      const call = raw.makeBidiStreamRequest(path, asIs, asIs)
+      await once(call, 'metadata')
+      await once(call.end().resume(), 'end')
+    }
   })
 
   it('carry a request that is given in parts, as long ones are', async () => {
