@@ -27,7 +27,10 @@ export class DashboardPage implements AsyncDisposable {
       tail: 10,
       positions: [],
     }
-    const streams = [this.start('state.watch'), this.start('logs.follow', logs)]
+    const streams = new Map([
+      [this.start('state.watch'), 'state'],
+      [this.start('logs.follow', logs), 'logs'],
+    ])
     socket.on('error', (error) => onProblem(`the dashboard's connection has failed: ${error.message}`))
     socket.on('close', () => onProblem("the dashboard's connection has closed"))
     socket.on('message', (data: Buffer) => {
@@ -36,7 +39,7 @@ export class DashboardPage implements AsyncDisposable {
         this.items++
         this.send({ type: 'ack', id: message.id })
       } else if (message.type === 'error') onProblem(`the dashboard has sent an error: ${message.message}`)
-      else if (streams.includes(message.id)) onProblem('a stream of the dashboard has ended')
+      else if (streams.has(message.id)) onProblem(`the dashboard's stream of ${streams.get(message.id)} has ended`)
     })
   }
 
