@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { LabHost } from '../../lab/lab-host.js'
 import { cgroupsBelow, cgroupsOf, mountsOf, processesOf } from '../../lab/lab-paths.js'
+import { eventually } from '../../support/eventually.js'
 import { proxyPids } from '../../support/http-lab.js'
 import type { Reading } from './growth.js'
 import { measureKernelTables } from './kernel-tables.js'
@@ -24,7 +25,8 @@ export async function measureHost(host: LabHost): Promise<Reading[]> {
     { name: 'processes', value: processesOf(host.folder).length, tolerance: 10 },
     { name: 'mounts', value: mountsOf(host.folder).length, tolerance: 10 },
     { name: 'cgroups', value: cgroupsBelow(must(hierarchy, 'the host has a cgroup')).length, tolerance: 4 },
-    ...(await measureKernelTables(host)),
+    // A tool's output may be incomplete if a table changes while it is listed.
+    ...(await eventually('the kernel lists its tables', () => measureKernelTables(host), { timeoutMs: 60_000 })),
     ...(await measureDisk(host)),
   ]
   return readings.map((reading) => ({ ...reading, name: `${host.name} ${reading.name}` }))

@@ -33,7 +33,11 @@ const measures: [name: string, tolerance: number, count: (tables: Tables) => num
   ['nftables tables', 2, (tables) => countNft(tables, 'table')],
   ['nftables chains', 8, (tables) => countNft(tables, 'chain')],
   ['nftables rules', 20, (tables) => countNft(tables, 'rule')],
-  ['nftables set elements', 20, (tables) => tables[5].nftables.flatMap(({ set, map }) => (set ?? map)?.elem ?? []).length],
+  [
+    'nftables set elements',
+    20,
+    (tables) => tables[5].nftables.flatMap(({ set, map }) => (set ?? map)?.elem ?? []).length,
+  ],
   ['conntrack entries', 300, (tables) => tables[6]],
 ]
 
