@@ -114,7 +114,8 @@ export class VipBalancer implements SandboxWatcher, Disposable {
    */
   async update(services: ReadonlyMap<string, ReadonlySet<string>>): Promise<void> {
     const slice = new TimeSlice()
-    for (const [containerId, client] of [...this.clients]) {
+    // Not a copy, because a container may end while the earlier ones get their turn.
+    for (const [containerId, client] of this.clients) {
       for (const [networkId, serviceIds] of services) {
         if (!client.networks.has(networkId)) continue
         for (const serviceId of serviceIds) client.pending.set(`${networkId}/${serviceId}`, { networkId, serviceId })
