@@ -68,7 +68,8 @@ export function recordParts(
   header.writeUInt8(kind, 14)
   header.writeUInt8(!key ? Seal.none : key.id === 0 ? Seal.unnamed : Seal.named, 15)
   let checksum = crc32(header.subarray(4))
-  for (const part of body) checksum = crc32(part, checksum)
+  // For an empty part without memory, zlib returns its initial value instead of the running checksum (`crc32` in zlib.h).
+  for (const part of body) if (part.length > 0) checksum = crc32(part, checksum)
   header.writeUInt32LE(checksum, 0)
   return [header, ...body, Buffer.alloc(padded(headerBytes + length) - headerBytes - length)]
 }
