@@ -11,7 +11,7 @@ export class MemoryLog {
     private term: number,
     entries: readonly Entry[],
   ) {
-    this.entries = [...entries]
+    this.entries = entries.map(withOwnData)
     entries.forEach((entry, i) => assert(entry.index === index + 1 + i, `the log has a gap at index ${index + 1 + i}`))
   }
 
@@ -46,7 +46,7 @@ export class MemoryLog {
       `entry ${first.index} does not follow ${this.lastIndex}`,
     )
     this.entries.length = first.index - this.index - 1
-    for (const entry of entries) this.entries.push(entry)
+    for (const entry of entries) this.entries.push(withOwnData(entry))
   }
 
   /** Removes everything up to and including `index`. */
@@ -65,4 +65,16 @@ export class MemoryLog {
     this.index = index
     this.term = term
   }
+}
+
+/**
+ * Copies data that is a small part of its buffer. A view keeps all of the buffer alive until the next compaction, and
+ * the data of a short entry lies in a slab of Node.js's pool (64 kB) or in a chunk from the network or the disk.
+ */
+function withOwnData(entry: Entry): Entry {
+  const { data } = entry
+  if (data.buffer.byteLength <= 2 * data.byteLength) return entry
+  const copy = Buffer.allocUnsafeSlow(data.byteLength)
+  copy.set(data)
+  return { ...entry, data: copy }
 }
