@@ -1,5 +1,10 @@
 import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
+import { createServer, Socket } from 'node:net'
+import { join } from 'node:path'
+import { inNetns } from '#engine/kernel/netns.js'
+import { openSocket } from '#engine/kernel/socket.js'
 import { manySandboxes } from '#engine/network/container-sandboxes.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import {
@@ -57,6 +62,41 @@ describe('the network namespaces of containers that end together', () => {
     await start(0)
     assert.equal(heldCount(), endedCount - 1)
     await eventually('the bridge has as many ports as before', () => ports().length === endedCount)
+  })
+
+  it('stay connected while a connection has data to deliver', async () => {
+    await endOnCrowdedHost()
+    await start(0)
+    const bind = { address: '0.0.0.0', port: 7000 }
+    const server = createServer().listen({
+      fd: inNetns(host.host, () => openSocket({ protocol: 'tcp', family: 4, bind, backlog: 1 })),
+    })
+    const sender = new Socket({
+      fd: inNetns(join(host.netnsDir, idOf(0)), () => openSocket({ protocol: 'tcp', family: 4 })),
+    })
+    let received = ''
+    const accepted = once(server, 'connection') as Promise<[Socket]>
+    await once(sender.connect(bind.port, '192.0.2.1'), 'connect')
+    const [receiver] = await accepted
+    receiver.on('data', (chunk) => (received += chunk.toString()))
+    try {
+      await networks.removeSandbox(idOf(0))
+      // Requests run in order, so the earlier ones are done after this.
+      await networks.kernel.remover.setDown(['missing'])
+      sender.end('the last bytes')
+      await eventually('the last bytes have arrived', () => received === 'the last bytes')
+    } finally {
+      for (const socket of [sender, receiver]) socket.destroy()
+      server.close()
+    }
+  })
+
+  it('stay although their name server still listens', async () => {
+    await endOnCrowdedHost()
+    await start(0)
+    await networks.serveNames(idOf(0), { upstreams: [], ndotsSet: false })
+    await networks.removeSandbox(idOf(0))
+    assert.equal(heldCount(), endedCount)
   })
 
   it('go when the daemon ends', async () => {

@@ -127,8 +127,7 @@ export class ContainerSandboxes {
     if (connected.some(({ networkId }) => networks.get(networkId)?.driver !== bridge)) return false
     if (!namespaces.exists(containerId)) return false
     const hostLinks = connected.map(({ hostLink }) => hostLink)
-    ended.hold(namespaces.path(containerId), hostLinks)
-    return true
+    return ended.hold(namespaces.path(containerId), hostLinks)
   }
 
   private pathOf(sandbox: Sandbox): string | undefined {

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
-import { Netns } from '../../../kernel/netns.js'
+import { readIfPresent } from '#sys/files.js'
+import { inNetns, Netns } from '../../../kernel/netns.js'
 import type { HostKernel } from '../../host-kernel.js'
 import type { LingeringLinks } from './lingering-links.js'
 
@@ -32,15 +33,18 @@ export class EndedNamespaces implements Disposable {
 
   /**
    * Keeps the namespace of this file, which the caller removes next. Sets the host's ends of its veth pairs down, so that
-   * nothing answers for its addresses.
+   * nothing answers for its addresses. Returns false and does nothing if it has TCP connections: the kernel may still be
+   * sending their last data.
    */
-  hold(path: string, hostLinks: readonly string[]): void {
+  hold(path: string, hostLinks: readonly string[]): boolean {
     const { kernel, log } = this.deps
+    if (inNetns(path, hasConnections)) return false
     this.held.push({ netns: Netns.open(path), hostLinks })
     kernel.remover
       .setDown(hostLinks)
       .catch((err: unknown) => log.warn('cannot disconnect an ended container', { interfaces: hostLinks, err }))
     this.scheduleRelease(releaseAfterQuietMs)
+    return true
   }
 
   /** Releases the oldest namespaces now. */
@@ -64,4 +68,14 @@ export class EndedNamespaces implements Disposable {
       if (this.count > 0) this.scheduleRelease(releasePeriodMs)
     })
   }
+}
+
+/** Whether the thread's namespace has TCP connections. It reads counters, because a list searches the whole host's. */
+function hasConnections(): boolean {
+  const counters = ['sockstat', 'sockstat6'].map((file) => readIfPresent(`/proc/thread-self/net/${file}`)).join('')
+  const count = (protocol: string): number =>
+    Number(new RegExp(`^${protocol}: inuse (\\d+)`, 'm').exec(counters)?.[1] ?? 0)
+  // UDP sockets end with their process, so one that is left is the name server's. That listens on TCP too.
+  const listeners = count('UDP') > 0 ? 1 : 0
+  return count('TCP') + count('TCP6') > listeners
 }
