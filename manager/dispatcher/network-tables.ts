@@ -34,7 +34,8 @@ export interface TableChange {
   change: NetworkChange
   /**
    * Set for the usual steps that take no backend away: a new service or a new task that does not serve yet is `added`, a
-   * task starts `serving`, and a task that no longer serves has `ended`.
+   * task starts `serving`, and a task that no longer serves has `ended`. Not set for the task that ends an outage of its
+   * service, because requests fail until nodes know it.
    */
   step?: 'added' | 'serving' | 'ended' | undefined
 }
@@ -54,6 +55,8 @@ export class NetworkTables {
   private readonly placed = new Map<string, Set<string>>()
   /** Tasks that their nodes are about to stop. They get no new connections, whatever the store says. */
   private readonly leaving = new Set<string>()
+  /** The number of serving tasks of each service that has had one. */
+  private readonly backendCounts = new Map<string, number>()
 
   /** The ids of some nodes. Each call continues where the last one ended, so all nodes are named equally often. */
   somePeers(count: number): string[] {
@@ -67,7 +70,7 @@ export class NetworkTables {
 
   /** Starts over from a snapshot of the store. */
   *read(tx: ReadTx): Steps {
-    for (const map of [this.networks, this.ingressIds, this.peers, this.placed]) map.clear()
+    for (const map of [this.networks, this.ingressIds, this.peers, this.placed, this.backendCounts]) map.clear()
     for (const network of tx.list('network')) this.setNetwork(network)
     for (const nodes of tx.listInParts('node')) {
       for (const node of nodes) this.setPeer(node.id, node)
@@ -215,7 +218,8 @@ export class NetworkTables {
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )
-    return this.replaceRows(
+    const wasServing = this.isServing(id)
+    const changes = this.replaceRows(
       id,
       rows,
       (table) => table.endpoints,
@@ -226,9 +230,15 @@ export class NetworkTables {
         if (attachment) this.setNetwork(attachment.network)
       },
     )
+    const serviceId = changes[0]?.change.endpoint?.serviceId ?? ''
+    if (this.isServing(id) === wasServing || !tx.get('service', serviceId)) return changes
+    const count = this.backendCounts.get(serviceId)
+    this.backendCounts.set(serviceId, Math.max(0, (count ?? 0) + (wasServing ? -1 : 1)))
+    return count === 0 ? changes.map((change) => ({ ...change, step: undefined })) : changes
   }
 
   private setService(id: string, service: Service | undefined): TableChange[] {
+    if (!service) this.backendCounts.delete(id)
     const rows = new Map((service ? servicesOf(service) : []).map((row) => [row.networkId as string, row]))
     return this.replaceRows(
       id,

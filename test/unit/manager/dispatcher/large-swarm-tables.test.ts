@@ -1,11 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import type { ServiceId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import type { NetworkChange, NetworksMessage } from '#wire/services/dispatcher-service.js'
 import { settle } from '#test/support/manual-clock.js'
 import { clusterNetwork } from '#test/support/network-rows.js'
-import { task } from '#test/support/objects.js'
+import { service, task } from '#test/support/objects.js'
 import { dispatcherFixture, Reader, type FakeAgent } from './fixture.js'
 
 const ids = Array.from({ length: 125 }, (_, at) => `n${at}`)
@@ -46,8 +47,9 @@ describe('the network tables of a large swarm', () => {
     return received
   }
   const onEveryNode = (update: string): Record<string, string[]> => Object.fromEntries(ids.map((id) => [id, [update]]))
-  const place = (id: string, nodeId: string, network: Network): Promise<void> =>
+  const place = (id: string, nodeId: string, network: Network, serviceId = ''): Promise<void> =>
     fixture.assign(id, nodeId, {
+      serviceId: serviceId as ServiceId,
       networks: [{ network, addresses: [`10.0.1.${id.slice(1)}/24`], aliases: [], driverOptions: {} }],
     })
   const report = (id: string, state: TaskState): Promise<void> =>
@@ -90,6 +92,20 @@ describe('the network tables of a large swarm', () => {
     await report('t5', TaskState.running)
     await report('t1', TaskState.failed)
     assert.deepEqual(await receive(), onEveryNode('t5 serving, t1 gone'))
+  })
+
+  it('name a new backend at once if its service has lost all others', async () => {
+    await becomeBusy()
+    await fixture.store.update((tx) => tx.create('service', service('web')))
+    for (const id of ['t5', 't6', 't7']) await place(id, 'n0', ingress, 'web')
+    await report('t5', TaskState.running)
+    assert.deepEqual(await receive(), {})
+    await report('t5', TaskState.failed)
+    await receive()
+    await report('t6', TaskState.running)
+    assert.deepEqual(await receive(), onEveryNode('t6 serving'))
+    await report('t7', TaskState.running)
+    assert.deepEqual(await receive(), {})
   })
 
   it("go with a node's assignments, and give the address of a new task at once to nodes that run its neighbours", async () => {
