@@ -324,7 +324,8 @@ export class Session {
   ): Promise<AsyncIterator<SessionMessage>> {
     const description = await this.deps.describe()
     const late = new AbortController()
-    const timer = this.deps.clock.setTimer(beginTimeoutMs, () =>
+    // In a large swarm, sessions wait in line at the leader. To give up would waste the wait, and add work.
+    const timer = this.deps.clock.setTimer(beginTimeoutMs + this.pace.spreadMs, () =>
       late.abort(new StatusError('deadline', 'the manager did not start the session in time')),
     )
     const stream = dispatcher

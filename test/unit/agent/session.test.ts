@@ -66,6 +66,7 @@ class FakeDispatcher {
   waitMs = 0
   heartbeatFailure: Error | undefined
   hang = false
+  isBusy = false
   updates: TaskStatusUpdate[][] = []
   updateFailure: Error | undefined
   assignmentCalls = 0
@@ -82,6 +83,7 @@ class FakeDispatcher {
         this.sessions.push(request)
         const queue = (this.session = new Queue<SessionMessage>(100))
         call.signal.addEventListener('abort', () => queue.close(), { once: true })
+        if (this.isBusy) return queue
         queue.push({
           sessionId: request.sessionId || `s${this.sessions.length}`,
           managers: [],
@@ -481,6 +483,18 @@ describe('the session of a node', () => {
     await settle()
     await clock.advance(300)
     assert.equal(dispatcher.sessions.length, 2)
+  })
+
+  it('keeps its place in line for a session as long as the spread of a large swarm lasts', async () => {
+    const dispatcher = Object.assign(await start(), { reconnectSpreadMs: 50_000, firstSpreadMs: 100 })
+    await clock.advance(1_100)
+    dispatcher.isBusy = true
+    dispatcher.session.close(unavailable('the leader changed'))
+    await settle()
+    await clock.advance(64_000)
+    assert.deepEqual(session.state, { connected: false, error: 'the leader changed' })
+    await clock.advance(2_000)
+    assert.deepEqual(session.state, { connected: false, error: 'the manager did not start the session in time' })
   })
 
   it('waits for its next heartbeat as long as the managers of a large swarm ask for', async () => {
