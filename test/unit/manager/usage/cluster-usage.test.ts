@@ -13,6 +13,7 @@ import { usageService } from '#wire/services/usage-service.js'
 import { clientOf, servedMethods, type Transport } from '#wire/transport.js'
 import { requestMetrics } from '../../../../src/daemon/metrics/request-metrics.js'
 import { usageMetrics } from '../../../../src/daemon/metrics/usage-metrics.js'
+import { eventually } from '../../../support/eventually.js'
 import { createTestStore } from '../../../support/memory-cluster.js'
 import { node, service, task, taskSpec } from '../../../support/objects.js'
 
@@ -206,6 +207,21 @@ describe('the usage of a swarm', () => {
     })
     const [next] = (await read('tasks', { nodes: ['w1'], history: true })).Items
     assert.deepEqual([next?.ID, next?.Usage.CPUs, next?.History?.CPUs.includes(2)], ['t3', null, true])
+  })
+
+  it('takes readings for the history more rarely beside many tasks', async () => {
+    const { store, clock, report, read } = await startSwarm()
+    for (let part = 0; part < 6; part++)
+      await store.update((tx) => {
+        for (let n = 0; n < 1_000; n++) tx.create('task', task(`other-${part}-${n}`))
+      })
+    await report('w1', [figures('t1', 1)])
+    const hasHistory = async (): Promise<boolean> =>
+      (await read('services', { history: true })).Items[0]?.History !== null
+    await clock.advance(5_900)
+    assert.equal(await hasHistory(), false)
+    await clock.advance(200)
+    await eventually('the first reading is taken', hasHistory)
   })
 
   it('has no timer before the first report, and neither timer nor history an hour after the last', async () => {
