@@ -51,12 +51,17 @@ export class AssignmentSequence<Change = AssignmentChange> {
 const bytesOfShared = new WeakMap<object, number>()
 /** The ids, times and states of a task. */
 const taskBytesMin = 400
+/** The ids, addresses and keys in the row of an endpoint or a node. */
+const rowBytes = 400
 
 function changeBytes(change: unknown): number {
   const task = (change as Partial<AssignmentChange>).assignment?.task
   if (!task) {
     const { network, endpoint, service, peer } = change as Partial<NetworkChange>
-    const row = network ?? endpoint ?? service ?? peer
+    // These are most rows, and to look up their size would take longer than to encode them.
+    if (endpoint) return rowBytes + roughBytes(endpoint.aliases)
+    if (peer) return rowBytes + peer.hostname.length
+    const row = network ?? service
     return row ? sharedBytes(row) : roughBytes(change)
   }
   const { spec, serviceAnnotations, annotations, endpoint, logDriver, networks, status } = task

@@ -277,16 +277,16 @@ function networkIdOf({ network, endpoint, service, http }: NetworkChange): strin
 const keys = new WeakMap<object, string>()
 
 function keyOf(change: NetworkChange): string {
-  const row = change.endpoint ?? change.peer ?? change.service ?? change
+  if (change.peer) return change.peer.nodeId
+  const row = change.endpoint ?? change.service ?? change
   let key = keys.get(row)
   if (key === undefined) keys.set(row, (key = buildKey(change)))
   return key
 }
 
-function buildKey({ network, endpoint, service, peer, http }: NetworkChange): string {
+function buildKey({ network, endpoint, service, http }: NetworkChange): string {
   if (network) return `network/${network.id}`
   if (endpoint) return `endpoint/${endpoint.networkId}/${endpoint.taskId}`
   if (service) return `service/${service.networkId}/${service.serviceId}`
-  if (http) return `http/${http.networkId}/${http.key}`
-  return `peer/${peer?.nodeId ?? ''}`
+  return `http/${http?.networkId}/${http?.key}`
 }
