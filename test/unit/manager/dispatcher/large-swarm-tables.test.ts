@@ -23,7 +23,7 @@ describe('the network tables of a large swarm', () => {
     fixture = await dispatcherFixture(ids)
     for (const network of [ingress, back]) await fixture.store.update((tx) => tx.create('network', network))
     const agents = ids.map((id) => fixture.agent(id))
-    await Promise.all(agents.map((agent) => agent.register()))
+    for (const agent of agents) await agent.register()
     nodes = agents.map((agent) => {
       const request = { sessionId: agent.sessionId, neededPeersOnly: true }
       return { agent, reader: new Reader(fixture.dispatcher.handlers.networks(request, agent.call())), sequence: '' }

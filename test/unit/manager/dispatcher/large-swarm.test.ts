@@ -150,7 +150,7 @@ describe('the dispatcher of a large swarm', () => {
 
   it('tells fewer nodes at a time while tasks are placed by the thousand, and all of them afterwards', async () => {
     const agents = ids.map((id) => fixture.agent(id))
-    await Promise.all(agents.map((agent) => agent.register()))
+    for (const agent of agents) await agent.register()
     await Promise.all(agents.map((agent) => agent.assignments()))
     const placeOnEach = async (count: number): Promise<void> => {
       const before = fixture.store.view().count('task')
@@ -178,7 +178,7 @@ describe('the dispatcher of a large swarm', () => {
 
   it('sends news for all nodes over several turns of the event loop', async () => {
     const agents = ids.map((id) => fixture.agent(id))
-    await Promise.all(agents.map((agent) => agent.register()))
+    for (const agent of agents) await agent.register()
     for (let turn = 0; turn < 10; turn++) await Promise.all(agents.map(async ({ session }) => session?.takeAll()))
     await fixture.store.update((tx) => tx.list('cluster').forEach((cluster) => tx.update('cluster', cluster)))
     const counts = [0]
