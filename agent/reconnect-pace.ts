@@ -4,8 +4,8 @@ import type { Rng } from '#base/rng.js'
 /** A manager that is gone refuses sooner than this. A manager that fails later may be overloaded. */
 const slowRefusalMs = 2_000
 /**
- * The first such failure may only mean a long election. With each further one the spread doubles, up to this many times
- * the spread of the managers, who wait that long.
+ * The first such failure may only mean a long election, and is followed by the first spread. With each further one that
+ * doubles, up to this many times the spread of the managers, who wait that long.
  */
 const spreadFactorMax = 4
 
@@ -18,7 +18,8 @@ export class ReconnectPace {
   spreadMs = 0
   /** The shorter spread of the first attempt. 0 if the managers offer none. */
   firstSpreadMs = 0
-  private factor = 1
+  /** The spread after the last attempt that failed late. */
+  private lastSpreadMs = 0
   private readonly backoff: Backoff
 
   constructor(private readonly rng: Rng) {
@@ -28,7 +29,7 @@ export class ReconnectPace {
   /** A session has begun. */
   reset(): void {
     this.backoff.reset()
-    this.factor = 1
+    this.lastSpreadMs = 0
   }
 
   /** The pause after a session that had begun. If it has timed out, the managers may be overloaded already. */
@@ -40,9 +41,9 @@ export class ReconnectPace {
   /** The pause after an attempt that failed after `tookMs`. */
   afterAttempt(tookMs: number): number {
     if (tookMs < slowRefusalMs) return this.backoff.nextMs()
-    const pauseMs = this.backoff.nextMs() + this.randomMs(this.spreadMs * this.factor)
-    this.factor = Math.min(spreadFactorMax, this.factor * 2)
-    return pauseMs
+    const spreadMs = Math.max(this.firstSpreadMs || this.spreadMs, 2 * this.lastSpreadMs)
+    this.lastSpreadMs = Math.min(this.spreadMs * spreadFactorMax, spreadMs)
+    return this.backoff.nextMs() + this.randomMs(this.lastSpreadMs)
   }
 
   private randomMs(spreadMs: number): number {

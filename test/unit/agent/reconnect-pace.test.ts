@@ -20,8 +20,9 @@ describe('the pause before a new session', () => {
     assert.deepEqual(minutes([pace.afterSession()]), [1])
   })
 
-  it('is shorter before the first attempt if the managers offer that, until one answers late', () => {
+  it('starts with the first spread if the managers offer one, and doubles up to the same limit', () => {
     const pace = Object.assign(longest(), { spreadMs: 240_000, firstSpreadMs: 60_000 })
-    assert.deepEqual(minutes([pace.afterSession(), pace.afterAttempt(15_000), pace.afterAttempt(15_000)]), [1, 4, 8])
+    const pauses = [pace.afterSession(), ...Array.from({ length: 6 }, () => pace.afterAttempt(15_000))]
+    assert.deepEqual(minutes(pauses), [1, 1, 2, 4, 8, 16, 16])
   })
 })
