@@ -23,7 +23,7 @@ export interface ScaleOptions {
   silentLeader: boolean
   /** The phases to leave out. */
   without: readonly string[]
-  /** Where to write CPU profiles of the leader and of a follower. */
+  /** Where to write CPU profiles of the leader, a follower and a process of agents. */
   profiles?: string
 }
 
@@ -110,17 +110,17 @@ async function measure(
 
   /** Runs the work, and adds its longest stall. */
   const profile = async <T>(name: string, work: () => Promise<T>): Promise<T> => {
-    const profiled = profiles === undefined ? [] : swarm.leaderAndFollower
-    for (const [, manager] of profiled) await manager.call('startProfile')
+    const profiled = profiles === undefined ? [] : swarm.oneOfEach
+    for (const [, child] of profiled) await child.call('startProfile')
     for (const what of ['stallMs', 'collectionMs'] as const) await swarm.longestMs(what)
     const result = await work()
     add(`${name}: stall`, 'ms', await swarm.longestMs('stallMs'))
     add(`${name}: pause of the garbage collector`, 'ms', await swarm.longestMs('collectionMs'))
     // After an election all nodes reconnect, which distorts the figures of this phase.
     if (await swarm.hasNewLeader()) add(`${name}: needless change of the leader`, 'times', 1)
-    for (const [role, manager] of profiled) {
-      const file = join(profiles ?? '', `${name.replaceAll(' ', '-')}-${nodes}-${tasks}-${role}.cpuprofile`)
-      await manager.call('endProfile', { file })
+    for (const [part, child] of profiled) {
+      const file = join(profiles ?? '', `${name.replaceAll(' ', '-')}-${nodes}-${tasks}-${part}.cpuprofile`)
+      await child.call('endProfile', { file })
     }
     return result
   }

@@ -17,6 +17,7 @@ import { agentLimits, ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { fixedIdentity } from '#wire/grpc/tls-identity.js'
 import { cpuMs, serve } from './child.js'
 import { identitiesOf, type NodeInSwarm, type SwarmCa } from './identities.js'
+import { profilerCalls } from './profiler.js'
 
 /** Handshakes at once in each process, so that a manager answers each of them in time. */
 const connectingMax = 20
@@ -100,6 +101,7 @@ const calls = {
   tableTraffic: (): TableTraffic => tableTraffic,
 
   cpuMs,
+  ...profilerCalls,
 }
 export type AgentsCalls = typeof calls
 

@@ -1,5 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
-import { Session } from 'node:inspector/promises'
+import { readFileSync } from 'node:fs'
 import { PerformanceObserver } from 'node:perf_hooks'
 import { foundCluster } from '#manager/ca/found-cluster.js'
 import { Manager } from '#manager/manager.js'
@@ -21,6 +20,7 @@ import { eventually } from '../../support/eventually.js'
 import { containerSpec, networkSpec, serviceSpec, taskSpec } from '../../support/objects.js'
 import { cpuMs, serve } from './child.js'
 import { identityOf, type NodeInSwarm, type SwarmCa } from './identities.js'
+import { profilerCalls } from './profiler.js'
 import { TaskCounts, type Counted } from './task-counts.js'
 import { freePort } from '../../support/free-port.js'
 
@@ -28,7 +28,6 @@ const ids = idSource(systemRng)
 /** Calls of the control API at once. */
 const callsAtOnce = 16
 
-const profiler = new Session()
 let running: Manager | undefined
 let counts: TaskCounts | undefined
 let collectionMs = 0
@@ -182,17 +181,7 @@ const calls = {
     return longestMs
   },
 
-  startProfile: async (): Promise<void> => {
-    profiler.connect()
-    await profiler.post('Profiler.enable')
-    await profiler.post('Profiler.start')
-  },
-
-  endProfile: async ({ file }: { file: string }): Promise<void> => {
-    const { profile } = await profiler.post('Profiler.stop')
-    profiler.disconnect()
-    writeFileSync(file, JSON.stringify(profile))
-  },
+  ...profilerCalls,
 }
 export type ManagerCalls = typeof calls
 

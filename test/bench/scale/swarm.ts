@@ -9,6 +9,7 @@ import { buildProgram } from './build-program.js'
 import { Child } from './child.js'
 import type { SwarmCa } from './identities.js'
 import type { ManagerCalls } from './manager-process.js'
+import type { profilerCalls } from './profiler.js'
 
 /** The programs of the swarm's processes, beside this file. */
 const programs = ['manager-process', 'agents-process'] as const
@@ -56,10 +57,11 @@ export class ScaleSwarm implements AsyncDisposable {
     return must(this.leading, 'a manager leads')
   }
 
-  /** One manager of each role. */
-  get leaderAndFollower(): [role: string, manager: ManagerChild][] {
-    const others = this.managers.filter((manager) => manager !== this.leader)
-    return [this.leader, ...others.slice(0, 1)].map((manager, at) => [at === 0 ? 'leader' : 'follower', manager])
+  /** One process of each part of the swarm. */
+  get oneOfEach(): [part: string, child: Child<typeof profilerCalls>][] {
+    const follower = this.managers.find((manager) => manager !== this.leader)
+    const children = Object.entries({ leader: this.leader, follower, agents: this.agents[1] })
+    return children.flatMap(([part, child]) => (child ? [[part, child]] : []))
   }
 
   private async startManagers(count: number): Promise<void> {
