@@ -27,8 +27,8 @@ export interface ClusterUsageDeps {
 const shareDelayMs = 1_000
 const shareTimeoutMs = 2_000
 const copyTimeoutMs = 60_000
-/** The time between two readings for the history. Each visits all tasks, so they are rarer in a large swarm. */
-const recordPeriodMs = { min: 5_000, perTask: 1, max: 60_000 }
+/** The least time between two readings for the history. */
+const recordPeriodMsMin = 5_000
 
 /**
  * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
@@ -97,7 +97,7 @@ export class ClusterUsage implements Disposable {
 
   private async recordWhileReported(): Promise<void> {
     if (this.isRecording) return
-    const { store, clock, log } = this.deps
+    const { clock, log } = this.deps
     const { signal } = this.stop
     this.isRecording = true
     this.expiryTimer?.cancel()
@@ -105,8 +105,7 @@ export class ClusterUsage implements Disposable {
     this.copy ??= this.copyHistory().finally(() => (this.copy = undefined))
     try {
       do {
-        const { min, perTask, max } = recordPeriodMs
-        const periodMs = Math.max(min, this.current.periodMs, Math.min(max, perTask * store.view().count('task')))
+        const periodMs = Math.max(recordPeriodMsMin, this.current.periodMs)
         await delay(clock, periodMs, signal)
         await this.history.record(periodMs)
         await this.history.expire()

@@ -30,12 +30,12 @@ export class CurrentUsage {
   constructor(private readonly deps: { store: Store; clock: Clock }) {}
 
   /**
-   * The time between two reports of a node: 2 s up to 50 nodes, 5 s from 125 to 750 nodes, and then long enough that the
-   * managers get at most 150 reports a second.
+   * The time between two reports of a node: 2 s up to 50 nodes, and then long enough that the managers get 25 reports a
+   * second. It stays at a minute while they get no more than 150.
    */
   get periodMs(): number {
     const nodes = this.deps.store.view().count('node')
-    return Math.ceil(Math.max(usagePeriodMsMin, Math.min(5_000, nodes * 40), (nodes * 1_000) / 150))
+    return Math.ceil(Math.max(usagePeriodMsMin, Math.min(60_000, nodes * 40), (nodes * 1_000) / 150))
   }
 
   /** Stores a report without the tasks of other nodes and impossible numbers. Returns what it has stored. */

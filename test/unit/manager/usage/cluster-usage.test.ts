@@ -13,7 +13,6 @@ import { usageService } from '#wire/services/usage-service.js'
 import { clientOf, servedMethods, type Transport } from '#wire/transport.js'
 import { requestMetrics } from '../../../../src/daemon/metrics/request-metrics.js'
 import { usageMetrics } from '../../../../src/daemon/metrics/usage-metrics.js'
-import { eventually } from '../../../support/eventually.js'
 import { createTestStore } from '../../../support/memory-cluster.js'
 import { node, service, task, taskSpec } from '../../../support/objects.js'
 
@@ -209,19 +208,16 @@ describe('the usage of a swarm', () => {
     assert.deepEqual([next?.ID, next?.Usage.CPUs, next?.History?.CPUs.includes(2)], ['t3', null, true])
   })
 
-  it('takes readings for the history more rarely beside many tasks', async () => {
-    const { store, clock, report, read } = await startSwarm()
-    for (let part = 0; part < 6; part++)
+  it('asks for rarer reports the more nodes there are', async () => {
+    const { store, report } = await startSwarm()
+    const periods: number[] = []
+    for (const count of [50, 500, 2_000]) {
       await store.update((tx) => {
-        for (let n = 0; n < 1_000; n++) tx.create('task', task(`other-${part}-${n}`))
+        for (let n = tx.count('node'); n < count; n++) tx.create('node', node(`n${n}`))
       })
-    await report('w1', [figures('t1', 1)])
-    const hasHistory = async (): Promise<boolean> =>
-      (await read('services', { history: true })).Items[0]?.History !== null
-    await clock.advance(5_900)
-    assert.equal(await hasHistory(), false)
-    await clock.advance(200)
-    await eventually('the first reading is taken', hasHistory)
+      periods.push((await report('w1', [])).periodMs)
+    }
+    assert.deepEqual(periods, [2_000, 20_000, 60_000])
   })
 
   it('has no timer before the first report, and neither timer nor history an hour after the last', async () => {
