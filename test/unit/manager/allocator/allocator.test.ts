@@ -268,12 +268,13 @@ describe('the allocator', () => {
     await manager.create('web', { task: on('old'), endpoint: { mode: 'dnsrr', ports: [] } })
     const [task] = manager.tasks('web')
     assert.equal(task?.networks[0]?.network.driverState?.options[vniOption], '4096')
+    // First, or this leader might delete the task.
+    await manager.stop()
     await manager.store.update((tx) => {
       tx.update('task', { ...task, status: { ...task.status, state: TaskState.orphaned } })
       tx.remove('service', 'web')
       tx.remove('network', 'old')
     })
-    await manager.stop()
     manager.start()
     await addNetwork(manager, 'new')
     assert.equal(manager.store.view().get('network', 'new')?.driverState?.options[vniOption], '4097')
