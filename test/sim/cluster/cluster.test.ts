@@ -47,7 +47,7 @@ describe('a simulated swarm', () => {
   it('moves tasks one at a time, the new one first, while leaders die', async () => {
     let moved = 0
     const print = (line: string): void => void (moved += Number(line.includes('Moved ')))
-    await live(3, { turns: 8, managers: 3, balance: true, print })
+    await live(4, { turns: 8, managers: 3, balance: true, print })
     assert.ok(moved > 0)
   })
 
