@@ -52,7 +52,13 @@ export function forecastTasks(
     for (const name of followedBy(service))
       if (followed.has(name)) followers.set(name, (followers.get(name) ?? []).concat(service))
   }
-  const updated = [...found.values()].filter(({ replaced }) => replaced.length > 0).map(({ service }) => service)
+  // A rollback ends like an update, also if it replaces no task.
+  const isNewRollback = ({ id, spec, specVersion, updateStatus }: Service): boolean =>
+    updateStatus?.state === UpdateState.rollbackStarted &&
+    (followers.get(spec.name) ?? []).some(({ startOrder }) => startOrder?.followed[id] !== specVersion)
+  const updated = [...found.values()]
+    .filter(({ service, replaced }) => replaced.length > 0 || isNewRollback(service))
+    .map(({ service }) => service)
   // The loop also visits the services that it adds.
   for (const { spec: dependency } of updated) {
     for (const service of followers.get(dependency.name) ?? []) {

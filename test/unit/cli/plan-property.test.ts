@@ -47,6 +47,20 @@ const story = fc.record({
   steps: fc.array(step, { minLength: 2, maxLength: 5 }),
 })
 
+const plain: Settings = {
+  ...{ isPresent: true, image: 'x:1', replicas: 0, label: 'one', order: 'stop-first', parallelism: 0 },
+  ...{ constraint: 'node.role==worker', memory: '0', hasConfig: false, dependency: 'none' },
+}
+/** A rollback that replaces no task restarts the services that follow it. */
+const emptyRollback: typeof story extends fc.Arbitrary<infer T> ? T : never = {
+  kinds: ['replicated', 'global', 'replicated'],
+  first: [plain, { ...plain, hasConfig: true, dependency: 'restarts' }, plain],
+  steps: [
+    { edits: [], content: 'two' },
+    { line: 'service update -d --rollback shop_m', content: '' },
+  ],
+}
+
 function stackFile(kinds: readonly string[], all: readonly Settings[], content: string): string {
   const services = all.flatMap((one, at) => {
     if (!one.isPresent) return []
@@ -156,6 +170,6 @@ describe('a random plan', () => {
         assert.deepEqual(effectsBetween(before, slotsOf(manager)), effects(expected), `${line}\n${stdout}`)
       }
     })
-    await fc.assert(holds, { numRuns: 60 })
+    await fc.assert(holds, { numRuns: 60, examples: [[emptyRollback]] })
   })
 })
