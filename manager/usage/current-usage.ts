@@ -31,7 +31,7 @@ export class CurrentUsage {
 
   /**
    * The time between two reports of a node: 2 s up to 50 nodes, and then long enough that the managers get 25 reports a
-   * second. It stays at a minute while they get no more than 150.
+   * second, up to a minute. Above 9,000 nodes it grows again, so that they get at most 150.
    */
   get periodMs(): number {
     const nodes = this.deps.store.view().count('node')
@@ -93,7 +93,7 @@ export const emptySum = (): UsageSum => ({ placed: [], started: 0, measured: 0, 
 /** Whether the task belongs to a service and holds resources on a node. */
 export const isMeasurable = (task: Task): boolean => isPlaced(task) && task.serviceId !== ''
 
-/** Adds a measurable task with its fresh figures, if it has any. */
+/** Adds a task of a service to the sum. `usage` is undefined if its node has not reported it lately. */
 export function addTask(sum: UsageSum, task: Task, usage: Usage | undefined): void {
   // A task that was replaced on a lost node stays `running` for a day.
   if (!usage && task.desiredState >= TaskState.shutdown) return

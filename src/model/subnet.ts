@@ -83,7 +83,7 @@ export function overlaps(a: Prefix, b: Prefix): boolean {
   return a.family === b.family && a.base <= lastAddress(b) && b.base <= lastAddress(a)
 }
 
-/** The same addresses in fewer prefixes: the two halves of a prefix become that prefix. */
+/** Merges adjacent prefixes without changing which addresses they cover: 10.0.0.0/24 and 10.0.1.0/24 become 10.0.0.0/23. */
 export function aggregate(prefixes: readonly Prefix[]): Prefix[] {
   const merged: Prefix[] = []
   for (let next of prefixes.toSorted((a, b) => a.family - b.family || byBase(a, b))) {
