@@ -149,6 +149,8 @@ async function measure(
         add(`${name}: updates of tables per task`, 'times', (after.updates - before.updates) / wanted)
         add(`${name}: rows of tables per task`, 'times', (after.rows - before.rows) / wanted)
       }
+      const { assignments } = await swarm.tableTraffic()
+      add(`${name}: messages with assignments per task`, 'times', (assignments - before.assignments) / wanted)
       await addCpu(`${name}: CPU per task`, 'ms', beforeMs, wanted)
       add(`${name}: until all run`, 'ms', counted.runningAtMs - startMs)
       if (counted.placed > 0) add(`${name}: placed`, '1/s', counted.placed / ((counted.placedAtMs - startMs) / 1000))
@@ -201,6 +203,7 @@ async function measure(
     add("leader's death: until another one serves", 'ms', Date.now() - diedMs)
     await profile("leader's death", async () => {
       const { leader } = swarm
+      const beforeMs = await swarm.cpuMs()
       const until = <T>(what: string, found: () => Promise<T | false>): Promise<T> =>
         eventually(what, found, { timeoutMs, everyMs: 100 })
       await leader.call('counted', { restart: true })
@@ -211,11 +214,14 @@ async function measure(
         return now.placed > 0 && now
       })
       add("leader's death: until the next placement", 'ms', placedAtMs - diedMs)
-      await until('all nodes are back', async () => {
+      const areAllBack = async (): Promise<boolean> => {
         const missing = await leader.call('nodesNotReady')
         progress(`leader's death: ${missing} nodes are not back yet`)
         return missing === 0
-      })
+      }
+      // To count the nodes more often would slow the leader down.
+      await eventually('all nodes are back', areAllBack, { timeoutMs, everyMs: Math.max(100, nodes / 10) })
+      await addCpu("leader's death: CPU per node", 'ms', beforeMs, nodes)
       add("leader's death: until all nodes are back", 'ms', Date.now() - diedMs)
       const { placed } = await leader.call('counted', { restart: false })
       if (placed > 1) throw new Error(`${placed - 1} tasks were replaced although all nodes kept running`)

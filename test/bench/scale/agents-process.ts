@@ -29,8 +29,9 @@ export interface TableTraffic {
   updates: number
   rows: number
   lastAtMs: number
+  assignments: number
 }
-const tableTraffic: TableTraffic = { updates: 0, rows: 0, lastAtMs: 0 }
+const tableTraffic: TableTraffic = { updates: 0, rows: 0, lastAtMs: 0, assignments: 0 }
 
 function countTableUpdate({ changes }: NetworkUpdate): void {
   tableTraffic.updates++
@@ -138,6 +139,7 @@ class SimulatedTasks implements AssignmentConsumer {
   }
 
   onAssignments({ kind, tasks, removedTasks }: Assignments): Promise<void> {
+    tableTraffic.assignments++
     const named = new Set(tasks.map(({ id }) => id as string))
     const gone = kind === 'complete' ? [...this.tasks.keys()].filter((id) => !named.has(id)) : removedTasks
     for (const id of gone) {
@@ -145,11 +147,12 @@ class SimulatedTasks implements AssignmentConsumer {
       this.reporter.forget(id)
     }
     const starting: string[] = []
-    for (const { id, desiredState, status } of tasks) {
-      const isNew = !this.tasks.has(id)
+    for (const { id, desiredState } of tasks) {
+      // As in skepd, a task that is assigned again does not repeat its work.
+      if (this.tasks.get(id) === desiredState) continue
       this.tasks.set(id, desiredState)
       if (desiredState >= TaskState.shutdown) this.report(id, TaskState.shutdown)
-      else if (isNew || status.state < TaskState.running) starting.push(id)
+      else starting.push(id)
     }
     for (const id of starting) this.report(id, TaskState.preparing)
     if (starting.length > 0) setTimeout(() => this.start(starting), this.startMs)

@@ -131,6 +131,7 @@ export class ScaleSwarm implements AsyncDisposable {
     return all.reduce((sum, one) => ({
       updates: sum.updates + one.updates,
       rows: sum.rows + one.rows,
+      assignments: sum.assignments + one.assignments,
       lastAtMs: Math.max(sum.lastAtMs, one.lastAtMs),
     }))
   }
