@@ -36,12 +36,22 @@ export function codec<T extends object>(type: GeneratedType, bytesMax = messageB
   return codecWith(type, bytesMax, toPlain)
 }
 
+/** As `codec`, for messages whose objects are kept by the thousand. */
+export function storedCodec<T extends object>(type: GeneratedType): Codec<T> {
+  return codecWith(type, messageBytesMax, toPlain, true)
+}
+
 /** As `codec`, for a message that only carries others: those share its memory, and are not kept. */
 export function envelopeCodec<T extends object>(type: GeneratedType): Codec<T> {
   return codecWith(type, messageBytesMax, plainWithViews)
 }
 
-function codecWith<T extends object>(type: GeneratedType, bytesMax: number, convert: typeof toPlain): Codec<T> {
+function codecWith<T extends object>(
+  type: GeneratedType,
+  bytesMax: number,
+  convert: typeof toPlain,
+  sharesIds = false,
+): Codec<T> {
   const encoded = <Bytes>(value: T, finish: () => Bytes): Bytes => {
     try {
       // The generated encoder reads fields by name from any object.
@@ -62,7 +72,7 @@ function codecWith<T extends object>(type: GeneratedType, bytesMax: number, conv
         )
       }
       try {
-        return convert(type.decode(new MessageReader(asBuffer(bytes)))) as T
+        return convert(type.decode(new MessageReader(asBuffer(bytes), sharesIds))) as T
       } catch (thrown) {
         if (thrown instanceof StatusError) throw thrown
         throw new StatusError('invalid', `damaged ${type.name} message: ${messageOf(thrown)}`, { cause: thrown })

@@ -8,11 +8,25 @@ const recentCount = 1 << 15
 /** Short texts that were read lately, each in the place that its hash gives. */
 const recent = Array<string>(recentCount).fill('')
 
+/** The names of actions and states are at most this long. */
+const wordBytesMax = 7
+
 /**
- * Reads a protobuf message, and makes equal short texts one string: thousands of tasks name the same service, node and
- * state. The reader of the library builds each of them anew from fragments, which stay in memory as such.
+ * Reads a protobuf message, and makes equal words one string. The reader of the library builds each short text from
+ * fragments, which stay in memory as such.
  */
 export class MessageReader extends protobuf.BufferReader {
+  /**
+   * With `sharesIds`, equal ids and names become one string too: thousands of tasks name the same service and node. To
+   * find them costs more than it saves unless they are kept.
+   */
+  constructor(
+    bytes: Buffer,
+    private readonly sharesIds = false,
+  ) {
+    super(bytes)
+  }
+
   override stringVerify(): string {
     const buf = this.buf as Buffer
     const length = buf[this.pos] ?? Infinity
@@ -29,6 +43,7 @@ export class MessageReader extends protobuf.BufferReader {
     // It is not ASCII.
     if (bits > 127) return super.stringVerify()
     this.pos = end
+    if (length > wordBytesMax && !this.sharesIds) return buf.toString('latin1', start, end)
     const index = (hash ^ (hash >>> 15)) & (recentCount - 1)
     const known = recent[index] as string
     return spells(buf, start, length, known) ? known : (recent[index] = buf.toString('latin1', start, end))
