@@ -51,6 +51,8 @@ const joinRetryMs = 500
 const joinTriesMax = 60
 /** With this many tasks and nodes, a manager's speed matters more than some tens of megabytes. */
 const largeSwarmObjects = 2_000
+/** An entry of this size has the steps of some dozen tasks. */
+const manyStepsBytes = 4_096
 
 /**
  * Opens the log on disk. Without one, creates the group or joins an existing one. Throws `unavailable` if no manager
@@ -94,7 +96,8 @@ function raftNodeOptions(options: OpenRaftOptions, pace: CollectionPace): RaftNo
       ),
     stateMachine: {
       apply: (index, _term, data) => {
-        pace.keeps(data)
+        if (isLarge && data.length >= manyStepsBytes) pace.allowGrowth()
+        else pace.keeps(data)
         store.apply(index, data)
         if (isLarge || store.view().count('task') + store.view().count('node') < largeSwarmObjects) return
         isLarge = true

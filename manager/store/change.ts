@@ -25,9 +25,15 @@ export interface ReleasedAddress {
 
 /**
  * Encodes and decodes changes. `decode` throws for damaged bytes. In the log the objects' versions are 0, because the
- * entry's index is the version. In a snapshot they are the real ones.
+ * entry's index is the version. In a snapshot they are the real ones. With `before`, the bytes may leave out what a task
+ * had before the change, and decoding them needs it too.
  */
 export interface ChangeCodec {
-  encode(change: StoreChange): Uint8Array
-  decode(data: Uint8Array): StoreChange
+  encode(change: StoreChange, before?: TasksBefore): Uint8Array
+  decode(data: Uint8Array, before?: TasksBefore): StoreChange
+}
+
+/** The tasks before a change, by id. */
+export interface TasksBefore {
+  get(id: string): Tables['task'] | undefined
 }

@@ -4,9 +4,11 @@ import { messageOf, StatusError, unavailable } from '#base/errors.js'
 import { TurnBudget } from '#base/turn-budget.js'
 import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
+import { usesRelease } from './releases.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
 import { Draft, emptyState, type State } from './state.js'
 import type { ReadTx, Store, StoreEvent, TableName, Tables, WriteTx } from './store.js'
+import { taskProgressSince } from './task-progress.js'
 import { Transaction } from './transaction.js'
 import { View } from './view.js'
 
@@ -40,7 +42,9 @@ export class TransactionTooLargeError extends StatusError {
 /** A transaction that is being committed. */
 interface Pending {
   readonly data: Uint8Array
-  readonly actions: readonly StoreAction[]
+  actions: readonly StoreAction[]
+  /** The version of its objects until it is applied. */
+  readonly version: number
   /** The state after it and everything proposed before it. */
   state: State
   /** Settles when the result is known. */
@@ -106,9 +110,9 @@ export class MemoryStore implements Store, StoreMachine {
       await this.pending.at(-1)?.outcome
       return result
     }
-    const data = this.encode(actions)
+    const data = this.encode(actions, head)
     if (data.length > bytesMax) throw new TransactionTooLargeError(data.length, bytesMax)
-    const pending: Pending = { data, actions, state, outcome: Promise.resolve() }
+    const pending: Pending = { data, actions, version: this.lastVersion, state, outcome: Promise.resolve() }
     this.pending.push(pending)
     pending.outcome = this.commit(pending)
     await pending.outcome
@@ -154,7 +158,7 @@ export class MemoryStore implements Store, StoreMachine {
       this.applied = own.state
     } else {
       const draft = new Draft(before)
-      events = this.codec.decode(data).actions.map((action) => {
+      events = this.codec.decode(data, before.task.rows).actions.map((action) => {
         stamp(action, index)
         return eventOf(index, action, draft.perform(action))
       })
@@ -179,11 +183,12 @@ export class MemoryStore implements Store, StoreMachine {
   }
 
   /** In the log, the version of every object is 0. */
-  private encode(actions: readonly StoreAction[]): Uint8Array {
+  private encode(actions: readonly StoreAction[], before: State): Uint8Array {
     const provisional = this.lastVersion
+    const mayShorten = usesRelease(new View(before, this.appliedIndex), taskProgressSince)
     for (const action of actions) stamp(action, 0)
     try {
-      return this.codec.encode({ actions })
+      return this.codec.encode({ actions }, mayShorten ? before.task.rows : undefined)
     } finally {
       for (const action of actions) stamp(action, provisional)
     }
@@ -210,7 +215,13 @@ export class MemoryStore implements Store, StoreMachine {
     let state = this.applied
     for (const pending of this.pending) {
       const draft = new Draft(state)
-      for (const action of pending.actions) draft.perform(action)
+      // The entry may have only a part of a task, and the other managers take the rest from the modified state.
+      const logged = this.codec.decode(pending.data, state.task.rows).actions
+      pending.actions = pending.actions.map((action, at) => (action.table === 'task' && logged[at]) || action)
+      for (const action of pending.actions) {
+        stamp(action, pending.version)
+        draft.perform(action)
+      }
       state = pending.state = draft.state
     }
   }

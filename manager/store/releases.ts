@@ -8,9 +8,14 @@ import type { ReadTx, WriteTx } from './store.js'
  * have it. Its first use raises the cluster's `managerReleaseMin`, and older nodes cannot become managers from then on.
  */
 
+/** Whether the swarm has used a feature of this release, so that no older manager can read its log. */
+export function usesRelease(tx: ReadTx, release: string): boolean {
+  return isAtLeast(managerReleaseMin(tx), release)
+}
+
 /** The managers, and the nodes that are becoming managers, that are not known to run `release` or a later one. */
 export function managersBefore(tx: ReadTx, release: string): Node[] {
-  if (isAtLeast(managerReleaseMin(tx), release)) return []
+  if (usesRelease(tx, release)) return []
   const isManager = ({ spec, managerStatus }: Node): boolean =>
     spec.role === NodeRole.manager || managerStatus !== undefined
   return tx.list('node').filter((node) => isManager(node) && !runsAtLeast(node, release))
@@ -33,8 +38,7 @@ export function checkManagersHave(tx: ReadTx, release: string, feature: string):
 export function useRelease(tx: WriteTx, release: string, feature: string): void {
   checkManagersHave(tx, release, feature)
   const [cluster] = tx.list('cluster')
-  if (cluster && !isAtLeast(managerReleaseMin(tx), release))
-    tx.update('cluster', { ...cluster, managerReleaseMin: release })
+  if (cluster && !usesRelease(tx, release)) tx.update('cluster', { ...cluster, managerReleaseMin: release })
 }
 
 /** Throws `conflict` if a node of this release is too old to be a manager. `who` is the node, for the message. */

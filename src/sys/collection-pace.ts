@@ -44,7 +44,11 @@ export class CollectionPace implements Disposable {
 
   /** Call it for each buffer that is received and kept. */
   keeps({ length }: Uint8Array): void {
-    if (length < longBufferBytes) return
+    if (length >= longBufferBytes) this.allowGrowth()
+  }
+
+  /** Call it for each piece of work that replaces many objects of a large heap. */
+  allowGrowth(): void {
     this.lastMs = this.clock.monotonicMs()
     this.allow(growthPercentOf(this.engine.heapBytes()))
     if (!this.timer) this.endAfter(idleAfterMs)

@@ -7,7 +7,7 @@ import type { Service } from '#model/service.js'
 import type { Task, TaskStatus } from '#model/task.js'
 import type { VolumeMove } from '#model/volume-move.js'
 import type { Volume } from '#model/volume.js'
-import { codec, type Codec } from './codec.js'
+import { codec, storedCodec, type Codec } from './codec.js'
 import { skep } from '#wire/gen/skep.js'
 import { shareMessages } from './shared-messages.js'
 
@@ -50,9 +50,17 @@ export type AnyObject = Partial<ObjectsByKind>
 
 /** One change of one object. `object` fields are named as the tables. A removal has only an `id`. */
 export interface StoreAction extends AnyObject {
-  action: 'create' | 'update' | 'remove'
+  action: 'create' | 'update' | 'remove' | 'progress'
   table: ObjectKind
   id: string
+  progress?: TaskProgress | undefined
+}
+
+/** An update of a task in which all other fields stay. */
+export interface TaskProgress extends Pick<Task, 'desiredState'> {
+  updatedAtMs: number
+  nodeId?: Task['nodeId'] | undefined
+  status?: TaskStatus | undefined
 }
 
 /** The content of one transaction of the store. */
@@ -70,4 +78,4 @@ export interface ReleasedAddress {
   address: string
 }
 
-export const storeChangeCodec = codec<StoreChange>(skep.v1.StoreChange)
+export const storeChangeCodec = storedCodec<StoreChange>(skep.v1.StoreChange)

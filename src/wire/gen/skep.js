@@ -24407,11 +24407,12 @@ export const skep = $root.skep = (() => {
             StoreAction.prototype.httpCertificate = null;
             StoreAction.prototype.acmeAccount = null;
             StoreAction.prototype.httpAuthority = null;
+            StoreAction.prototype.progress = null;
 
             let $oneOfFields;
 
             $Object.defineProperty(StoreAction.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "secret", "config", "volume", "cluster", "volumeLocation", "volumeMove", "volumeBackup", "volumeStandby", "httpCertificate", "acmeAccount", "httpAuthority", "progress"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -24462,6 +24463,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.AcmeAccount.encode(message.acmeAccount, writer.uint32(138).fork(), _depth + 1).ldelim();
                 if (message.httpAuthority != null)
                     $root.skep.v1.HttpAuthority.encode(message.httpAuthority, writer.uint32(146).fork(), _depth + 1).ldelim();
+                if (message.progress != null)
+                    $root.skep.v1.TaskProgress.encode(message.progress, writer.uint32(154).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24627,6 +24630,13 @@ export const skep = $root.skep = (() => {
                             message.object = "httpAuthority";
                             continue;
                         }
+                    case 19: {
+                            if (wireType !== 2)
+                                break;
+                            message.progress = $root.skep.v1.TaskProgress.decode(reader, reader.size(), $undefined, _depth + 1, message.progress);
+                            message.object = "progress";
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -24645,6 +24655,131 @@ export const skep = $root.skep = (() => {
             };
 
             return StoreAction;
+        })();
+
+        v1.TaskProgress = (function() {
+
+            const TaskProgress = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            TaskProgress.prototype.updatedAtMs = 0;
+            TaskProgress.prototype.desiredState = 0;
+            TaskProgress.prototype.nodeId = null;
+            TaskProgress.prototype.status = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(TaskProgress.prototype, "_nodeId", {
+                get: $util.oneOfGetter($oneOfFields = ["nodeId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            TaskProgress.create = function(properties) {
+                return new TaskProgress(properties);
+            };
+
+            TaskProgress.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.updatedAtMs != null && !$Object.is(message.updatedAtMs, 0))
+                    writer.uint32(9).double(message.updatedAtMs);
+                if (message.desiredState != null && message.desiredState !== 0)
+                    writer.uint32(16).uint32(message.desiredState);
+                if (message.nodeId != null)
+                    writer.uint32(26).string(message.nodeId);
+                if (message.status != null)
+                    $root.skep.v1.TaskStatus.encode(message.status, writer.uint32(34).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            TaskProgress.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.TaskProgress();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.updatedAtMs = value;
+                            else
+                                delete message.updatedAtMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.desiredState = value;
+                            else
+                                delete message.desiredState;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.nodeId = reader.stringVerify();
+                            message._nodeId = "nodeId";
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.status = $root.skep.v1.TaskStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return TaskProgress;
         })();
 
         v1.StoreChange = (function() {
@@ -28311,6 +28446,15 @@ export const skep = $root.skep = (() => {
             NetworksMessage.prototype.more = false;
             NetworksMessage.prototype.dataPathPort = 0;
             NetworksMessage.prototype.nodeCount = 0;
+            NetworksMessage.prototype.isUnawaited = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(NetworksMessage.prototype, "_isUnawaited", {
+                get: $util.oneOfGetter($oneOfFields = ["isUnawaited"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             NetworksMessage.create = function(properties) {
                 return new NetworksMessage(properties);
@@ -28338,6 +28482,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(48).uint32(message.dataPathPort);
                 if (message.nodeCount != null && message.nodeCount !== 0)
                     writer.uint32(56).uint32(message.nodeCount);
+                if (message.isUnawaited != null)
+                    writer.uint32(64).bool(message.isUnawaited);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -28431,6 +28577,13 @@ export const skep = $root.skep = (() => {
                                 message.nodeCount = value;
                             else
                                 delete message.nodeCount;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 0)
+                                break;
+                            message.isUnawaited = reader.bool();
+                            message._isUnawaited = "isUnawaited";
                             continue;
                         }
                     }
