@@ -29,6 +29,9 @@ const shareTimeoutMs = 2_000
 const copyTimeoutMs = 60_000
 /** The least time between two readings for the history. */
 const recordPeriodMsMin = 5_000
+/** A reading looks at every task. So that it takes about 1 % of a core, they get rarer with more tasks, up to a limit. */
+const recordMsPerTask = 2
+const recordPeriodMsMax = 300_000
 
 /**
  * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
@@ -62,7 +65,7 @@ export class ClusterUsage implements Disposable {
         Math.max(proxy?.counts.length ?? 0, proxy?.loads.length ?? 0) > reportedRequestsMax
       )
         throw invalid(`the report of node ${nodeId} is over the limit of entries`)
-      const accepted = this.accept({ nodeId, tasks, proxy })
+      const accepted = this.accept({ nodeId, tasks: this.current.withoutStrays(nodeId, tasks), proxy })
       if (!accepted) throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
       this.queueShare(accepted)
       void this.recordWhileReported()
@@ -105,7 +108,8 @@ export class ClusterUsage implements Disposable {
     this.copy ??= this.copyHistory().finally(() => (this.copy = undefined))
     try {
       do {
-        const periodMs = Math.max(recordPeriodMsMin, this.current.periodMs)
+        const tasksMs = this.deps.store.view().count('task') * recordMsPerTask
+        const periodMs = Math.max(recordPeriodMsMin, this.current.periodMs, Math.min(recordPeriodMsMax, tasksMs))
         await delay(clock, periodMs, signal)
         await this.history.record(periodMs)
         await this.history.expire()

@@ -38,11 +38,16 @@ export class CurrentUsage {
     return Math.ceil(Math.max(usagePeriodMsMin, Math.min(60_000, nodes * 40), (nodes * 1_000) / 150))
   }
 
-  /** Stores a report without the tasks of other nodes and impossible numbers. Returns what it has stored. */
-  accept({ nodeId, tasks }: NodeUsage): NodeUsage | undefined {
+  /** The figures of the node's own tasks. Only the manager that a node reports to has to check this. */
+  withoutStrays(nodeId: string, tasks: readonly TaskUsage[]): TaskUsage[] {
     const view = this.deps.store.view()
-    if (!view.get('node', nodeId)) return undefined
-    const valid = tasks.filter((usage) => view.get('task', usage.taskId)?.nodeId === nodeId && isPossible(usage))
+    return tasks.filter(({ taskId }) => view.get('task', taskId)?.nodeId === nodeId)
+  }
+
+  /** Stores a report without impossible numbers. Returns what it has stored. */
+  accept({ nodeId, tasks }: NodeUsage): NodeUsage | undefined {
+    if (!this.deps.store.view().get('node', nodeId)) return undefined
+    const valid = tasks.filter(isPossible)
     this.reports.set(nodeId, {
       receivedMs: this.deps.clock.monotonicMs(),
       tasks: new Map(valid.map((usage) => [usage.taskId, usage])),

@@ -169,8 +169,8 @@ describe('the usage of a swarm', () => {
       await report('w1', [figures('t1', cpus)])
       assert.equal((await read('services')).Items[0]?.MeasuredTasks, 0)
     }
-    const foreign = { nodeId: 'w1', tasks: [figures('t2', 1), figures('unknown', 1)] }
-    assert.deepEqual(manager('m1').current.accept(foreign)?.tasks, [])
+    await report('w1', [figures('t2', 1), figures('unknown', 1)])
+    assert.equal(manager('m1').current.freshUsageOn('w1')?.size, 0)
     await assert.rejects(report('stranger', []), /node stranger not found/)
     const many = (count: number): TaskUsage[] => Array.from({ length: count }, () => figures('t'.repeat(25), 1))
     await report('w1', many(reportedTasksMax))
@@ -218,6 +218,23 @@ describe('the usage of a swarm', () => {
       periods.push((await report('w1', [])).periodMs)
     }
     assert.deepEqual(periods, [2_000, 20_000, 60_000])
+  })
+
+  it('reads many tasks more rarely for the history, and leaves no gaps in it', async () => {
+    const { store, clock, report, read } = await startSwarm()
+    for (let at = 0; at < 15_000; at += 1_000)
+      await store.update((tx) => {
+        for (let n = at; n < at + 1_000; n++) tx.create('task', task(`ended${n}`))
+      })
+    const pointsAfter = async (seconds: number): Promise<number> => {
+      for (let left = seconds; left > 0; left -= 2) {
+        await report('w1', [figures('t1', 1)])
+        await clock.advance(2_000)
+      }
+      const history = (await read('services', { history: true })).Items[0]?.History
+      return history?.CPUs.filter((cpus) => cpus !== null).length ?? 0
+    }
+    assert.deepEqual([await pointsAfter(28), await pointsAfter(10), await pointsAfter(30)], [0, 1, 3])
   })
 
   it('has no timer before the first report, and neither timer nor history an hour after the last', async () => {
