@@ -61,8 +61,8 @@ const retryMs = 500
 const acknowledgeTimeoutMs = 5_000
 
 /**
- * Follows the network tables during one session: applies each update, then acknowledges it. After a gap or failure,
- * requests all tables again. Rejects if the stream fails.
+ * Follows the network tables during one session: applies each update, then acknowledges it if that is wanted. After a gap
+ * or failure, requests all tables again. Rejects if the stream fails.
  */
 export async function followNetworks(deps: FollowNetworksDeps, signal: AbortSignal): Promise<void> {
   const { dispatcher, sessionId, consumer, clock, log } = deps
@@ -97,6 +97,7 @@ export async function followNetworks(deps: FollowNetworksDeps, signal: AbortSign
         log.error('cannot apply the network tables: requesting all of them', { err })
         break
       }
+      if (message.isUnawaited) continue
       // Do not wait: a slow answer must not delay the next update.
       newest = message.resultsIn
       void acknowledge(newest)

@@ -7,6 +7,14 @@ import type { TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 
 /** The most statuses in one report. */
 const batchMax = 200
+/** A status that the managers wait for is held back for this part of the delay, so that those of other tasks join it. */
+const resultDelayShare = 0.1
+
+/** Tasks whose statuses are sent when the timer fires. */
+interface Held {
+  readonly taskIds: Set<string>
+  timer: Timer | undefined
+}
 
 /**
  * Reports tasks to the managers: the latest status of each task is sent until it has arrived, and again if the managers
@@ -17,30 +25,34 @@ export class Reporter {
   private readonly unsent = new Set<string>()
   private wake: (() => void) | undefined
   /** Tasks with a status that may soon be replaced. */
-  private readonly heldBack = new Set<string>()
+  private readonly steps: Held = { taskIds: new Set(), timer: undefined }
+  /** Tasks that are prepared, run or have ended. */
+  private readonly results: Held = { taskIds: new Set(), timer: undefined }
   private holding: { delayMs: number; clock: Clock } | undefined
-  private release: Timer | undefined
 
   /** The number of tasks whose status has not arrived yet. */
   get pending(): number {
-    return this.unsent.size + this.heldBack.size
+    return this.unsent.size + this.steps.taskIds.size + this.results.taskIds.size
   }
 
   /** Records a task's status, replacing an older one that was not sent yet. */
   report(taskId: string, status: TaskStatus): void {
     if (deepEqual(this.latest.get(taskId), status)) return
     this.latest.set(taskId, status)
-    if (this.holding && status.state < TaskState.running && !this.unsent.has(taskId)) {
-      this.heldBack.add(taskId)
-      this.release ??= this.holding.clock.setTimer(this.holding.delayMs, () => this.releaseAll())
+    this.stopHolding(taskId)
+    if (this.holding && !this.unsent.has(taskId)) {
+      const { clock, delayMs } = this.holding
+      const isResult = status.state === TaskState.ready || status.state >= TaskState.running
+      const held = isResult ? this.results : this.steps
+      held.taskIds.add(taskId)
+      held.timer ??= clock.setTimer(isResult ? delayMs * resultDelayShare : delayMs, () => this.release(held))
       return
     }
-    this.heldBack.delete(taskId)
     this.unsent.add(taskId)
     this.wake?.()
   }
 
-  /** From now on, the steps of a task before `running` wait up to this long for the next one. */
+  /** From now on, the steps of a starting task wait up to this long for the next one, and other statuses a moment. */
   holdBack(delayMs: number, clock: Clock): void {
     this.holding = delayMs > 0 ? { delayMs, clock } : undefined
   }
@@ -49,7 +61,8 @@ export class Reporter {
   compareWith(tasks: readonly Pick<Task, 'id' | 'status'>[]): void {
     for (const { id, status } of tasks) {
       const latest = this.latest.get(id)
-      if (latest && !this.heldBack.has(id) && !reportsEqual(latest, status)) this.unsent.add(id)
+      const isHeld = this.steps.taskIds.has(id) || this.results.taskIds.has(id)
+      if (latest && !isHeld && !reportsEqual(latest, status)) this.unsent.add(id)
     }
     this.wake?.()
   }
@@ -58,7 +71,7 @@ export class Reporter {
   forget(taskId: string): void {
     this.latest.delete(taskId)
     this.unsent.delete(taskId)
-    this.heldBack.delete(taskId)
+    this.stopHolding(taskId)
   }
 
   /** Sends through one session until the signal is aborted. Rejects if `send` does, and loses nothing. */
@@ -76,11 +89,16 @@ export class Reporter {
     }
   }
 
-  private releaseAll(): void {
-    this.release?.cancel()
-    this.release = undefined
-    for (const taskId of this.heldBack) this.unsent.add(taskId)
-    this.heldBack.clear()
+  private stopHolding(taskId: string): void {
+    this.steps.taskIds.delete(taskId)
+    this.results.taskIds.delete(taskId)
+  }
+
+  private release(held: Held): void {
+    held.timer = undefined
+    if (held.taskIds.size === 0) return
+    for (const taskId of held.taskIds) this.unsent.add(taskId)
+    held.taskIds.clear()
     this.wake?.()
   }
 

@@ -1,3 +1,4 @@
+import type { Network } from '#model/network.js'
 import type { AssignmentChange, NetworkChange } from '#wire/services/dispatcher-service.js'
 
 /** The approximate size of a message. Secrets and configs are large. */
@@ -61,14 +62,20 @@ function changeBytes(change: unknown): number {
     // These are most rows, and to look up their size would take longer than to encode them.
     if (endpoint) return rowBytes + roughBytes(endpoint.aliases)
     if (peer) return rowBytes + peer.hostname.length
-    const row = network ?? service
-    return row ? sharedBytes(row) : roughBytes(change)
+    if (network) return networkBytes(network)
+    return service ? sharedBytes(service) : roughBytes(change)
   }
   const { spec, serviceAnnotations, annotations, endpoint, logDriver, networks, status } = task
   let bytes = taskBytesMin + status.err.length + status.message.length
   for (const part of [spec, serviceAnnotations, annotations, endpoint, logDriver]) if (part) bytes += sharedBytes(part)
-  for (const { network, ...own } of networks) bytes += sharedBytes(network) + roughBytes(own)
+  for (const { network, aliases, driverOptions } of networks)
+    bytes += networkBytes(network) + roughBytes(aliases) + roughBytes(driverOptions)
   return bytes
+}
+
+/** The copies that tasks have of a network share its spec. */
+function networkBytes({ spec }: Network): number {
+  return rowBytes + sharedBytes(spec)
 }
 
 /** The approximate size on the wire: texts and bytes as they are, a little for everything else. */
@@ -77,7 +84,8 @@ function roughBytes(value: unknown): number {
   if (typeof value !== 'object' || value === null) return 4
   if (value instanceof Uint8Array) return value.length + 4
   let bytes = 2
-  for (const key in value) bytes += key.length + roughBytes((value as Record<string, unknown>)[key])
+  if (Array.isArray(value)) for (const item of value) bytes += roughBytes(item)
+  else for (const key in value) bytes += key.length + roughBytes((value as Record<string, unknown>)[key])
   return bytes
 }
 

@@ -1,10 +1,12 @@
 import type { Clock } from '#base/clock.js'
 import { TurnBudget } from '#base/turn-budget.js'
+import { tasksEqualStable } from '#model/equality.js'
+import { TaskState } from '#model/task-state.js'
 import type { Assignment, AssignmentsMessage } from '#wire/services/dispatcher-service.js'
 import type { ReadTx, Store, StoreEvent } from '../store/store.js'
 import { AssignmentSequence } from './assignment-messages.js'
+import { AssignmentPace } from './assignment-pace.js'
 import { AssignmentSet } from './assignment-set.js'
-import { PlacementFlood } from './placement-flood.js'
 import type { Session, Sessions } from './sessions.js'
 
 /**
@@ -29,18 +31,18 @@ interface AssignmentStream {
 /** Sends each node its tasks with their secrets, configs and volumes: first the complete set, then the changes. */
 export class AssignmentStreams {
   private readonly byNode = new Map<string, AssignmentStream>()
-  private readonly flood: PlacementFlood
+  private readonly pace: AssignmentPace
   /** Paces complete assignment sets after an election. It is not the store's budget, or they would delay the loops. */
   private readonly completeSets: TurnBudget
 
   constructor(private readonly deps: AssignmentStreamsDeps) {
-    this.flood = new PlacementFlood(deps.clock)
+    this.pace = new AssignmentPace(deps.clock)
     this.completeSets = new TurnBudget(deps.clock, completeSetsBudgetMs)
   }
 
   /** How long assignments wait after the assignments of some dozen nodes. */
   get restMs(): number {
-    return this.flood.restMs
+    return this.pace.restMs(this.byNode.size)
   }
 
   async *stream(session: Session, signal: AbortSignal): AsyncGenerator<AssignmentsMessage, void, undefined> {
@@ -52,11 +54,11 @@ export class AssignmentStreams {
       stream.set.reset(this.deps.store.view())
       wakeup.notify()
       while (await wakeup.wait()) {
-        if (stream.set.isEmpty && !stream.complete) continue
         if (stream.complete) await this.completeSets.nextTurn()
         const { complete } = stream
         stream.complete = false
         this.deps.sendTables(session.nodeId)
+        if (stream.set.isEmpty && !complete) continue
         const changes = stream.set.take()
         // A complete set names everything there is. What it leaves out is gone.
         yield* complete
@@ -83,7 +85,6 @@ export class AssignmentStreams {
   observe(view: ReadTx, batch: readonly StoreEvent[]): void {
     /** The nodes whose assignments may have changed. */
     const nodeIds = new Set<string>()
-    let placed = 0
     const fileChanged = (assignment: Assignment, index: number): void => {
       for (const [nodeId, { set }] of this.byNode) {
         set.fileChanged(assignment, index)
@@ -92,11 +93,11 @@ export class AssignmentStreams {
     }
     for (const event of batch) {
       if (event.table === 'task') {
+        if (isEcho(event)) continue
         const stream = this.byNode.get(event.object.nodeId)
         if (event.action === 'remove') stream?.set.taskRemoved(event.object, event.index)
         else stream?.set.taskChanged(view, event.object, event.index)
         nodeIds.add(event.object.nodeId)
-        if (event.old?.nodeId === '' && event.object.nodeId !== '') placed++
       } else if (event.table === 'secret' && event.action === 'update')
         fileChanged({ secret: event.object }, event.index)
       else if (event.table === 'config' && event.action === 'update') fileChanged({ config: event.object }, event.index)
@@ -107,7 +108,7 @@ export class AssignmentStreams {
         }
       }
     }
-    this.flood.count(placed)
+    this.pace.observe(batch)
     for (const nodeId of nodeIds) {
       if (this.byNode.get(nodeId)?.set.isEmpty === false) this.deps.sessions.streamOf(nodeId, 'assignments')?.notify()
     }
@@ -116,4 +117,11 @@ export class AssignmentStreams {
   clear(): void {
     this.byNode.clear()
   }
+}
+
+/** Whether the change only records that the node has brought the task closer to running. */
+function isEcho({ object, old }: Extract<StoreEvent, { table: 'task' }>): boolean {
+  if (!old || old.status.state < TaskState.assigned) return false
+  const { state } = object.status
+  return state > TaskState.assigned && state <= TaskState.running && tasksEqualStable(old, object)
 }

@@ -98,7 +98,8 @@ export class Dispatcher {
       onWait: (id) => this.liveness.extendDeadline(id),
     })
     this.statuses = new StatusBatcher(store, clock, nodeId, deps.log)
-    this.networkTables = new NetworkDispatch({ store, clock, sessions: this.sessions })
+    const areAssignmentsPaced = (): boolean => this.assignmentStreams.restMs > 0
+    this.networkTables = new NetworkDispatch({ store, clock, sessions: this.sessions, areAssignmentsPaced })
     this.attachments = new Attachments({ store, clock, ids })
     this.dataPaths = new DataPaths()
     this.images = new ImageTracker({
@@ -148,7 +149,7 @@ export class Dispatcher {
     if (this.running) return
     const { tx, events } = this.deps.store.viewAndWatch(concernsDispatcher)
     const reading = this.networkTables.read(tx)
-    while (!stepForAWhile(reading, this.deps.clock)) await this.deps.store.nextTurn()
+    while (!stepForAWhile(reading, this.deps.clock, tx.count('task'))) await this.deps.store.nextTurn()
     const stop = new AbortController()
     this.running = { stop, events, ended: this.pump(events, stop.signal) }
     this.liveness.start(tx)

@@ -8,7 +8,7 @@ export interface DrainWatchDeps {
   clock: Clock
   /** The newest tables on the node's stream. Undefined while it has none. */
   feedOf: (nodeId: string) => NetworkFeed | undefined
-  /** Sends the node the changes that were held back, which it has to acknowledge too. */
+  /** Sends the node the changes that were held back, and asks it for the acknowledgement that is waited for. */
   sendPending: (nodeId: string) => void
   /** `down` also for a node that is not part of the swarm. */
   stateOf: (nodeId: string) => NodeState
@@ -98,7 +98,6 @@ export class DrainWatch {
   }
 
   private async waitForNodes(nodeIds: readonly string[], ended: AbortSignal): Promise<void> {
-    for (const id of nodeIds) this.deps.sendPending(id)
     await Promise.all(nodeIds.map((id) => this.nodeDone(id, ended)))
   }
 
@@ -115,7 +114,9 @@ export class DrainWatch {
   private async caughtUp(nodeId: string, ended: AbortSignal): Promise<void> {
     while (!ended.aborted && this.deps.stateOf(nodeId) !== NodeState.down) {
       const feed = this.deps.feedOf(nodeId)
-      if (feed ? await feed.caughtUp(ended) : await this.change(ended)) return
+      const isDone = feed ? feed.caughtUp(ended) : this.change(ended)
+      this.deps.sendPending(nodeId)
+      if (await isDone) return
     }
   }
 

@@ -14,6 +14,8 @@ export interface NetworkDispatchDeps {
   store: Pick<Store, 'view'>
   clock: Clock
   sessions: Sessions
+  /** Whether nodes have to wait for their assignments, because there are so many. */
+  areAssignmentsPaced: () => boolean
 }
 
 /** A task that still exists this long after its stop grace period was not stopped: its node has restarted. */
@@ -46,7 +48,7 @@ export class NetworkDispatch {
     const stateOf = (id: string): NodeState => store.view().get('node', id)?.status.state ?? 'down'
     const sendPending = (id: string): void => this.sendPending(id)
     this.drains = new DrainWatch({ clock, feedOf: (id) => this.feeds.get(id), sendPending, stateOf })
-    this.pace = new TablePace(clock, () => this.notifyAll())
+    this.pace = new TablePace(clock, () => this.sendRound())
   }
 
   /** Starts over from a snapshot of the store: every node gets all its tables again. */
@@ -110,7 +112,8 @@ export class NetworkDispatch {
         if (feed.isEmpty) continue
         this.pace.countMessage()
         const dataPathPort = this.deps.store.view().list('cluster')[0]?.dataPathPort ?? defaults.dataPathPort
-        for (const message of feed.take()) yield { ...message, dataPathPort, nodeCount: this.tables.peers.size }
+        for (const message of feed.take(this.isGathering))
+          yield { ...message, dataPathPort, nodeCount: this.tables.peers.size }
       }
     } finally {
       feed.close()
@@ -211,7 +214,7 @@ export class NetworkDispatch {
 
   /** Whether changes that take no backend away wait for the node's next assignments, or for the next round. */
   private get isGathering(): boolean {
-    return this.isLarge && this.pace.isBusy
+    return this.isLarge && (this.pace.isBusy || this.deps.areAssignmentsPaced())
   }
 
   private notify(): void {
@@ -221,5 +224,11 @@ export class NetworkDispatch {
 
   private notifyAll(): void {
     for (const nodeId of this.feeds.keys()) this.sendPending(nodeId)
+  }
+
+  /** Leaves out the nodes that are about to get assignments, because their tables go with those. */
+  private sendRound(): void {
+    for (const nodeId of this.feeds.keys())
+      if (!this.deps.sessions.streamOf(nodeId, 'assignments')?.isInLine) this.sendPending(nodeId)
   }
 }

@@ -10,11 +10,15 @@ import { overlaysOf, type NetworkTables, type TableChange } from './network-tabl
 
 /** The most sequence numbers remembered for a node that does not acknowledge. */
 const sentMax = 1_000
+/** So many changes may wait for a node before the outdated ones are removed. */
+const pendingMin = 1_000
 
 /** In a swarm of at most this many nodes, each knows all others. */
 export const smallSwarmMax = 100
 /** In a larger one, each knows this many besides those that it needs, to check the data path with them. */
 const probedPeers = 10
+
+type FeedMessage = SetMessage<NetworkChange> & { isUnawaited?: boolean }
 
 /** Stands for the id of every node in `NetworkFollowers`. */
 export const everyPeer = '*'
@@ -61,12 +65,16 @@ export class NetworkFeed {
   private readonly unsent = new Set<string>()
   /** The ids of the nodes that it has, or only `everyPeer`. */
   private readonly peers = new Set<string>()
-  private readonly pending = new Map<string, NetworkChange>()
+  /** In the order of their arrival, and with outdated ones until there are many. */
+  private pending: NetworkChange[] = []
+  private pendingMax = pendingMin
   private readonly sequence: AssignmentSequence<NetworkChange>
   private complete = true
   /** Counts changes as they are queued. What was sent and acknowledged is given by the same count. */
   private queued = 0
   private acknowledged = 0
+  /** The node was asked to acknowledge this much. */
+  private asked = 0
   private readonly sent: { sequence: string; queued: number }[] = []
   private readonly waiting = new Set<{ until: number; resolve: (done: boolean) => void }>()
   private closed = false
@@ -83,7 +91,13 @@ export class NetworkFeed {
   }
 
   get isEmpty(): boolean {
-    return this.pending.size === 0 && this.unused.size === 0 && !this.complete
+    return this.pending.length === 0 && this.unused.size === 0 && !this.complete && !this.isAwaited
+  }
+
+  /** Whether somebody waits for an acknowledgement that the node was not asked for. */
+  private get isAwaited(): boolean {
+    for (const { until } of this.waiting) if (until > this.asked) return true
+    return false
   }
 
   /** Whether the network was sent to the node. Before that, no task runs on it there. */
@@ -96,7 +110,7 @@ export class NetworkFeed {
     this.users.clear()
     this.unused.clear()
     this.forgetAll()
-    this.pending.clear()
+    this.pending = []
     this.complete = true
     this.queued++
     if (!this.neededPeersOnly || this.tables.peers.size <= smallSwarmMax) this.showAllPeers()
@@ -134,13 +148,17 @@ export class NetworkFeed {
     if (change.network && change.action === 'remove') this.forget(networkId)
   }
 
-  /** The messages with everything that is pending. */
-  take(): SetMessage<NetworkChange>[] {
+  /** The messages with everything that is pending. If `isBusy`, the node acknowledges them only if somebody waits. */
+  take(isBusy: boolean): FeedMessage[] {
+    const isUnawaited = isBusy && !this.isAwaited
     for (const networkId of this.unused) this.hide(networkId)
     this.unused.clear()
     this.unsent.clear()
-    const changes = [...this.pending.values()]
-    this.pending.clear()
+    const changes = newestOf(this.pending)
+    this.pending = []
+    this.pendingMax = pendingMin
+    for (const { action, endpoint } of changes) if (action === 'update' && endpoint) this.showPeer(endpoint.nodeId)
+    for (const peerChange of this.pending.splice(0)) changes.push(peerChange)
     const type = this.complete ? 'complete' : 'incremental'
     this.complete = false
     // Networks come before their rows and go after them.
@@ -153,6 +171,8 @@ export class NetworkFeed {
       type,
       type === 'complete' ? ordered.filter(({ action }) => action === 'update') : ordered,
     )
+    if (isUnawaited) return messages.map((message) => ({ ...message, isUnawaited }))
+    this.asked = this.queued
     this.sent.push({ sequence: this.sequence.last, queued: this.queued })
     if (this.sent.length > sentMax) this.sent.shift()
     return messages
@@ -214,7 +234,7 @@ export class NetworkFeed {
   private hide(networkId: string): void {
     const table = this.tables.networks.get(networkId)
     if (!table || !this.forget(networkId)) return
-    for (const [key, change] of this.pending) if (networkIdOf(change) === networkId) this.pending.delete(key)
+    this.pending = this.pending.filter((change) => networkIdOf(change) !== networkId)
     this.put({ action: 'remove', network: table.network })
   }
 
@@ -258,15 +278,20 @@ export class NetworkFeed {
   private put(change: NetworkChange): void {
     const { action, endpoint, network } = change
     if (endpoint && isProxyEndpoint(endpoint) && endpoint.nodeId !== this.nodeId && !this.peers.has(everyPeer)) return
-    if (action === 'update' && endpoint) this.showPeer(endpoint.nodeId)
     if (action === 'update' && network && isEncrypted(network.spec.driver.options) && !isHttpNetwork(network.spec))
       this.showAllPeers()
-    const key = keyOf(change)
-    // The newest change is sent last.
-    this.pending.delete(key)
-    this.pending.set(key, change)
     this.queued++
+    if (this.pending.push(change) < this.pendingMax) return
+    this.pending = newestOf(this.pending)
+    this.pendingMax = pendingMin + 2 * this.pending.length
   }
+}
+
+/** The last change of each row, in their order. */
+function newestOf(changes: readonly NetworkChange[]): NetworkChange[] {
+  const seen = new Set<string>()
+  const isFirst = (change: NetworkChange): boolean => seen.size < seen.add(keyOf(change)).size
+  return changes.toReversed().filter(isFirst).reverse()
 }
 
 function networkIdOf({ network, endpoint, service, http }: NetworkChange): string | undefined {

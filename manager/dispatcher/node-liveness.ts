@@ -29,7 +29,7 @@ const firstSessionMs = 120_000
  * New sessions whose writes may be under way at once. A node asks for its tasks and tables only after that write, and a
  * write takes longer the busier the leader and its followers are. So nodes come back as fast as the managers can bear.
  */
-const sessionWritesMax = 8
+const sessionWritesMax = 24
 
 interface NodeLivenessDeps extends Omit<SilentHostsDeps, 'periodMs' | 'onUnreachable'> {
   store: Store

@@ -116,6 +116,9 @@ class Wakeup {
   private ended: { failure?: Error } | undefined
   private wake: (() => void) | undefined
 
+  /** Whether its reader waits for its turn to be woken. */
+  isInLine = false
+
   constructor(private readonly queue: WakeQueue) {}
 
   notify(): void {
@@ -132,12 +135,15 @@ class Wakeup {
   private wakeInTurn(): void {
     const { wake } = this
     this.wake = undefined
-    if (wake) this.queue.add(wake)
+    if (!wake) return
+    this.isInLine = true
+    this.queue.add(wake)
   }
 
   /** True after a notification, false at the quiet end. */
   async wait(): Promise<boolean> {
     while (!this.pending && !this.ended) await new Promise<void>((resolve) => (this.wake = resolve))
+    this.isInLine = false
     if (this.ended) {
       if (this.ended.failure) throw this.ended.failure
       return false

@@ -1,13 +1,12 @@
 import type { Clock, Timer } from '#base/clock.js'
+import { FloodGauge } from '#base/flood-gauge.js'
 
 /** Beyond this many messages with network tables in a second, changes that can wait are gathered. */
 const messagesPerSecondMax = 500
-const periodMs = 1_000
 
 /** Decides when nodes get the changes of their network tables that can wait. */
 export class TablePace {
-  private sinceMs = -Infinity
-  private sent = 0
+  private readonly messages: FloodGauge
   private busyUntilMs = -Infinity
   private round: { atMs: number; timer: Timer } | undefined
 
@@ -15,16 +14,16 @@ export class TablePace {
   constructor(
     private readonly clock: Clock,
     private readonly sendAll: () => void,
-  ) {}
+  ) {
+    this.messages = new FloodGauge(clock, messagesPerSecondMax)
+  }
 
   get isBusy(): boolean {
-    return this.clock.monotonicMs() < this.busyUntilMs
+    return this.messages.isFlood || this.clock.monotonicMs() < this.busyUntilMs
   }
 
   countMessage(): void {
-    const nowMs = this.clock.monotonicMs()
-    if (nowMs - this.sinceMs >= periodMs) [this.sinceMs, this.sent] = [nowMs, 0]
-    if (++this.sent > messagesPerSecondMax) this.busyUntilMs = Math.max(this.busyUntilMs, nowMs + periodMs)
+    this.messages.count(1)
   }
 
   /** Holds changes back for as long as messages to so many nodes may take. Later changes join them. */

@@ -4,11 +4,17 @@ import type { Clock } from '#base/clock.js'
 export type Steps = Generator<void, void, undefined>
 
 /** Several loops may work in one turn of the event loop, which Raft's heartbeats have to share. */
-const sliceMs = 8
+const sliceMsMin = 8
+/**
+ * With many tasks, the election timeout is seconds, and the sessions of returning nodes would take most of each turn. No
+ * task is placed until the loops have read the store.
+ */
+const tasksPerSliceMs = 2_000
+const sliceMsMax = 100
 
-/** Does steps for a few milliseconds. True if none are left. */
-export function stepForAWhile(steps: Steps, clock: Clock): boolean {
-  const untilMs = clock.monotonicMs() + sliceMs
+/** Does steps for some milliseconds. True if none are left. A new leader gives the number of tasks that it reads. */
+export function stepForAWhile(steps: Steps, clock: Clock, taskCount = 0): boolean {
+  const untilMs = clock.monotonicMs() + Math.max(sliceMsMin, Math.min(sliceMsMax, taskCount / tasksPerSliceMs))
   while (!steps.next().done) if (clock.monotonicMs() >= untilMs) return false
   return true
 }

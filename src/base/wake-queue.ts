@@ -1,7 +1,9 @@
 import type { Clock } from './clock.js'
 
 /** Streams that are woken in one turn of the event loop. Each then encodes and sends a message. */
-const perTurnMax = 50
+export const messagesPerTurnMax = 50
+/** To end a stream takes less. */
+const endingsPerTurnMax = 200
 /** After a full turn, the queue rests this many times as long as that took, up to a limit. */
 const restFactor = 3
 const restMsMax = 250
@@ -12,18 +14,26 @@ const restMsMax = 250
  */
 export class WakeQueue {
   private readonly waiting = new Set<() => void>()
-  private left = perTurnMax
+  private left: number
 
   /** `restMsMin` is the least rest after a full turn. */
   constructor(
     private readonly clock: Clock,
     private readonly restMsMin: () => number = () => 0,
-  ) {}
+    private readonly perTurnMax = messagesPerTurnMax,
+  ) {
+    this.left = perTurnMax
+  }
+
+  /** For streams that are woken only to end. */
+  static forEndings(clock: Clock): WakeQueue {
+    return new WakeQueue(clock, undefined, endingsPerTurnMax)
+  }
 
   /** Calls `wake` at once, or when it is its turn. */
   add(wake: () => void): void {
     if (this.left === 0) return void this.waiting.add(wake)
-    if (this.left-- === perTurnMax) {
+    if (this.left-- === this.perTurnMax) {
       const startMs = this.clock.monotonicMs()
       setImmediate(() => this.pauseAfterTurn(this.clock.monotonicMs() - startMs))
     }
@@ -37,7 +47,7 @@ export class WakeQueue {
   }
 
   private nextTurn(): void {
-    this.left = perTurnMax
+    this.left = this.perTurnMax
     for (const wake of this.waiting) {
       if (this.left === 0) return
       this.waiting.delete(wake)

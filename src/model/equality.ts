@@ -78,14 +78,16 @@ export function withoutCredentials(spec: TaskSpec): TaskSpec {
  * ignored.
  */
 export function tasksEqualStable(a: Task, b: Task): boolean {
-  for (const key in a)
-    if (key !== 'meta' && key !== 'status' && !deepEqual(a[key as keyof Task], b[key as keyof Task])) return false
-  for (const key in b) if (b[key as keyof Task] !== undefined && a[key as keyof Task] === undefined) return false
-  return true
+  return equalExcept(a, b, 'meta', 'status')
 }
 
 /** Whether a node reported the same, whichever manager has recorded it and when. */
 export function reportsEqual(a: TaskStatus, b: TaskStatus): boolean {
-  const reportedFields = ({ appliedBy: _by, appliedAtMs: _at, ...rest }: TaskStatus): Partial<TaskStatus> => rest
-  return a.state === b.state && deepEqual(reportedFields(a), reportedFields(b))
+  return a.state === b.state && equalExcept(a, b, 'appliedBy', 'appliedAtMs')
+}
+
+function equalExcept<T extends object>(a: T, b: T, first: keyof T, second: keyof T): boolean {
+  for (const key in a) if (key !== first && key !== second && !deepEqual(a[key], b[key])) return false
+  for (const key in b) if (key !== first && key !== second && b[key] !== undefined && a[key] === undefined) return false
+  return true
 }

@@ -121,6 +121,8 @@ export interface NetworksMessage {
   /** UDP port of VXLAN, the same in the whole cluster. */
   dataPathPort: number
   nodeCount: number
+  /** It needs no acknowledgement. */
+  isUnawaited?: boolean
 }
 
 export interface AcknowledgeNetworksRequest {

@@ -67,6 +67,16 @@ describe('the network tables of a node', () => {
     assert.deepEqual(sequences, ['1.1', '1.1', '1.1'])
   })
 
+  it('are not acknowledged if nobody waits for them, which does not end the attempts for earlier ones', async () => {
+    failure = unavailable('no answer')
+    stream.push(message('1.1'))
+    stream.push({ ...message('1.2', '1.1'), isUnawaited: true })
+    await settle()
+    failure = undefined
+    await clock.advance(5_000)
+    assert.deepEqual(sequences, ['1.1', '1.1'])
+  })
+
   it('need only one acknowledgement, for the newest, after several have failed', async () => {
     failure = unavailable('no answer')
     stream.push(message('1.1'))

@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { Reporter } from '#agent/reporter.js'
 import type { TaskId } from '#model/ids.js'
+import { TaskState } from '#model/task-state.js'
 import type { TaskStatus } from '#model/task.js'
 import type { TaskStatusUpdate } from '#wire/services/dispatcher-service.js'
 import { ManualClock, settle } from '../../support/manual-clock.js'
@@ -45,14 +46,31 @@ describe('the reporter', () => {
     const running = reporter.run(async (updates) => void sent.push(brief(updates)), ended.signal)
     reporter.holdBack(1_000, clock)
     for (const id of ['fast', 'slow', 'gone']) reporter.report(id, status(320))
-    await clock.advance(999)
+    await clock.advance(899)
     reporter.report('fast', status(512))
     reporter.report('slow', status(448))
     reporter.forget('gone')
-    await settle()
+    await clock.advance(100)
     assert.deepEqual([sent, reporter.pending], [[['fast=512']], 1])
     await clock.advance(1)
     assert.deepEqual(sent, [['fast=512'], ['slow=448']])
+    ended.abort()
+    await running
+  })
+
+  it('sends the results of several tasks together after a moment, unless a further step has followed', async () => {
+    const [reporter, clock, ended] = [new Reporter(), new ManualClock(), new AbortController()]
+    const sent: string[][] = []
+    const running = reporter.run(async (updates) => void sent.push(brief(updates)), ended.signal)
+    reporter.holdBack(1_000, clock)
+    reporter.report('old', status(TaskState.shutdown))
+    await clock.advance(99)
+    for (const id of ['prepared', 'starting']) reporter.report(id, status(TaskState.ready))
+    reporter.report('starting', status(TaskState.starting))
+    await settle()
+    assert.deepEqual(sent, [])
+    await clock.advance(1)
+    assert.deepEqual(sent, [[`old=${TaskState.shutdown}`, `prepared=${TaskState.ready}`]])
     ended.abort()
     await running
   })

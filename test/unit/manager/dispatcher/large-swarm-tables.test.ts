@@ -119,6 +119,39 @@ describe('the network tables of a large swarm', () => {
     assert.deepEqual(await receive(), { n1: ['t7 idle'] })
   })
 
+  it('need no acknowledgement while many tasks start, until somebody waits for one', async () => {
+    await becomeBusy()
+    await place('t5', 'n0', ingress)
+    await report('t5', TaskState.running)
+    await fixture.clock.advance(roundMs - 1)
+    await report('t1', TaskState.failed)
+    const areUnawaited = async (): Promise<unknown[]> => {
+      for (let turn = 0; turn < 10; turn++) await settle()
+      return [...new Set(nodes.map(({ reader }) => reader.messages.at(-1)?.isUnawaited === true))]
+    }
+    assert.deepEqual(await areUnawaited(), [true])
+    await receive()
+    let isDone = false
+    const waiting = fixture.dispatcher.waitForTables(new AbortController().signal).then(() => (isDone = true))
+    await receive()
+    await fixture.clock.advance(200)
+    assert.deepEqual(await areUnawaited(), [false])
+    assert.deepEqual([await receive(), isDone], [onEveryNode(''), false])
+    await Promise.all(nodes.map(acknowledge))
+    await waiting
+  })
+
+  it('keep only the newest change of a row for a node that has to wait', async () => {
+    await becomeBusy()
+    for (let round = 0; round < 600; round++) {
+      await place('t5', 'n1', ingress)
+      await fixture.store.update((tx) => tx.remove('task', 't5'))
+    }
+    await place('t5', 'n1', ingress)
+    await fixture.clock.advance(roundMs)
+    assert.deepEqual((await receive())['n1'], ['t5 idle'])
+  })
+
   it('let tasks behind a published port end after one shared wait for every node', async () => {
     await becomeBusy()
     const [first, ...others] = nodes as [(typeof nodes)[number], ...typeof nodes]

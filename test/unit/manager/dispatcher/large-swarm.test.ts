@@ -148,7 +148,7 @@ describe('the dispatcher of a large swarm', () => {
     assert.equal(late(), 'down')
   })
 
-  it('tells fewer nodes at a time while tasks are placed by the thousand, and all of them afterwards', async () => {
+  it('tells fewer nodes at a time while tasks are placed or stopped by the thousand, and all of them afterwards', async () => {
     const agents = ids.map((id) => fixture.agent(id))
     for (const agent of agents) await agent.register()
     await Promise.all(agents.map((agent) => agent.assignments()))
@@ -170,10 +170,17 @@ describe('the dispatcher of a large swarm', () => {
     assert.equal(await told(), 300)
     await placeOnEach(2)
     assert.equal(await told(), 50)
-    await fixture.clock.advance(200)
+    await fixture.clock.advance(500)
     assert.equal(await told(), 50)
-    await fixture.clock.advance(800)
+    await fixture.clock.advance(500)
     assert.equal(await told(), 200)
+
+    await fixture.store.update((tx) => {
+      for (const one of tx.list('task')) tx.update('task', { ...one, desiredState: TaskState.shutdown })
+    })
+    assert.equal(await told(), 50)
+    await fixture.clock.advance(125)
+    assert.equal(await told(), 50)
   })
 
   it('sends news for all nodes over several turns of the event loop', async () => {

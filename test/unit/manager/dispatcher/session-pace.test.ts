@@ -29,7 +29,7 @@ describe('the pace of new sessions', () => {
     await registerWhileBusy()
     fixture.cluster.release()
     fixture.cluster.hold()
-    assert.equal(countReady(), 8)
+    assert.equal(countReady(), 24)
     fixture.cluster.release()
     await eventually('all sessions have begun', () => countReady() === 100)
   })
@@ -47,7 +47,7 @@ describe('the pace of new sessions', () => {
     await fixture.dispatcher.stop()
     fixture.cluster.release()
     await eventually('all streams have ended', () => agents.every(({ session }) => session?.done))
-    assert.deepEqual([countReady(), kindOf(agents[99]?.session?.failure)], [8, 'notFound'])
+    assert.deepEqual([countReady(), kindOf(agents[99]?.session?.failure)], [24, 'notFound'])
   })
 
   it('is four times as high at the first attempt, unless a manager of 0.1.0 may take over', async () => {
