@@ -23,13 +23,14 @@ import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
 import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
-import { ReconnectPace } from './reconnect-pace.js'
+import { ReconnectPace, slowRefusalMs } from './reconnect-pace.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {
   identity: SessionIdentity
   managers: ManagerList
-  connections: Pick<ConnectionPool, 'to'> & Partial<Pick<ConnectionPool, 'stopConnecting' | 'check'>>
+  connections: Pick<ConnectionPool, 'to'> &
+    Partial<Pick<ConnectionPool, 'stopConnecting' | 'check' | 'isConnected' | 'forget'>>
   consumer: AssignmentConsumer
   /** Without it, network tables are not requested. */
   networks?: NetworkConsumer
@@ -70,6 +71,8 @@ const firstHeartbeatMs = 5_000
 /** How long a manager may take to start the session. */
 const beginTimeoutMs = 15_000
 const assignmentRetryMs = 500
+/** Calls may fail a moment before their connection counts as lost. */
+const lossShowsMs = 50
 const reportTimeoutMs = 5_000
 /** Long enough for an election. A daemon that reaches no manager stops later by this time. */
 const shutdownNoticeTimeoutMs = 3_000
@@ -257,16 +260,16 @@ export class Session {
           // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
           if (hadBegun && this.pace.spreadMs > 0 && !hasTimedOut) this.nextAddress ??= address
           else if (address !== undefined) managers.recordFailure(address)
-          // Another attempt with a silent manager would fail late, and be followed by the whole spread.
-          if (address !== undefined && this.pace.spreadMs > 0 && hasTimedOut && hadBegun) managers.recordLoss(address)
+          const tookMs = clock.monotonicMs() - startMs
+          // Another attempt with a silent or busy manager would fail late, and be followed by a long pause.
+          const wasSlow = hadBegun ? hasTimedOut : tookMs >= slowRefusalMs
+          if (address !== undefined && this.pace.spreadMs > 0 && wasSlow) managers.recordLoss(address)
           if (address !== undefined) this.deps.connections.stopConnecting?.(address)
           if (address !== undefined && hasTimedOut) this.deps.connections.check?.(address)
           this.current = { connected: false, error: messageOf(thrown) }
           log.warn(`session with manager ${address ?? '(none)'} ended`, { err: thrown })
-          const pauseMs = hadBegun
-            ? this.pace.afterSession(hasTimedOut)
-            : this.pace.afterAttempt(clock.monotonicMs() - startMs)
-          await delay(clock, pauseMs, signal).catch(() => undefined)
+          const pauseMs = hadBegun ? this.pace.afterSession(hasTimedOut) : this.pace.afterAttempt(tookMs)
+          await this.pause(pauseMs, address, signal).catch(() => undefined)
         }
       }
     } finally {
@@ -275,6 +278,23 @@ export class Session {
       this.over = true
       for (const wake of [...this.waiting]) wake()
     }
+  }
+
+  /**
+   * Waits for the next attempt. If that was to keep the last manager's connection, which turns out to be gone, the manager
+   * has probably died. It is then avoided, and the library is kept from connecting to it again and again.
+   */
+  private async pause(pauseMs: number, lastAddress: string | undefined, signal: AbortSignal): Promise<void> {
+    const { clock, connections, managers } = this.deps
+    if (lastAddress === undefined || this.nextAddress !== lastAddress) return delay(clock, pauseMs, signal)
+    await delay(clock, Math.min(pauseMs, lossShowsMs), signal)
+    if (this.nextAddress === lastAddress && connections.isConnected?.(lastAddress) === false) {
+      this.nextAddress = undefined
+      managers.recordLoss(lastAddress)
+      connections.forget?.(lastAddress)
+    }
+    const wholeMs = this.nextAddress === lastAddress ? this.pace.withoutHandshake(pauseMs) : pauseMs
+    if (wholeMs > lossShowsMs) await delay(clock, wholeMs - lossShowsMs, signal)
   }
 
   /** One session with one manager. Rejects with its first failure. */

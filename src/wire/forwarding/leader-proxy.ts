@@ -66,7 +66,7 @@ export class LeaderRouter {
   private readonly wakeQueue: WakeQueue
 
   constructor(private readonly options: LeaderRouterOptions) {
-    this.wakeQueue = new WakeQueue(options.clock)
+    this.wakeQueue = WakeQueue.forEndings(options.clock)
   }
 
   /** Serves methods on this manager: here if it leads, otherwise forwarded to the leader. */

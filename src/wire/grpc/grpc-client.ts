@@ -88,6 +88,10 @@ export class GrpcConnection implements Transport, Disposable {
     return stateOf(this.channel) === connectivityState.TRANSIENT_FAILURE
   }
 
+  get isConnected(): boolean {
+    return stateOf(this.channel) === connectivityState.READY
+  }
+
   ask(path: string, request: Uint8Array, options: TransportOptions): Promise<Uint8Array> {
     return this.batches.ask(path, request, options)
   }
@@ -98,7 +102,7 @@ export class GrpcConnection implements Transport, Disposable {
 
   /** Breaks the connection unless the manager answers in time, so that its calls fail and the next one connects again. */
   async check(): Promise<void> {
-    if (stateOf(this.channel) !== connectivityState.READY) return
+    if (!this.isConnected) return
     try {
       await clientOf(healthService, this).check({ service: '' }, { timeoutMs: this.limits.answerMs })
     } catch (thrown) {
@@ -323,6 +327,11 @@ export class ConnectionPool implements Disposable {
    */
   stopConnecting(address: string): void {
     if (this.connections.get(address)?.isFailing) this.forget(address)
+  }
+
+  /** Whether a call to the manager needs no new handshake. */
+  isConnected(address: string): boolean {
+    return this.connections.get(address)?.isConnected === true
   }
 
   /** A manager did not answer in time: its connection is broken unless it answers a check. */

@@ -59,7 +59,7 @@ export class MultiplexClient {
   private isEnding = false
 
   constructor(private readonly deps: MultiplexClientDeps) {
-    this.failures = new WakeQueue(deps.clock)
+    this.failures = WakeQueue.forEndings(deps.clock)
   }
 
   /** Throws as `Transport.call` does. */

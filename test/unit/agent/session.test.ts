@@ -207,6 +207,7 @@ describe('the session of a node', () => {
   let consume: AssignmentConsumer['onAssignments']
   let reporter: Reporter
   let checked: string[]
+  let forgotten: string[]
   let session: Session
   let ended: AbortController
   let running: Promise<void>
@@ -218,6 +219,7 @@ describe('the session of a node', () => {
     remembered = []
     taken = []
     checked = []
+    forgotten = []
     consume = async (assignments) => void taken.push(assignments)
     reporter = new Reporter()
     ended = new AbortController()
@@ -234,6 +236,8 @@ describe('the session of a node', () => {
       managers,
       connections: {
         check: (address) => void checked.push(address),
+        isConnected: (address) => address in dispatchers,
+        forget: (address) => void forgotten.push(address),
         to: (address) => {
           const dispatcher = dispatchers[address]
           if (dispatcher) return transportTo(dispatcher.handlers(), clock)
@@ -436,6 +440,28 @@ describe('the session of a node', () => {
       await clock.advance(40_000)
       assert(session.state.connected && session.state.manager !== 'm1:2377')
       assert(!Array.from({ length: 200 }, () => managers.choose()).includes('m1:2377'))
+    })
+
+    it('leaves a dead manager of a large swarm without another attempt, and drops its connection', async () => {
+      const first = Object.assign(await startWithThree(), { reconnectSpreadMs: 40_000, firstSpreadMs: 10_000 })
+      await clock.advance(1_000)
+      delete dispatchers['m1:2377']
+      first.session.close(unavailable('the connection was lost'))
+      await settle()
+      await clock.advance(50)
+      assert.deepEqual(forgotten, ['m1:2377'])
+      assert(!Array.from({ length: 200 }, () => managers.choose()).includes('m1:2377'))
+      await clock.advance(10_200)
+      assert(session.state.connected)
+    })
+
+    it('keeps a manager of a large swarm whose connection has outlasted the leader', async () => {
+      const first = Object.assign(await startWithThree(), { reconnectSpreadMs: 40_000, firstSpreadMs: 10_000 })
+      await clock.advance(1_000)
+      first.session.close(unavailable('the leader changed'))
+      await settle()
+      await clock.advance(2_600)
+      assert.deepEqual([forgotten, first.sessions.length], [[], 2])
     })
 
     const staying: Record<string, { lost: string[]; reconnectSpreadMs: number }> = {
