@@ -37,8 +37,7 @@ export interface InFlight {
 export function inFlight(service: Service, tasks: readonly Task[], nowMs: number): InFlight {
   const found: InFlight = { delayed: [], restarts: [], ended: [] }
   for (const [slot, members] of groupBySlot(service, tasks)) {
-    // Most slots have one task, which runs.
-    if (members.length === 1 && members[0]?.desiredState === TaskState.running && !members[0].attempts) continue
+    if (isSettled(service, members)) continue
     const ordered = [...members].sort(byAge)
     const latestMs = Math.max(nowMs, ...ordered.flatMap((task) => [task.meta.createdAtMs, statusTimeMs(task)]))
     // After a rollback, the service's version is older than some of its tasks'.
@@ -67,6 +66,14 @@ export function inFlight(service: Service, tasks: readonly Task[], nowMs: number
     })
   }
   return found
+}
+
+/** Whether one task should run, which was not a restart, and all others were replaced by updates. Most slots are like that. */
+function isSettled({ specVersion }: Service, slot: Slot): boolean {
+  const left = slot.length === 1 ? slot : slot.filter((task) => isWanted(task) || task.specVersion === specVersion)
+  const [task] = left
+  if (left.length !== 1 || task?.desiredState !== TaskState.running || task.attempts) return false
+  return slot.length === 1 || task.specVersion === specVersion
 }
 
 /** The restarts of a slot, from its tasks of one version. Both are oldest first. */

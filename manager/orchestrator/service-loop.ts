@@ -132,9 +132,9 @@ export class ServiceLoop implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
-    this.restarts.observe(change)
+    this.restarts.observe(this.deps.store.view(), change)
     if (change.table === 'service') this.observeService(change.object, change.action === 'remove')
-    else if (change.table === 'task') this.observeTask(change.object, change.action === 'remove')
+    else if (change.table === 'task') this.observeTask(change.object, change.old, change.action === 'remove')
     else if (change.table === 'node') this.observeNode(change.object, change.old)
     else if (change.table === 'volumeMove' && change.object.phase !== change.old?.phase && this.services.size > 0)
       this.changedNodes.add(change.object.sourceId)
@@ -202,10 +202,10 @@ export class ServiceLoop implements LoopHandler {
     }
   }
 
-  private observeTask(task: Task, removed: boolean): void {
+  private observeTask(task: Task, old: Task | undefined, removed: boolean): void {
     const serviceId = task.serviceId as ServiceId
     if (!this.services.has(serviceId)) return
-    this.updates.touch(serviceId, task)
+    this.updates.touch(serviceId, task, old)
     if (this.kind.followsTasks || (removed && isWanted(task))) this.dirty.add(serviceId)
     if (removed || !isWanted(task)) return
     // Most changes are steps on the way to running, about which nothing is to decide. Each later one is observed too.

@@ -102,7 +102,7 @@ export class StoreLoop implements AsyncDisposable {
     this.reading = { steps, backlog }
     // A run that waits for its commit must not go on with a part of the store.
     if (this.isRunning) finishSteps(steps)
-    else stepForAWhile(steps, this.deps.clock)
+    else stepForAWhile(steps, this.deps.clock, tx.count('task'))
     this.wake()
   }
 
@@ -161,7 +161,7 @@ export class StoreLoop implements AsyncDisposable {
       if (this.stopped) return
       try {
         if (this.reading) {
-          stepForAWhile(this.reading.steps, this.deps.clock)
+          stepForAWhile(this.reading.steps, this.deps.clock, this.deps.store.view().count('task'))
           continue
         }
         this.wanted = false

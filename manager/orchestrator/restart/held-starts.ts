@@ -18,10 +18,16 @@ export function findBlockingTask(tx: ReadTx, task: Task): Task | undefined {
   return others.find((other) => other.desiredState === TaskState.running || (isNew(task) && !isNew(other)))
 }
 
-/** Whether a held task has got its node, has ended, or has another desired state. Its other steps change nothing. */
-function mayEndHold({ status: { state }, desiredState }: Task, old: Task | undefined): boolean {
-  const isAssignedNow = state >= TaskState.assigned && (old?.status.state ?? TaskState.new) < TaskState.assigned
-  return isAssignedNow || state > TaskState.running || desiredState !== TaskState.ready
+/**
+ * Whether a held task has got its node and may start beside its predecessor, has ended, or has another desired state. Its
+ * other steps change nothing.
+ */
+function mayEndHold(tx: ReadTx, task: Task, old: Task | undefined): boolean {
+  const { state } = task.status
+  if (state > TaskState.running || task.desiredState !== TaskState.ready) return true
+  if (state < TaskState.assigned || (old?.status.state ?? TaskState.new) >= TaskState.assigned) return false
+  const service = tx.get('service', task.serviceId)
+  return !service || startsBesideOld(task, rolloutConfigOf(service))
 }
 
 /** Tasks that may not start yet, because nobody has told their predecessors to stop. */
@@ -50,8 +56,8 @@ export class HeldStarts {
     this.changed.delete(taskId)
   }
 
-  observe(task: Task, old: Task | undefined, removed: boolean): void {
-    if (this.predecessors.has(task.id) && (removed || mayEndHold(task, old))) this.changed.add(task.id)
+  observe(tx: ReadTx, task: Task, old: Task | undefined, removed: boolean): void {
+    if ((removed || mayEndHold(tx, task, old)) && this.predecessors.has(task.id)) this.changed.add(task.id)
     if (removed || !isWanted(task)) for (const id of this.successors.get(task.id) ?? []) this.changed.add(id)
   }
 

@@ -174,10 +174,10 @@ export class RestartSupervisor {
   }
 
   /** Handles tasks that stopped and nodes that went away. */
-  observe(change: StoreChange): void {
+  observe(tx: ReadTx, change: StoreChange): void {
     if (change.table === 'task') {
       const task = change.object
-      this.held.observe(task, change.old, change.action === 'remove')
+      this.held.observe(tx, task, change.old, change.action === 'remove')
       if (change.action === 'remove') this.cancel(task.id)
       if (change.action === 'remove' || !isWanted(task)) this.runningSinceMs.delete(task.id)
       else if (task.status.state === TaskState.running && !this.runningSinceMs.has(task.id)) this.noteRunning(task, 0)

@@ -397,6 +397,17 @@ export class Rollout {
   }
 }
 
+/**
+ * Whether a rollout has to look at the slot of a task after this change. It need not for the usual steps that it only waits
+ * through: the new task is on its way or is told to start, or the old one has stopped as it was told. `old` is undefined
+ * for a task that is new or gone.
+ */
+export function concernsRollout(task: Task, old: Task | undefined): boolean {
+  if (!old || isWanted(task) !== isWanted(old)) return true
+  if (!isWanted(task)) return task.status.state !== TaskState.shutdown
+  return task.status !== old.status && !isOnItsWay(task)
+}
+
 /** Whether the allocator or the scheduler has said why the task cannot get a node now. */
 export function isUnplaced({ status }: Pick<Task, 'status'>): boolean {
   return status.state < TaskState.assigned && status.err !== '' && status.message !== waitsForStartOrder

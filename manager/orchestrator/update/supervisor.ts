@@ -19,7 +19,7 @@ import type { RestartSupervisor } from '../restart/supervisor.js'
 import { groupBySlot, isGlobal, isWanted, slotKey, type SlotKey } from '../slots.js'
 import { isTaskDirty, neighbouringIds, newTask, type TaskFactory } from '../task-factory.js'
 import { rollBack } from './roll-back.js'
-import { isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
+import { concernsRollout, isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 
 /** Reading this many tasks takes about as long as one action. A new leader begins all rollouts again at once. */
 const tasksPerAction = 10
@@ -126,10 +126,10 @@ export class UpdateSupervisor {
   }
 
   /** A task of the service changed. */
-  touch(serviceId: ServiceId, task: Task): void {
+  touch(serviceId: ServiceId, task: Task, old: Task | undefined): void {
     const rollout = this.rollouts.get(serviceId)?.rollout
     if (!rollout) return
-    rollout.slotChanged(slotKey(rollout.service, task))
+    if (concernsRollout(task, old)) rollout.slotChanged(slotKey(rollout.service, task))
     this.ready.add(serviceId)
   }
 

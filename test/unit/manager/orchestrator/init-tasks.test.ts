@@ -34,6 +34,14 @@ const findInFlight = (specVersion: number, ...tasks: Task[]) => {
 }
 
 describe('a new leader', () => {
+  it('counts the restarts of the version that runs, whatever updates came before', () => {
+    const replaced = made('a', 0, 'shutdown>shutdown')
+    assert.deepEqual(findInFlight(2, replaced, made('b', 1000, 'running>running', 2)).restarts, [])
+    const failed = made('b', 1000, 'failed>shutdown', 2)
+    assert.deepEqual(findInFlight(2, replaced, failed, made('c', 2000, 'running>running', 2)).restarts, ['c'])
+    assert.deepEqual(findInFlight(3, replaced, failed, made('c', 2000, 'running>running', 2)).restarts, ['c'])
+  })
+
   it('delays a restart for the rest of its delay', () => {
     assert.deepEqual(findInFlight(1, made('a', 0, 'failed>shutdown'), made('b', 8000, 'ready>ready')), {
       delayed: ['b in 3000 ms'],
