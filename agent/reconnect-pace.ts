@@ -4,8 +4,8 @@ import type { Rng } from '#base/rng.js'
 /** A manager that is gone refuses sooner than this. A manager that fails later may be overloaded. */
 export const slowRefusalMs = 2_000
 /**
- * The first such failure may only mean a long election, or a new leader that is too busy for handshakes. The next manager is
- * then tried at once. The second is followed by the first spread. With each further one that doubles, up to this many times the spread of the managers, who wait that long.
+ * The first such failure may only mean a long election, and is followed by the first spread. With each further one that
+ * doubles, up to this many times the spread of the managers, who wait that long.
  */
 const spreadFactorMax = 4
 /** A session with a new connection takes about this many times as much work as one without. */
@@ -22,7 +22,7 @@ export class ReconnectPace {
   firstSpreadMs = 0
   /** The spread after the last attempt that failed late. */
   private lastSpreadMs = 0
-  private hasFailedLate = false
+  private hasMissedHandshake = false
   private readonly backoff: Backoff
 
   constructor(private readonly rng: Rng) {
@@ -33,7 +33,7 @@ export class ReconnectPace {
   reset(): void {
     this.backoff.reset()
     this.lastSpreadMs = 0
-    this.hasFailedLate = false
+    this.hasMissedHandshake = false
   }
 
   /** The pause after a session that had begun. If it has timed out, the managers may be overloaded already. */
@@ -47,12 +47,16 @@ export class ReconnectPace {
     return this.firstSpreadMs > 0 ? pauseMs / handshakeFactor : pauseMs
   }
 
-  /** The pause after an attempt that failed after `tookMs`. */
-  afterAttempt(tookMs: number): number {
+  /**
+   * The pause after an attempt that failed after `tookMs`. A new leader may have no time for handshakes while its followers
+   * do, so the first one that is missed adds no spread: these attempts were spread already.
+   */
+  afterAttempt(tookMs: number, missedHandshake = false): number {
     if (tookMs < slowRefusalMs) return this.backoff.nextMs()
-    const isFirst = !this.hasFailedLate
-    this.hasFailedLate = true
-    if (isFirst && this.firstSpreadMs > 0) return this.backoff.nextMs()
+    if (missedHandshake && !this.hasMissedHandshake && this.firstSpreadMs > 0) {
+      this.hasMissedHandshake = true
+      return this.backoff.nextMs()
+    }
     const spreadMs = Math.max(this.firstSpreadMs || this.spreadMs, 2 * this.lastSpreadMs)
     this.lastSpreadMs = Math.min(this.spreadMs * spreadFactorMax, spreadMs)
     return this.backoff.nextMs() + this.randomMs(this.lastSpreadMs)

@@ -23,14 +23,13 @@ import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
 import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
-import { ReconnectPace, slowRefusalMs } from './reconnect-pace.js'
+import { NextAttempt, type NextAttemptDeps } from './next-attempt.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {
   identity: SessionIdentity
   managers: ManagerList
-  connections: Pick<ConnectionPool, 'to'> &
-    Partial<Pick<ConnectionPool, 'stopConnecting' | 'check' | 'isConnected' | 'forget'>>
+  connections: Pick<ConnectionPool, 'to'> & NextAttemptDeps['connections']
   consumer: AssignmentConsumer
   /** Without it, network tables are not requested. */
   networks?: NetworkConsumer
@@ -71,8 +70,6 @@ const firstHeartbeatMs = 5_000
 /** How long a manager may take to start the session. */
 const beginTimeoutMs = 15_000
 const assignmentRetryMs = 500
-/** Calls may fail a moment before their connection counts as lost. */
-const lossShowsMs = 50
 const reportTimeoutMs = 5_000
 /** Long enough for an election. A daemon that reaches no manager stops later by this time. */
 const shutdownNoticeTimeoutMs = 3_000
@@ -92,11 +89,9 @@ export class Session {
   /** Kept after its session has ended, to show the managers that this daemon was in the swarm before. */
   private sessionId = ''
   private current: SessionState = { connected: false, error: 'not connected to a manager yet' }
-  private readonly pace: ReconnectPace
+  private readonly next: NextAttempt
   /** The current session, or the attempt to begin one. */
   private attempt: { address: string | undefined; restart: AbortController } | undefined
-  /** The manager for the next attempt, if it is not left to chance. */
-  private nextAddress: string | undefined
   /** No further session will start. */
   private over = false
   private readonly deliveries = new Sequencer()
@@ -108,7 +103,7 @@ export class Session {
   private readonly restoredAddresses = new Set<string>()
 
   constructor(private readonly deps: SessionDeps) {
-    this.pace = new ReconnectPace(deps.rng)
+    this.next = new NextAttempt(deps)
   }
 
   get state(): SessionState {
@@ -129,7 +124,7 @@ export class Session {
     return ({ term, leader }) => {
       if (!leader || term === followedTerm) return
       followedTerm = term
-      this.nextAddress = address
+      this.next.address = address
       this.refresh()
     }
   }
@@ -142,7 +137,7 @@ export class Session {
     const { managers, connections, log } = this.deps
     const { attempt, sessionId } = this
     const lost = managers.known.filter(({ nodeId }) => lostNodeIds.has(nodeId)).map(({ address }) => address)
-    if (this.pace.spreadMs > 0 || lost.length === managers.known.length) return
+    if (this.next.pace.spreadMs > 0 || lost.length === managers.known.length) return
     for (const address of lost) managers.recordLoss(address)
     if (attempt?.address === undefined || !lost.includes(attempt.address)) return
     try {
@@ -233,13 +228,12 @@ export class Session {
 
   /** Keeps a session open until the signal is aborted. */
   async run(signal: AbortSignal): Promise<void> {
-    const { clock, managers, log, identity } = this.deps
+    const { clock, log, identity } = this.deps
     // The managers read the role from the certificate at the start of a session.
     const stop = identity.onRole(() => this.refresh())
     try {
       while (!signal.aborted) {
-        const address = this.nextAddress ?? managers.choose()
-        this.nextAddress = undefined
+        const address = this.next.takeAddress()
         const restart = new AbortController()
         this.attempt = { address, restart }
         const startMs = clock.monotonicMs()
@@ -247,29 +241,18 @@ export class Session {
           if (address === undefined)
             throw new StatusError('unavailable', 'no manager is known: leave the swarm with --force and join again')
           if (this.restoredAddresses.has(address)) throw restoredSwarmError(address)
-          await this.once(address, [signal, restart.signal], () => this.pace.reset())
+          await this.once(address, [signal, restart.signal], () => this.next.pace.reset())
         } catch (thrown) {
           if (signal.aborted) return
           if (restart.signal.aborted) {
-            if (this.current.connected) this.nextAddress ??= address
+            if (this.current.connected) this.next.address ??= address
             continue
           }
           if (kindOf(thrown) === 'conflict' && this.deps.onCopy) return this.deps.onCopy(messageOf(thrown))
-          const hadBegun = this.current.connected
-          const hasTimedOut = kindOf(thrown) === 'deadline'
-          // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
-          if (hadBegun && this.pace.spreadMs > 0 && !hasTimedOut) this.nextAddress ??= address
-          else if (address !== undefined) managers.recordFailure(address)
-          const tookMs = clock.monotonicMs() - startMs
-          // Another attempt with a silent or busy manager would fail late, and be followed by a long pause.
-          const wasSlow = hadBegun ? hasTimedOut : tookMs >= slowRefusalMs
-          if (address !== undefined && this.pace.spreadMs > 0 && wasSlow) managers.recordLoss(address)
-          if (address !== undefined) this.deps.connections.stopConnecting?.(address)
-          if (address !== undefined && hasTimedOut) this.deps.connections.check?.(address)
+          const failed = { address, thrown, hadBegun: this.current.connected, tookMs: clock.monotonicMs() - startMs }
           this.current = { connected: false, error: messageOf(thrown) }
           log.warn(`session with manager ${address ?? '(none)'} ended`, { err: thrown })
-          const pauseMs = hadBegun ? this.pace.afterSession(hasTimedOut) : this.pace.afterAttempt(tookMs)
-          await this.pause(pauseMs, address, signal).catch(() => undefined)
+          await this.next.waitAfter(failed, signal).catch(() => undefined)
         }
       }
     } finally {
@@ -278,23 +261,6 @@ export class Session {
       this.over = true
       for (const wake of [...this.waiting]) wake()
     }
-  }
-
-  /**
-   * Waits for the next attempt. If that was to keep the last manager's connection, which turns out to be gone, the manager
-   * has probably died. It is then avoided, and the library is kept from connecting to it again and again.
-   */
-  private async pause(pauseMs: number, lastAddress: string | undefined, signal: AbortSignal): Promise<void> {
-    const { clock, connections, managers } = this.deps
-    if (lastAddress === undefined || this.nextAddress !== lastAddress) return delay(clock, pauseMs, signal)
-    await delay(clock, Math.min(pauseMs, lossShowsMs), signal)
-    if (this.nextAddress === lastAddress && connections.isConnected?.(lastAddress) === false) {
-      this.nextAddress = undefined
-      managers.recordLoss(lastAddress)
-      connections.forget?.(lastAddress)
-    }
-    const wholeMs = this.nextAddress === lastAddress ? this.pace.withoutHandshake(pauseMs) : pauseMs
-    if (wholeMs > lossShowsMs) await delay(clock, wholeMs - lossShowsMs, signal)
   }
 
   /** One session with one manager. Rejects with its first failure. */
@@ -345,7 +311,7 @@ export class Session {
     const description = await this.deps.describe()
     const late = new AbortController()
     // In a large swarm, sessions wait in line at the leader. To give up would waste the wait, and add work.
-    const timer = this.deps.clock.setTimer(beginTimeoutMs + this.pace.spreadMs, () =>
+    const timer = this.deps.clock.setTimer(beginTimeoutMs + this.next.pace.spreadMs, () =>
       late.abort(new StatusError('deadline', 'the manager did not start the session in time')),
     )
     const stream = dispatcher
@@ -430,7 +396,7 @@ export class Session {
     const { clock, rng, log, contact } = this.deps
     let periodMs = firstHeartbeatMs
     // Giving up on a busy manager would make it busier.
-    const timeoutMs = (): number => periodMs + this.pace.spreadMs / 4
+    const timeoutMs = (): number => periodMs + this.next.pace.spreadMs / 4
     while (!signal.aborted) {
       const sentMs = clock.monotonicMs()
       const answer = await dispatcher.heartbeat({ sessionId: this.sessionId }, { signal, timeoutMs: timeoutMs() })
@@ -438,8 +404,8 @@ export class Session {
       // Smaller differences are the managers' jitter.
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
       periodMs = nextMs
-      this.pace.spreadMs = answer.reconnectSpreadMs
-      this.pace.firstSpreadMs = answer.firstSpreadMs ?? 0
+      this.next.pace.spreadMs = answer.reconnectSpreadMs
+      this.next.pace.firstSpreadMs = answer.firstSpreadMs ?? 0
       this.deps.reporter.holdBack(answer.reportDelayMs, clock)
       // Slightly early, because the transfer takes time too.
       const waitMs = answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1))

@@ -20,10 +20,15 @@ describe('the pause before a new session', () => {
     assert.deepEqual(minutes([pace.afterSession()]), [1])
   })
 
-  it('starts with the first spread if the managers offer one, forgives one late answer, and doubles up to the same limit', () => {
+  it('starts with the first spread if the managers offer one, and doubles up to the same limit', () => {
     const pace = Object.assign(longest(), { spreadMs: 240_000, firstSpreadMs: 60_000 })
-    const pauses = [pace.afterSession(), ...Array.from({ length: 7 }, () => pace.afterAttempt(15_000))]
-    assert.deepEqual(minutes(pauses), [1, 0, 1, 2, 4, 8, 16, 16])
+    const pauses = [pace.afterSession(), ...Array.from({ length: 6 }, () => pace.afterAttempt(15_000))]
+    assert.deepEqual(minutes(pauses), [1, 1, 2, 4, 8, 16, 16])
+  })
+
+  it('is not spread again after the first handshake that a manager had no time for', () => {
+    const pace = Object.assign(longest(), { spreadMs: 240_000, firstSpreadMs: 60_000 })
+    assert.deepEqual(minutes(Array.from({ length: 3 }, () => pace.afterAttempt(5_000, true))), [0, 1, 2])
   })
 
   it('is shorter without a handshake, but only for managers that let sessions wait in line', () => {
