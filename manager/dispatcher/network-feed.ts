@@ -171,10 +171,11 @@ export class NetworkFeed {
       type,
       type === 'complete' ? ordered.filter(({ action }) => action === 'update') : ordered,
     )
-    if (isUnawaited) return messages.map((message) => ({ ...message, isUnawaited }))
-    this.asked = this.queued
+    // A node of 0.1.0 acknowledges these too, and may do so in place of an earlier one.
     this.sent.push({ sequence: this.sequence.last, queued: this.queued })
     if (this.sent.length > sentMax) this.sent.shift()
+    if (isUnawaited) return messages.map((message) => ({ ...message, isUnawaited }))
+    this.asked = this.queued
     return messages
   }
 

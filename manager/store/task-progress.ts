@@ -12,6 +12,8 @@ export const taskProgressSince = '0.2.0'
 
 /** What has changed since `old`. Undefined if it is more than a step. */
 export function progressSince(old: Task, task: Task): TaskProgress | undefined {
+  // A manager lacks these if it took a snapshot while it ran 0.1.0. The whole task gives them back.
+  if (task.attempts !== undefined || task.inPlace || task.rejection) return undefined
   if (task.meta.createdAtMs !== old.meta.createdAtMs || !keepsRest(old, task) || !keepsRest(task, old)) return undefined
   return {
     updatedAtMs: task.meta.updatedAtMs,

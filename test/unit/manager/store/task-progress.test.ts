@@ -16,7 +16,7 @@ async function startSwarm(managerReleaseMin: string | undefined) {
   group.add(follower)
   await store.update((tx) => {
     tx.create('cluster', cluster('c', managerReleaseMin === undefined ? {} : { managerReleaseMin }))
-    tx.create('task', task('t1', { attempts: 2 }))
+    tx.create('task', task('t1', { jobIteration: 2 }))
   })
   return {
     store,
@@ -58,8 +58,8 @@ describe('the steps of a task in the log', () => {
 
   const others: Record<string, (old: Task) => Task> = {
     changes: (old) => ({ ...running(old), slot: 7 }),
-    'is added': (old) => ({ ...running(old), inPlace: true }),
-    'is taken away': ({ attempts: _, ...old }) => running(old),
+    'is added': (old) => ({ ...running(old), logDriver: { name: 'none', options: {} } }),
+    'is taken away': ({ jobIteration: _, ...old }) => running(old),
   }
   for (const [name, edit] of Object.entries(others))
     it(`have the whole task if another field ${name}`, async () => {
@@ -81,6 +81,13 @@ describe('the steps of a task in the log', () => {
 
   it('have the whole task as long as a manager of 0.1.0 may read them', async () => {
     const swarm = await startSwarm(undefined)
+    await swarm.change(running)
+    assert.deepEqual(swarm.lastActions(), ['update'])
+  })
+
+  it('have the whole task if it has a field that a manager may have lost while it ran 0.1.0', async () => {
+    const swarm = await startSwarm('0.2.0')
+    await swarm.change((old) => ({ ...old, attempts: 2 }))
     await swarm.change(running)
     assert.deepEqual(swarm.lastActions(), ['update'])
   })
