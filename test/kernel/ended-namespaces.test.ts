@@ -3,15 +3,11 @@ import { once } from 'node:events'
 import { readdirSync } from 'node:fs'
 import { createServer, Socket } from 'node:net'
 import { join } from 'node:path'
+import { releaseAfterQuietMs, releasedAtOnce, releasePeriodMs } from '#base/after-burst.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { manySandboxes } from '#engine/network/container-sandboxes.js'
 import type { NetworkController } from '#engine/network/controller.js'
-import {
-  releaseAfterQuietMs,
-  releasedAtOnce,
-  releasePeriodMs,
-} from '#engine/network/drivers/bridge/ended-namespaces.js'
 import { eventually } from '../support/eventually.js'
 import { NetworkHost } from '../support/network-host.js'
 

@@ -22,6 +22,13 @@ export class ContainerStore {
     return [...this.byId.values()]
   }
 
+  /** Whether at least so many containers run. */
+  hasRunning(count: number): boolean {
+    let missing = count
+    for (const { isUp } of this.byId.values()) if (isUp && --missing <= 0) break
+    return missing <= 0
+  }
+
   byExactId(id: string): Container | undefined {
     return this.byId.get(id)
   }

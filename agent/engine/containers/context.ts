@@ -6,6 +6,7 @@ import type { IdMapping } from '#model/id-mapping.js'
 import type { SubordinateIds } from '#model/subordinate-ids.js'
 import type { LogPlugins } from '../log-drivers/plugins.js'
 import type { Cgroups } from '../runtime/cgroup/cgroup.js'
+import type { EndedGroups } from '../runtime/cgroup/ended-groups.js'
 import type { MoveWarmer } from '../runtime/cgroup/move-warmer.js'
 import type { AppArmor } from '../runtime/apparmor.js'
 import type { Conmon } from '../runtime/conmon.js'
@@ -52,7 +53,7 @@ export interface EngineSettings {
   logOptions: Record<string, string>
   /** Where vendors place their files of the Container Device Interface. */
   cdiFolders: readonly string[]
-  /** From this number of running containers on, the next are started in `StartNamespaces`. */
+  /** From this number of running containers on, the next are started in `StartNamespaces`, and `EndedGroups` are used. */
   manyContainers: number
   /** The users of containers on the host. By default, they are the same. */
   idMapping?: IdMapping
@@ -127,6 +128,7 @@ export interface EngineContext {
   seccomp: SeccompCache
   appArmor: AppArmor
   cgroups: Cgroups
+  endedGroups: EndedGroups
   moveWarmer: MoveWarmer
   exitWatch: ExitWatch
   background: Background

@@ -19,6 +19,7 @@ import type { CreateRequest } from '#model/engine-api/create.js'
 import type { ContainerStatsResponse } from '#model/engine-api/stats.js'
 import { AppArmor } from '../runtime/apparmor.js'
 import { Cgroups } from '../runtime/cgroup/cgroup.js'
+import { EndedGroups } from '../runtime/cgroup/ended-groups.js'
 import type { CgroupMode } from '../runtime/cgroup/mode.js'
 import { MoveWarmer, ownGroupFile } from '../runtime/cgroup/move-warmer.js'
 import { Conmon, resizeTerminal } from '../runtime/conmon.js'
@@ -144,6 +145,7 @@ export class Engine implements AsyncDisposable {
     setMaxListeners(0, ending.signal)
     const runtimes = OciRuntimes.open(choices, paths.runtimeRoot, paths.programsDir, log)
     const allSettings = { ...defaultEngineSettings, ...settings }
+    const cgroups = new Cgroups(cgroupMode, shared.clock)
     const context: EngineContext = {
       ...shared,
       files,
@@ -165,7 +167,8 @@ export class Engine implements AsyncDisposable {
         shared.clock,
         log,
       ),
-      cgroups: new Cgroups(cgroupMode, shared.clock),
+      cgroups,
+      endedGroups: new EndedGroups(cgroups, { clock: shared.clock, log }),
       moveWarmer: new MoveWarmer(ownGroupFile(cgroupMode), shared.clock),
       exitWatch: new ExitWatch(
         paths.exitDir,
@@ -238,6 +241,7 @@ export class Engine implements AsyncDisposable {
     await this.context.logs.close()
     this.context.stats.close()
     for (const container of store.all()) container.hub?.end()
+    await this.context.endedGroups[Symbol.asyncDispose]()
     this.context.cgroups.removeIfEmpty(settings.cgroupParent ?? paths.cgroupParent)
     this.context.startNamespaces[Symbol.dispose]()
     this.context.moveWarmer[Symbol.dispose]()

@@ -121,8 +121,9 @@ function recordExit(context: EngineContext, container: Container): void {
 
 /** Ends and removes what this daemon created on the host without a known container. */
 async function removeLeftovers(context: EngineContext, known: ReadonlySet<string>): Promise<void> {
+  const isUnknownId = (name: string): boolean => /^[0-9a-f]{64}$/.test(name) && !known.has(name)
   const listUnknownIds = (folder: string): string[] =>
-    existsSync(folder) ? readdirSync(folder).filter((name) => /^[0-9a-f]{64}$/.test(name) && !known.has(name)) : []
+    existsSync(folder) ? readdirSync(folder).filter(isUnknownId) : []
   const kill = signalNumber('KILL')
   for (const id of listUnknownIds(context.paths.bundlesDir)) {
     for (const file of ['conmon.pid', 'pid']) {
@@ -131,11 +132,15 @@ async function removeLeftovers(context: EngineContext, known: ReadonlySet<string
     }
     rmSync(context.paths.bundle(id), { recursive: true, force: true })
   }
-  // Only below this daemon's own parent group: a configured one may also have other containers.
-  const parent = context.paths.cgroupParent
-  for (const id of context.cgroups.children(parent)) {
-    if (!known.has(id) && /^[0-9a-f]{64}$/.test(id)) await context.cgroups.remove(`${parent}/${id}`)
-  }
+  const listUnknownGroups = (parent: string): string[] =>
+    context.cgroups
+      .children(parent)
+      .filter(isUnknownId)
+      .map((id) => `${parent}/${id}`)
+  for (const path of listUnknownGroups(context.paths.cgroupParent)) await context.cgroups.remove(path)
+  // A configured parent may also have the containers of others, so nothing is killed there.
+  const { cgroupParent } = context.settings
+  for (const path of cgroupParent ? listUnknownGroups(cgroupParent) : []) context.cgroups.removeIfEmpty(path)
   for (const id of listUnknownIds(context.paths.runtimeRoot)) context.runtimes.forget(id)
   for (const id of listUnknownIds(context.paths.exitDir)) context.exitWatch.forget(id)
   for (const { key } of context.rootfs.writables()) {

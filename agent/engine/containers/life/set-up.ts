@@ -299,8 +299,15 @@ const bundle: SetUpStep = {
 const cgroup: SetUpStep = {
   name: 'cgroup',
   // The runtime creates it.
-  up: () => undefined,
-  down: (context, container) => context.cgroups.remove(cgroupPath(context, container)),
+  up: (context, container) => context.endedGroups.makeRoomFor(cgroupPath(context, container)),
+  down: async (context, container) => {
+    const { cgroups, endedGroups, settings, store } = context
+    const path = cgroupPath(context, container)
+    // After a crash, groups without a container are found only below the daemon's parent.
+    const isFound = !container.record.hostConfig.CgroupParent
+    const isCrowded = endedGroups.count > 0 || store.hasRunning(settings.manyContainers)
+    if (!(isFound && isCrowded && endedGroups.hold(path))) await cgroups.remove(path)
+  },
 }
 
 const supervisor: SetUpStep = {

@@ -8,7 +8,7 @@ import type { EngineContext } from '../context.js'
 /** Whether `StartNamespaces` save time, and have all that the runtime needs. Others than crun may use any file. */
 export function suitsStartNamespaces({ runtimes, settings, store }: EngineContext, runtime: OciRuntime): boolean {
   if (runtime !== runtimes.byDefault || !runtime.isCrun || isInUserNamespace()) return false
-  return store.all().filter(({ isUp }) => isUp).length >= settings.manyContainers
+  return store.hasRunning(settings.manyContainers)
 }
 
 /**

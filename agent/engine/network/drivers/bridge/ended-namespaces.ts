@@ -1,15 +1,10 @@
-import type { Clock, Timer } from '#base/clock.js'
+import { AfterBurst } from '#base/after-burst.js'
+import type { Clock } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
 import { readIfPresent } from '#sys/files.js'
 import { inNetns, Netns } from '../../../kernel/netns.js'
 import type { HostKernel } from '../../host-kernel.js'
 import type { LingeringLinks } from './lingering-links.js'
-
-/** Containers that end less than this far apart count as ending together. */
-export const releaseAfterQuietMs = 250
-/** The kernel locks all network configuration while it destroys namespaces, so it gets only some at a time. */
-export const releasedAtOnce = 25
-export const releasePeriodMs = 100
 
 /**
  * Keeps the network namespaces of containers that end together from the kernel, until the last container has ended.
@@ -19,16 +14,20 @@ export const releasePeriodMs = 100
  * Only a descriptor holds a namespace, so a crash of the daemon releases it.
  */
 export class EndedNamespaces implements Disposable {
-  private readonly held: { netns: Netns; hostLinks: readonly string[] }[] = []
-  private timer: Timer | undefined
+  private readonly held: AfterBurst<{ netns: Netns; hostLinks: readonly string[] }>
 
   constructor(
     private readonly deps: { kernel: HostKernel; clock: Clock; log: Logger },
-    private readonly lingering: LingeringLinks,
-  ) {}
+    lingering: LingeringLinks,
+  ) {
+    this.held = new AfterBurst(deps.clock, ({ netns, hostLinks }) => {
+      netns.close()
+      for (const name of hostLinks) lingering.add(name)
+    })
+  }
 
   get count(): number {
-    return this.held.length
+    return this.held.count
   }
 
   /**
@@ -39,34 +38,21 @@ export class EndedNamespaces implements Disposable {
   hold(path: string, hostLinks: readonly string[]): boolean {
     const { kernel, log } = this.deps
     if (inNetns(path, hasConnections)) return false
-    this.held.push({ netns: Netns.open(path), hostLinks })
+    this.held.hold({ netns: Netns.open(path), hostLinks })
     kernel.remover
       .setDown(hostLinks)
       .catch((err: unknown) => log.warn('cannot disconnect an ended container', { interfaces: hostLinks, err }))
-    this.scheduleRelease(releaseAfterQuietMs)
     return true
   }
 
   /** Releases the oldest namespaces now. */
   release(count: number): void {
-    for (const { netns, hostLinks } of this.held.splice(0, count)) {
-      netns.close()
-      for (const name of hostLinks) this.lingering.add(name)
-    }
+    this.held.release(count)
   }
 
   /** Releases all namespaces. The next daemon deletes the interfaces that the kernel leaves. */
   [Symbol.dispose](): void {
-    this.timer?.cancel()
-    for (const { netns } of this.held.splice(0)) netns.close()
-  }
-
-  private scheduleRelease(afterMs: number): void {
-    this.timer?.cancel()
-    this.timer = this.deps.clock.setTimer(afterMs, () => {
-      this.release(releasedAtOnce)
-      if (this.count > 0) this.scheduleRelease(releasePeriodMs)
-    })
+    for (const { netns } of this.held.takeAll()) netns.close()
   }
 }
 
