@@ -3,6 +3,7 @@ import type { Logger } from '#base/log.js'
 import type { Subscription } from '#base/watch-queue.js'
 import type { LogMessage, LogOptions, LogSelector } from '#model/control.js'
 import type { EventMessage } from '#model/engine-api/system.js'
+import { rememberedTasksMax } from '#model/log-positions.js'
 import type { Task } from '#model/task.js'
 import { isTerminal } from '#model/task-state.js'
 import {
@@ -97,6 +98,8 @@ export class LogPublisher {
     const included = new Set<string>()
     const include: Include = (task, container, chosen) => {
       if (included.has(task.id) || !selects(selector, task)) return
+      if (included.size >= rememberedTasksMax)
+        for (const other of included) if (!this.deps.tasks.task(other)) included.delete(other)
       included.add(task.id)
       if (container !== undefined) upload.add((hooks) => this.linesOf(task, container, chosen, signal, hooks))
       // A follower of certain tasks ends with them.

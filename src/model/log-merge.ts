@@ -1,6 +1,8 @@
 import type { Clock } from '#base/clock.js'
 import { Heap } from '#base/heap.js'
+import { RecentMap } from '#base/recent-map.js'
 import type { LogMessage } from './control.js'
+import { rememberedTasksMax } from './log-positions.js'
 
 /** A source with this much in the merge waits until half of it was read. */
 const sourceBytesMax = 256 * 1024
@@ -36,7 +38,7 @@ interface Entry {
 export class LogMerge<Key> {
   private readonly entries = new Heap<Entry>((a, b) => (a.time === b.time ? a.ordinal < b.ordinal : a.time < b.time))
   private readonly sources = new Map<Key, Source>()
-  private readonly timeByTask = new Map<string, string>()
+  private readonly timeByTask = new RecentMap<string, string>(rememberedTasksMax)
   private awaitedCount = 0
   /** Awaited sources without a line here. */
   private emptyCount = 0

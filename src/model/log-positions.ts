@@ -1,3 +1,8 @@
+import { RecentMap } from '#base/recent-map.js'
+
+/** A log that is followed for months meets ever new tasks. Its readers remember this many, those that wrote last. */
+export const rememberedTasksMax = 20_000
+
 /** The last line that was read of a task's log. */
 export interface LogPosition {
   taskId: string
@@ -9,7 +14,7 @@ export interface LogPosition {
 
 /** How far the logs of tasks were read, so that a reader can continue without losing or repeating lines. */
 export class LogPositions {
-  private readonly last = new Map<string, LogPosition>()
+  private readonly last = new RecentMap<string, LogPosition>(rememberedTasksMax)
 
   constructor(positions: readonly LogPosition[] = []) {
     for (const position of positions) this.last.set(position.taskId, position)
@@ -27,6 +32,6 @@ export class LogPositions {
   }
 
   list(): LogPosition[] {
-    return [...this.last.values()]
+    return this.last.values()
   }
 }

@@ -1,3 +1,5 @@
+import { RecentMap } from '#base/recent-map.js'
+import { rememberedTasksMax } from '#model/log-positions.js'
 import { hashLine } from '../../log-text.js'
 import { streamKey, type JoinedLine, type LogLine } from './line-joiner.js'
 
@@ -35,7 +37,7 @@ export class Backlog {
   private characters = 0
   private gap: { time: string; leftOut: number } | undefined
   private notes: LogEntry[] = []
-  private readonly positions = new Map<string, StreamPosition>()
+  private readonly positions = new RecentMap<string, StreamPosition>(2 * rememberedTasksMax)
   private readonly changed = new Map<string, StreamPosition>()
   /** The known positions that this run has not passed yet. */
   private readonly ahead = new Map<string, StreamPosition>()
