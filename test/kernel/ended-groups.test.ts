@@ -1,7 +1,9 @@
 import { strict as assert } from 'node:assert'
-import { existsSync } from 'node:fs'
+import { spawn } from 'node:child_process'
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { cgroupPath } from '#engine/containers/life/set-up.js'
-import { engineForSuite, type EngineHost } from '../support/engine-host.js'
+import { endEngine, engineForSuite, makeEngineFolder, openEngine, type EngineHost } from '../support/engine-host.js'
 import { eventually } from '../support/eventually.js'
 
 describe('the cgroups of containers that end on a host with many', function () {
@@ -40,5 +42,26 @@ describe('the cgroups of containers that end on a host with many', function () {
     await eventually('both run', () => host.engine.context.cgroups.processes(path).length >= 2)
     await host.engine.kill(id, 'KILL')
     assert(!exists(path))
+  })
+
+  it('are removed after a crash also below a configured parent, where groups with processes are left alone', async () => {
+    const { cgroups, paths } = host.engine.context
+    const cgroupParent = `${paths.cgroupParent}-shared`
+    const [empty, foreign] = ['a', 'b'].map((digit) => `${cgroupParent}/${digit.repeat(64)}`) as [string, string]
+    const folder = makeEngineFolder()
+    const other = spawn('sleep', ['60'])
+    let next: EngineHost | undefined
+    try {
+      for (const path of [empty, foreign]) for (const one of cgroups.folders(path)) mkdirSync(one, { recursive: true })
+      // A new group of this controller takes no processes before it is given processors.
+      for (const one of cgroups.folders(foreign).filter((path) => !path.includes('/cpuset/')))
+        writeFileSync(join(one, 'cgroup.procs'), String(other.pid))
+      next = await openEngine(folder, {}, {}, { cgroupParent })
+      assert.deepEqual([exists(empty), cgroups.processes(foreign)], [false, [other.pid]])
+    } finally {
+      other.kill('SIGKILL')
+      await endEngine(folder, next)
+      await cgroups.remove(cgroupParent)
+    }
   })
 })

@@ -784,7 +784,7 @@ describe('engine on the real kernel', function () {
       ],
       [[], [], [], []],
     )
-    assert.deepEqual(cgroups.children(paths.cgroupParent), [])
+    await eventually('their cgroups are gone', () => cgroups.children(paths.cgroupParent).length === 0)
     assert.deepEqual(rootfs.writables(), [])
     assert.deepEqual(mountsBelow(join(folder, dataName)), [])
   })

@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
+import type { EngineSettings } from '#engine/containers/context.js'
 import { Engine } from '#engine/containers/engine.js'
 import { readHostFacts } from '#engine/containers/host-facts.js'
 import { networkStore } from '#daemon/host-parts.js'
@@ -118,10 +119,11 @@ export async function openEngine(
   folder: string,
   images: Record<string, ImageConfig> = {},
   networkOptions: NetworkOptions = {},
+  settings: Partial<EngineSettings> = {},
 ): Promise<EngineHost> {
   const scope = new Scope()
   try {
-    return await openIn(scope, folder, images, networkOptions)
+    return await openIn(scope, folder, images, networkOptions, settings)
   } catch (thrown) {
     await scope[Symbol.asyncDispose]()
     throw thrown
@@ -133,6 +135,7 @@ async function openIn(
   folder: string,
   images: Record<string, ImageConfig>,
   networkOptions: NetworkOptions,
+  settings: Partial<EngineSettings>,
 ): Promise<EngineHost> {
   const log = process.env['SKEP_TEST_LOG'] ? createLogger('debug') : nullLogger
   const ids = idSource(systemRng)
@@ -193,6 +196,7 @@ async function openIn(
     volumes,
     rootfs,
     cgroupMode,
+    settings,
     rng: systemRng,
     images: provider,
     gate,
