@@ -108,12 +108,13 @@ export class NetworkDispatch {
       feed.reset(this.deps.store.view())
       this.drains.onNodesChanged()
       wakeup.notify()
-      while (await wakeup.wait()) {
+      // After an election, all nodes begin their streams together.
+      for (let isFirst = true; await wakeup.wait(); isFirst = false) {
         if (feed.isEmpty) continue
+        const isBusy = this.isGathering || (isFirst && this.isLarge)
         this.pace.countMessage()
         const dataPathPort = this.deps.store.view().list('cluster')[0]?.dataPathPort ?? defaults.dataPathPort
-        for (const message of feed.take(this.isGathering))
-          yield { ...message, dataPathPort, nodeCount: this.tables.peers.size }
+        for (const message of feed.take(isBusy)) yield { ...message, dataPathPort, nodeCount: this.tables.peers.size }
       }
     } finally {
       feed.close()
