@@ -54,8 +54,8 @@ export class NextAttempt {
     const stays = hadBegun && isLarge && !hasTimedOut
     if (stays) this.address ??= address
     else managers.recordFailure(address)
-    // Another attempt with a silent or busy manager would fail late, and be followed by a long pause.
-    if (isLarge && (hadBegun ? hasTimedOut : missedHandshake)) managers.recordLoss(address)
+    // Another attempt with a silent manager would fail late, and be followed by the whole spread.
+    if (isLarge && hadBegun && hasTimedOut) managers.recordLoss(address)
     connections.stopConnecting?.(address)
     if (hasTimedOut) connections.check?.(address)
     const pauseMs = hadBegun ? this.pace.afterSession(hasTimedOut) : this.pace.afterAttempt(tookMs, missedHandshake)

@@ -10,6 +10,11 @@ export const slowRefusalMs = 2_000
 const spreadFactorMax = 4
 /** A session with a new connection takes about this many times as much work as one without. */
 const handshakeFactor = 4
+/**
+ * After a handshake that has timed out, the pauses begin with this part of the first spread. A new leader may have no time
+ * for handshakes while its followers do, and these attempts were spread already.
+ */
+const missedHandshakeShare = 1 / 8
 
 /**
  * How long a node waits before its next session. In a large swarm, all other nodes may have lost their sessions too.
@@ -22,7 +27,6 @@ export class ReconnectPace {
   firstSpreadMs = 0
   /** The spread after the last attempt that failed late. */
   private lastSpreadMs = 0
-  private hasMissedHandshake = false
   private readonly backoff: Backoff
 
   constructor(private readonly rng: Rng) {
@@ -33,7 +37,6 @@ export class ReconnectPace {
   reset(): void {
     this.backoff.reset()
     this.lastSpreadMs = 0
-    this.hasMissedHandshake = false
   }
 
   /** The pause after a session that had begun. If it has timed out, the managers may be overloaded already. */
@@ -47,17 +50,11 @@ export class ReconnectPace {
     return this.firstSpreadMs > 0 ? pauseMs / handshakeFactor : pauseMs
   }
 
-  /**
-   * The pause after an attempt that failed after `tookMs`. A new leader may have no time for handshakes while its followers
-   * do, so the first one that is missed adds no spread: these attempts were spread already.
-   */
+  /** The pause after an attempt that failed after `tookMs`. */
   afterAttempt(tookMs: number, missedHandshake = false): number {
     if (tookMs < slowRefusalMs) return this.backoff.nextMs()
-    if (missedHandshake && !this.hasMissedHandshake && this.firstSpreadMs > 0) {
-      this.hasMissedHandshake = true
-      return this.backoff.nextMs()
-    }
-    const spreadMs = Math.max(this.firstSpreadMs || this.spreadMs, 2 * this.lastSpreadMs)
+    const leastMs = this.firstSpreadMs * (missedHandshake ? missedHandshakeShare : 1) || this.spreadMs
+    const spreadMs = Math.max(Math.ceil(leastMs), 2 * this.lastSpreadMs)
     this.lastSpreadMs = Math.min(this.spreadMs * spreadFactorMax, spreadMs)
     return this.backoff.nextMs() + this.randomMs(this.lastSpreadMs)
   }
