@@ -4,7 +4,7 @@ import { storedTask } from './stored-task.js'
 
 /*
  * Most writes are a step of a task: it gets its node, a status or another desired state. The log then has only these
- * fields, which are a tenth of the task.
+ * fields, and not the task's spec and networks again.
  */
 
 /** The first release whose managers read such entries. */

@@ -304,9 +304,9 @@ const cgroup: SetUpStep = {
     const { cgroups, endedGroups, settings, store } = context
     const path = cgroupPath(context, container)
     // After a crash, groups without a container are found only below the daemon's parent.
-    const isFound = !container.record.hostConfig.CgroupParent
+    const hasUsualParent = !container.record.hostConfig.CgroupParent
     const isCrowded = endedGroups.count > 0 || store.hasRunning(settings.manyContainers)
-    if (!(isFound && isCrowded && endedGroups.hold(path))) await cgroups.remove(path)
+    if (!(hasUsualParent && isCrowded && endedGroups.hold(path))) await cgroups.remove(path)
   },
 }
 
