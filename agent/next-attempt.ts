@@ -4,7 +4,7 @@ import type { Rng } from '#base/rng.js'
 import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import type { ManagerList } from './managers.js'
-import { ReconnectPace, slowRefusalMs } from './reconnect-pace.js'
+import { ReconnectPace } from './reconnect-pace.js'
 
 export interface NextAttemptDeps {
   managers: ManagerList
@@ -48,8 +48,7 @@ export class NextAttempt {
     if (address === undefined) return delay(clock, this.pace.afterAttempt(tookMs), signal)
     const isLarge = this.pace.spreadMs > 0
     const hasTimedOut = kindOf(thrown) === 'deadline'
-    const missedHandshake =
-      !hadBegun && tookMs >= slowRefusalMs && thrown instanceof NotAppliedError && !connections.isConnected?.(address)
+    const missedHandshake = thrown instanceof NotAppliedError && !connections.isConnected?.(address)
     // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
     const stays = hadBegun && isLarge && !hasTimedOut
     if (stays) this.address ??= address

@@ -2,7 +2,7 @@ import { Backoff } from '#base/backoff.js'
 import type { Rng } from '#base/rng.js'
 
 /** A manager that is gone refuses sooner than this. A manager that fails later may be overloaded. */
-export const slowRefusalMs = 2_000
+const slowRefusalMs = 2_000
 /**
  * The first such failure may only mean a long election, and is followed by the first spread. With each further one that
  * doubles, up to this many times the spread of the managers, who wait that long.
@@ -45,7 +45,7 @@ export class ReconnectPace {
     return this.backoff.nextMs() + this.randomMs(isShort ? this.firstSpreadMs : this.spreadMs)
   }
 
-  /** What is left of such a pause for a node that still has its connection. Managers with a first spread let it wait in line. */
+  /** Shortens the pause of a node that is still connected, unless a manager of 0.1.0 may lead: that one cannot queue sessions. */
   withoutHandshake(pauseMs: number): number {
     return this.firstSpreadMs > 0 ? pauseMs / handshakeFactor : pauseMs
   }

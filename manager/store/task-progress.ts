@@ -10,7 +10,7 @@ import { storedTask } from './stored-task.js'
 /** The first release whose managers read such entries. */
 export const taskProgressSince = '0.2.0'
 
-/** What has changed since `old`. Undefined if it is more than a step. */
+/** The task's new node, status and desired state. Undefined if the log needs the whole task, as when another field has changed. */
 export function progressSince(old: Task, task: Task): TaskProgress | undefined {
   // A manager lacks these if it took a snapshot while it ran 0.1.0. The whole task gives them back.
   if (task.attempts !== undefined || task.inPlace || task.rejection) return undefined

@@ -29,7 +29,7 @@ describe('the cgroups of containers that end on a host with many', function () {
     await eventually('the group is gone', () => !exists(path))
   })
 
-  it('are made anew for a container that starts again at once', async () => {
+  it('are not removed later from under a container that has started again', async () => {
     const { id, path } = await start()
     const { endedGroups, cgroups } = host.engine.context
     await host.engine.kill(id, 'KILL')
