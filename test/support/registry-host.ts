@@ -15,7 +15,7 @@ import { Registries, type PullOptions, type RegistriesOptions } from '#engine/im
 import { ImageSignatures } from '#engine/image/trust/image-signatures.js'
 import { ImageTrust } from '#engine/image/trust/image-trust.js'
 import { ImageScans } from '#engine/scan/image-scans.js'
-import { scanThreadOptions, type ScanWork } from '#engine/scan/program.js'
+import { scanThreadOptions, type ScanWork } from '#engine/scan/thread.js'
 import type { Severity } from '#model/engine-api/image-scan.js'
 import { mount, mountsBelow, unmountAll } from '#engine/kernel/mount.js'
 import { OverlaySnapshotter } from '#engine/snapshot/overlay.js'

@@ -3,7 +3,9 @@ import type { Severity } from '#model/engine-api/image-scan.js'
 import { normalizePythonName } from '../packages/package-records.js'
 import { outsideOfRanges, type RangeEvent } from './affected.js'
 import { ecosystemKey, orderOf } from './ecosystems.js'
-import { ratingOfVector, ratingOfWord, unrated, type Rating } from './severity.js'
+import { isCve, isSharedName } from './advisory-ids.js'
+import { ratingOfVector } from './cvss.js'
+import { ratingOfWord, unrated, type Rating } from './severity.js'
 
 /** A vulnerability of one package, as a database describes it. */
 export interface Advisory {
@@ -92,10 +94,6 @@ export function parseRecord(record: unknown): ParsedRecord | undefined {
     ratings: rated.filter(isSharedName).map((name) => ({ id: name, rating: general })),
   }
 }
-
-export const isCve = (id: string): boolean => id.startsWith('CVE-')
-/** Whether other databases refer to vulnerabilities by such names. Go's has no ratings, only these names. */
-export const isSharedName = (id: string): boolean => isCve(id) || id.startsWith('GHSA-')
 
 /** CVSS 3 first, because most records have it and people compare by it. */
 const scales = ['CVSS_V3', 'CVSS_V4', 'CVSS_V2', 'Ubuntu']

@@ -17,9 +17,9 @@ import type { ImageStore } from '../image/image-store.js'
 import { saveImageAs } from '../image/image-save.js'
 import { databaseAdvice } from './advisory-files.js'
 import { findDatabase, type Database } from './database.js'
-import { startScan, type FromScan, type ScanResult, type ScanWork } from './program.js'
-import { rank } from './scan.js'
 import { runScanner } from './scanner-run.js'
+import { rank } from './severity.js'
+import { startScan, type FromScan, type ScanResult, type ScanWork } from './thread.js'
 
 /** The number of vulnerabilities by severity. */
 export type SeverityCounts = Partial<Record<Severity, number>>

@@ -1,10 +1,11 @@
-import { severities, type Severity, type Vulnerability } from '#model/engine-api/image-scan.js'
+import type { Vulnerability } from '#model/engine-api/image-scan.js'
 import type { FoundPackage, PackageList } from '../packages/package-list.js'
 import { affects } from './affected.js'
-import { isCve, isSharedName, type Advisory } from './advisory.js'
+import type { Advisory } from './advisory.js'
+import { isCve, isSharedName } from './advisory-ids.js'
 import type { AdvisoryIndex } from './advisory-index.js'
 import { ecosystemPackages, orderOf } from './ecosystems.js'
-import type { Rating } from './severity.js'
+import { rank, type Rating } from './severity.js'
 
 type Advisories = Pick<AdvisoryIndex, 'advisories' | 'ratings'>
 
@@ -36,7 +37,6 @@ interface Match {
   fixedVersion?: string
 }
 
-export const rank = (severity: Severity): number => severities.indexOf(severity)
 const order = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 const cvesOf = ({ id, aliases }: Advisory): string[] => [id, ...aliases].filter(isCve)
 

@@ -1,5 +1,5 @@
 import type { Vulnerability } from '#model/engine-api/image-scan.js'
-import { isCve } from '../advisory.js'
+import { isCve } from '../advisory-ids.js'
 import { bySeverity } from '../scan.js'
 
 const summaryLengthMax = 200
