@@ -16,7 +16,7 @@ import { builtInAuthorities } from '#sys/built-in-authorities.js'
 import type { AdjustableLogger } from '#sys/logger.js'
 import { systemClock } from '#sys/system-clock.js'
 import { systemRng } from '#sys/system-rng.js'
-import { returnLargeBuffers } from '#engine/kernel/malloc.js'
+import { returnFreeMemory } from '#engine/kernel/malloc.js'
 import { generateName } from '#engine/containers/names.js'
 import { EnginePaths } from '#engine/containers/paths.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
@@ -97,7 +97,7 @@ export async function startDaemon(
   try {
     const clock = systemClock
     const serviceManager = scope.use(new ServiceManager(process.env, clock, log))
-    returnLargeBuffers()
+    scope.use(returnFreeMemory(clock))
     const rng = systemRng
     const ids = idSource(rng)
     // Lock the directories before anything is changed.
