@@ -92,6 +92,13 @@ describe('the steps of a task in the log', () => {
     assert.deepEqual(swarm.lastActions(), ['update'])
   })
 
+  it('have the whole task if its status has such a field, also when the status stays', async () => {
+    const swarm = await startSwarm('0.2.0')
+    await swarm.change((old) => ({ ...old, status: { ...old.status, restarts: 2 } }))
+    await swarm.change((old) => ({ ...old, desiredState: TaskState.shutdown }))
+    assert.deepEqual(swarm.lastActions(), ['update'])
+  })
+
   it('build on steps that are not committed yet', async () => {
     const swarm = await startSwarm('0.2.0')
     swarm.group.hold()
