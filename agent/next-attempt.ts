@@ -6,9 +6,11 @@ import type { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import type { ManagerList } from './managers.js'
 import { ReconnectPace } from './reconnect-pace.js'
 
+export type SessionConnections = Pick<ConnectionPool, 'to' | 'stopConnecting' | 'check' | 'isConnected' | 'forget'>
+
 export interface NextAttemptDeps {
   managers: ManagerList
-  connections: Partial<Pick<ConnectionPool, 'stopConnecting' | 'check' | 'isConnected' | 'forget'>>
+  connections: SessionConnections
   clock: Clock
   rng: Rng
 }
@@ -48,15 +50,15 @@ export class NextAttempt {
     if (address === undefined) return delay(clock, this.pace.afterAttempt(tookMs), signal)
     const isLarge = this.pace.spreadMs > 0
     const hasTimedOut = kindOf(thrown) === 'deadline'
-    const missedHandshake = thrown instanceof NotAppliedError && !connections.isConnected?.(address)
+    const missedHandshake = thrown instanceof NotAppliedError && !connections.isConnected(address)
     // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
     const stays = hadBegun && isLarge && !hasTimedOut
     if (stays) this.address ??= address
     else managers.recordFailure(address)
     // Another attempt with a silent manager would fail late, and be followed by the whole spread.
     if (isLarge && hadBegun && hasTimedOut) managers.recordLoss(address)
-    connections.stopConnecting?.(address)
-    if (hasTimedOut) connections.check?.(address)
+    connections.stopConnecting(address)
+    if (hasTimedOut) connections.check(address)
     const pauseMs = hadBegun ? this.pace.afterSession(hasTimedOut) : this.pace.afterAttempt(tookMs, missedHandshake)
     await (stays ? this.waitWithConnection(address, pauseMs, signal) : delay(clock, pauseMs, signal))
   }
@@ -68,10 +70,10 @@ export class NextAttempt {
   private async waitWithConnection(address: string, pauseMs: number, signal: AbortSignal): Promise<void> {
     const { clock, connections, managers } = this.deps
     await delay(clock, Math.min(pauseMs, lossShowsMs), signal)
-    if (this.address === address && connections.isConnected?.(address) === false) {
+    if (this.address === address && !connections.isConnected(address)) {
       this.address = undefined
       managers.recordLoss(address)
-      connections.forget?.(address)
+      connections.forget(address)
     }
     const wholeMs = this.address === address ? this.pace.withoutHandshake(pauseMs) : pauseMs
     if (wholeMs > lossShowsMs) await delay(clock, wholeMs - lossShowsMs, signal)

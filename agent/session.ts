@@ -16,20 +16,19 @@ import {
   type SessionMessage,
   type WeightedPeer,
 } from '#wire/services/dispatcher-service.js'
-import type { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import type { Client, ServiceTable } from '#wire/service-table.js'
 import { clientOf, type ManagerConnection } from '#wire/transport.js'
 import { AssignmentAssembler, type AssignmentConsumer } from './assignments.js'
 import type { ManagerContact } from './manager-contact.js'
 import type { ManagerList } from './managers.js'
 import { followNetworks, type NetworkConsumer } from './network-stream.js'
-import { NextAttempt, type NextAttemptDeps } from './next-attempt.js'
+import { NextAttempt, type SessionConnections } from './next-attempt.js'
 import type { Reporter } from './reporter.js'
 
 export interface SessionDeps {
   identity: SessionIdentity
   managers: ManagerList
-  connections: Pick<ConnectionPool, 'to'> & NextAttemptDeps['connections']
+  connections: SessionConnections
   consumer: AssignmentConsumer
   /** Without it, network tables are not requested. */
   networks?: NetworkConsumer
@@ -146,7 +145,7 @@ export class Session {
       if (attempt !== this.attempt) return
       log.warn(`leaving manager ${attempt.address}: its host answers no probes`, { err: thrown })
       this.current = { connected: false, error: `the host of manager ${attempt.address} answers no probes` }
-      connections.check?.(attempt.address)
+      connections.check(attempt.address)
       this.refresh()
     }
   }

@@ -20,6 +20,7 @@ import type { NodeIdentity } from '#agent/identity/node-identity.js'
 import { probeOnce } from '#agent/network/probe/data-path-probe.js'
 import { answerProbeHost, probeHost } from '#agent/network/probe/host-probe.js'
 import { ManagerList } from '#agent/managers.js'
+import type { SessionConnections } from '#agent/next-attempt.js'
 import { Session } from '#agent/session.js'
 import type { AcmeNetwork } from '#manager/acme/acme-network.js'
 import type { NetworkPluginCalls } from '#manager/allocator/plugin-networks.js'
@@ -70,7 +71,7 @@ const leaderWaitMs = 20_000
  */
 export class SwarmMembership {
   readonly managers: ManagerList
-  readonly connections: Pick<ConnectionPool, 'to' | 'stopConnecting' | 'check'>
+  readonly connections: SessionConnections
   readonly session: Session
   private readonly scope = new Scope()
   private readonly role: ManagerRole
@@ -92,6 +93,8 @@ export class SwarmMembership {
       to: (address) => pool.to(route(address)),
       stopConnecting: (address) => pool.stopConnecting(route(address)),
       check: (address) => pool.check(route(address)),
+      isConnected: (address) => pool.isConnected(route(address)),
+      forget: (address) => pool.forget(route(address)),
     }
     const findManager = (nodeId: string): { host: string; port: number } | undefined => {
       const peer = this.managers.known.find((known) => known.nodeId === nodeId)

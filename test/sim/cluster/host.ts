@@ -39,6 +39,7 @@ import { processClock, type Process } from './process.js'
 import { SimRecords } from './records.js'
 import { ReceivedFiles, SimTaskFiles } from './task-files.js'
 import type { SimWire } from './wire.js'
+import { alwaysConnected } from '../../support/session-connections.js'
 
 /** The resources of each host. */
 export const hostResources = {
@@ -209,7 +210,7 @@ export class SimHost {
     const session = new Session({
       identity,
       managers,
-      connections: wire.networkOf(process).connections(),
+      connections: alwaysConnected(wire.networkOf(process).connections().to),
       consumer: {
         onAssignments: (assignments) => {
           const unneeded = received.apply(assignments)

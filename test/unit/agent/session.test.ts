@@ -235,6 +235,7 @@ describe('the session of a node', () => {
       identity,
       managers,
       connections: {
+        stopConnecting: () => undefined,
         check: (address) => void checked.push(address),
         isConnected: (address) => address in dispatchers,
         forget: (address) => void forgotten.push(address),

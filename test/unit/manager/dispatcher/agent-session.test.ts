@@ -14,6 +14,7 @@ import { joinedMessages } from '#test/support/joined-messages.js'
 import { settle } from '#test/support/manual-clock.js'
 import { node, secret } from '#test/support/objects.js'
 import { description, dispatcherFixture } from './fixture.js'
+import { alwaysConnected } from '../../../support/session-connections.js'
 
 /** Calls a dispatcher as node `n1`, with encoded messages as over the network. */
 function transportTo(dispatcher: Dispatcher): Transport {
@@ -62,7 +63,7 @@ describe('a real agent session with the dispatcher', () => {
         trustRoots: () => Promise.resolve(),
       },
       managers,
-      connections: { to: (address) => transportTo(leaders[address] ?? dispatcher) },
+      connections: alwaysConnected((address) => transportTo(leaders[address] ?? dispatcher)),
       consumer: {
         onAssignments: async (assignments) => {
           received.push(assignments)
