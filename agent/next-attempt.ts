@@ -1,12 +1,14 @@
 import { delay, type Clock } from '#base/clock.js'
 import { kindOf } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
-import { NotAppliedError } from '#wire/grpc/error-status.js'
 import type { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import type { ManagerList } from './managers.js'
 import { ReconnectPace } from './reconnect-pace.js'
 
-export type SessionConnections = Pick<ConnectionPool, 'to' | 'stopConnecting' | 'check' | 'isConnected' | 'forget'>
+export type SessionConnections = Pick<
+  ConnectionPool,
+  'to' | 'stopConnecting' | 'check' | 'isConnected' | 'forget' | 'allowSlowHandshakes'
+>
 
 export interface NextAttemptDeps {
   managers: ManagerList
@@ -37,6 +39,12 @@ export class NextAttempt {
     this.pace = new ReconnectPace(deps.rng)
   }
 
+  /** Takes the spreads that a manager has named. */
+  setSpreads(spreadMs: number, firstSpreadMs: number): void {
+    Object.assign(this.pace, { spreadMs, firstSpreadMs })
+    this.deps.connections.allowSlowHandshakes(this.pace.patienceMs)
+  }
+
   /** Undefined if no manager is known. */
   takeAddress(): string | undefined {
     const address = this.address ?? this.deps.managers.choose()
@@ -50,7 +58,6 @@ export class NextAttempt {
     if (address === undefined) return delay(clock, this.pace.afterAttempt(tookMs), signal)
     const isLarge = this.pace.spreadMs > 0
     const hasTimedOut = kindOf(thrown) === 'deadline'
-    const missedHandshake = thrown instanceof NotAppliedError && !connections.isConnected(address)
     // After a change of the leader, the connection is still good. Thousands of new handshakes are not.
     const stays = hadBegun && isLarge && !hasTimedOut
     if (stays) this.address ??= address
@@ -59,7 +66,7 @@ export class NextAttempt {
     if (isLarge && hadBegun && hasTimedOut) managers.recordLoss(address)
     connections.stopConnecting(address)
     if (hasTimedOut) connections.check(address)
-    const pauseMs = hadBegun ? this.pace.afterSession(hasTimedOut) : this.pace.afterAttempt(tookMs, missedHandshake)
+    const pauseMs = hadBegun ? this.pace.afterSession(hasTimedOut) : this.pace.afterAttempt(tookMs)
     await (stays ? this.waitWithConnection(address, pauseMs, signal) : delay(clock, pauseMs, signal))
   }
 

@@ -10,11 +10,6 @@ const slowRefusalMs = 2_000
 const spreadFactorMax = 4
 /** A session with a new connection takes about this many times as much work as one without. */
 const handshakeFactor = 4
-/**
- * After a handshake that has timed out, the pauses begin with this part of the first spread. A new leader may have no time
- * for handshakes while its followers do, and these attempts were spread already.
- */
-const missedHandshakeShare = 1 / 8
 
 /**
  * How long a node waits before its next session. In a large swarm, all other nodes may have lost their sessions too.
@@ -31,6 +26,11 @@ export class ReconnectPace {
 
   constructor(private readonly rng: Rng) {
     this.backoff = new Backoff(rng, 100, 4_000)
+  }
+
+  /** How much longer than usual a heartbeat or a handshake may take. To give up on a busy manager would make it busier. */
+  get patienceMs(): number {
+    return this.spreadMs / 4
   }
 
   /** A session has begun. */
@@ -51,10 +51,9 @@ export class ReconnectPace {
   }
 
   /** The pause after an attempt that failed after `tookMs`. */
-  afterAttempt(tookMs: number, missedHandshake = false): number {
+  afterAttempt(tookMs: number): number {
     if (tookMs < slowRefusalMs) return this.backoff.nextMs()
-    const leastMs = this.firstSpreadMs * (missedHandshake ? missedHandshakeShare : 1) || this.spreadMs
-    const spreadMs = Math.max(Math.ceil(leastMs), 2 * this.lastSpreadMs)
+    const spreadMs = Math.max(this.firstSpreadMs || this.spreadMs, 2 * this.lastSpreadMs)
     this.lastSpreadMs = Math.min(this.spreadMs * spreadFactorMax, spreadMs)
     return this.backoff.nextMs() + this.randomMs(this.lastSpreadMs)
   }

@@ -394,8 +394,7 @@ export class Session {
   private async heartbeat(dispatcher: Client<DispatcherMethods>, signal: AbortSignal): Promise<void> {
     const { clock, rng, log, contact } = this.deps
     let periodMs = firstHeartbeatMs
-    // Giving up on a busy manager would make it busier.
-    const timeoutMs = (): number => periodMs + this.next.pace.spreadMs / 4
+    const timeoutMs = (): number => periodMs + this.next.pace.patienceMs
     while (!signal.aborted) {
       const sentMs = clock.monotonicMs()
       const answer = await dispatcher.heartbeat({ sessionId: this.sessionId }, { signal, timeoutMs: timeoutMs() })
@@ -403,8 +402,7 @@ export class Session {
       // Smaller differences are the managers' jitter.
       if (Math.abs(nextMs - periodMs) > periodMs / 2) log.debug('the heartbeat period changed', { periodMs: nextMs })
       periodMs = nextMs
-      this.next.pace.spreadMs = answer.reconnectSpreadMs
-      this.next.pace.firstSpreadMs = answer.firstSpreadMs ?? 0
+      this.next.setSpreads(answer.reconnectSpreadMs, answer.firstSpreadMs ?? 0)
       this.deps.reporter.holdBack(answer.reportDelayMs, clock)
       // Slightly early, because the transfer takes time too.
       const waitMs = answer.waitMs > 0 ? answer.waitMs : Math.max(1, jittered(rng, periodMs * 0.85, 0.1))

@@ -95,6 +95,7 @@ export class SwarmMembership {
       check: (address) => pool.check(route(address)),
       isConnected: (address) => pool.isConnected(route(address)),
       forget: (address) => pool.forget(route(address)),
+      allowSlowHandshakes: (extraMs) => pool.allowSlowHandshakes(extraMs),
     }
     const findManager = (nodeId: string): { host: string; port: number } | undefined => {
       const peer = this.managers.known.find((known) => known.nodeId === nodeId)

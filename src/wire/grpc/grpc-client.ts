@@ -294,11 +294,12 @@ export class ConnectionPool implements Disposable {
   private readonly direct: DirectClient
   /** Kept, because reading the key and the certificates takes as long as a handshake. */
   private current: ChannelCredentials | undefined
+  private extraMs = 0
 
   constructor(
     private readonly identity: IdentitySource,
     private readonly clock: Clock,
-    private readonly limits?: ConnectLimits,
+    private readonly limits = connectLimits,
   ) {
     this.direct = new DirectClient({ identity, clock, managerOf, indirect: (address) => this.connection(address) })
     this.stop = identity.onChange(() => {
@@ -327,6 +328,11 @@ export class ConnectionPool implements Disposable {
    */
   stopConnecting(address: string): void {
     if (this.connections.get(address)?.isFailing) this.forget(address)
+  }
+
+  /** Connections to further managers may take this much longer than the limits say. */
+  allowSlowHandshakes(extraMs: number): void {
+    this.extraMs = extraMs
   }
 
   /** Whether a call to the manager needs no new handshake. */
@@ -359,7 +365,9 @@ export class ConnectionPool implements Disposable {
   private connection(address: string): GrpcConnection {
     let connection = this.connections.get(address)
     if (!connection) {
-      connection = new GrpcConnection(address, (this.current ??= this.credentials()), this.clock, this.limits)
+      const { handshakeMs, connectMs } = this.limits
+      const limits = { ...this.limits, handshakeMs: handshakeMs + this.extraMs, connectMs: connectMs + this.extraMs }
+      connection = new GrpcConnection(address, (this.current ??= this.credentials()), this.clock, limits)
       this.connections.set(address, connection)
     }
     return connection

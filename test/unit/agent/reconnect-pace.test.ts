@@ -26,11 +26,6 @@ describe('the pause before a new session', () => {
     assert.deepEqual(minutes(pauses), [1, 1, 2, 4, 8, 16, 16])
   })
 
-  it('begins with an eighth of the first spread after a handshake that has timed out', () => {
-    const pace = Object.assign(longest(), { spreadMs: 1_920_000, firstSpreadMs: 480_000 })
-    assert.deepEqual(minutes(Array.from({ length: 5 }, () => pace.afterAttempt(5_000, true))), [1, 2, 4, 8, 16])
-  })
-
   it('is shorter without a handshake, but only for managers that let sessions wait in line', () => {
     const withFirstSpread = (firstSpreadMs: number): number =>
       Object.assign(longest(), { spreadMs: 240_000, firstSpreadMs }).withoutHandshake(8_000)

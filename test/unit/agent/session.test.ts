@@ -208,6 +208,7 @@ describe('the session of a node', () => {
   let reporter: Reporter
   let checked: string[]
   let forgotten: string[]
+  let handshakeExtraMs: number
   let session: Session
   let ended: AbortController
   let running: Promise<void>
@@ -236,6 +237,7 @@ describe('the session of a node', () => {
       managers,
       connections: {
         stopConnecting: () => undefined,
+        allowSlowHandshakes: (extraMs) => void (handshakeExtraMs = extraMs),
         check: (address) => void checked.push(address),
         isConnected: (address) => address in dispatchers,
         forget: (address) => void forgotten.push(address),
@@ -522,6 +524,14 @@ describe('the session of a node', () => {
     assert.deepEqual(session.state, { connected: false, error: 'the leader changed' })
     await clock.advance(2_000)
     assert.deepEqual(session.state, { connected: false, error: 'the manager did not start the session in time' })
+  })
+
+  it('gives handshakes a quarter of the spread more time', async () => {
+    const dispatcher = await start()
+    assert.equal(handshakeExtraMs, 0)
+    dispatcher.reconnectSpreadMs = 40_000
+    await clock.advance(1_100)
+    assert.equal(handshakeExtraMs, 10_000)
   })
 
   it('waits for its next heartbeat as long as the managers of a large swarm ask for', async () => {

@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { once } from 'node:events'
-import { createServer, type AddressInfo, type Socket } from 'node:net'
+import { createConnection, createServer, type AddressInfo, type Socket } from 'node:net'
 import { connect, TLSSocket } from 'node:tls'
 import { Client, credentials } from '@grpc/grpc-js'
 import { ErrorKind, StatusError } from '#base/errors.js'
@@ -29,6 +29,7 @@ import {
 } from '#wire/service-table.js'
 import { clientOf, only, servedMethods } from '#wire/transport.js'
 import { eventually } from '../../support/eventually.js'
+import { ManualClock } from '../../support/manual-clock.js'
 import { testCluster, type ChangingIdentity, type TestCluster } from './test-cluster.js'
 
 const text = codec<{ ref: string }>(skep.v1.RefRequest)
@@ -426,6 +427,24 @@ describe('the gRPC server and client', () => {
     )
     setTimeout(() => controller.abort(), 50)
     await assert.rejects(waiting, isNotApplied)
+  })
+
+  it('wait longer for a handshake if slow ones are allowed', async () => {
+    const sockets: Socket[] = []
+    const slow = createServer((socket) => void sockets.push(socket))
+    scope.defer(() => new Promise((resolve) => slow.close(resolve)))
+    scope.defer(() => sockets.forEach((socket) => socket.destroy()))
+    await new Promise<void>((resolve) => slow.listen(0, '127.0.0.1', resolve))
+    const clock = new ManualClock()
+    const pool = scope.use(new ConnectionPool(await cluster.identity('caller', 'worker'), clock))
+    pool.allowSlowHandshakes(10_000)
+    const answer = clientOf(table, pool.to(`127.0.0.1:${(slow.address() as AddressInfo).port}`)).echo({ ref: 'x' })
+    const first = await eventually('the handshake has begun', () => sockets.find((one) => one.readableLength > 0))
+    await clock.advance(13_000)
+    const onward = createConnection(server.port, '127.0.0.1')
+    sockets.push(onward)
+    first.pipe(onward).pipe(first)
+    assert.deepEqual(await answer, { ref: 'x' })
   })
 
   it('end calls with a reason when the server closes', async () => {
