@@ -11,12 +11,12 @@ import {
   predefinedLabel,
   vniOption,
   type IpamConfig,
-  type Network,
   type NetworkSpec,
 } from '#model/network.js'
 import { nodeName, NodeState, type Node } from '#model/node.js'
 import { isAddress, isSubnet } from '#model/address-text.js'
 import { containsAddress, containsPrefix, isSizeRequest, overlaps, parseSubnet } from '#model/subnet.js'
+import type { ReadTx } from '../store/store.js'
 import { validateAnnotations } from './annotations-validate.js'
 
 /** Networks that every node has by itself. Their names are taken. */
@@ -67,9 +67,9 @@ export function validateNetwork(spec: NetworkSpec): void {
 }
 
 /** Throws `invalid` for a driver that no node of the cluster has. The scheduler knows which ones have it. */
-export function checkDriver({ driver: { name } }: NetworkSpec, nodes: readonly Node[]): void {
+export function checkDriver({ driver: { name } }: NetworkSpec, tx: ReadTx): void {
   if (!isPluginDriver(name)) return
-  if (!nodes.some((node) => hasPlugin(node, 'Network', name)))
+  if (!tx.list('node').some((node) => hasPlugin(node, 'Network', name)))
     throw invalid(
       `network driver "${name}" is not supported for a network of the swarm: use ${drivers.join(', ')}, or install the plugin ${name} on the nodes`,
     )
@@ -79,17 +79,17 @@ export function checkDriver({ driver: { name } }: NetworkSpec, nodes: readonly N
  * Throws `unavailable` for an IPAM plugin while a manager has an older release, and `invalid` if no manager has the
  * plugin. For a network that each node has for itself, one of the nodes has to have it.
  */
-export function checkIpamDriver(spec: NetworkSpec, nodes: readonly Node[]): void {
+export function checkIpamDriver(spec: NetworkSpec, tx: ReadTx): void {
   const name = ipamPluginOf(spec)
   if (name === undefined) return
-  const managers = nodes.filter(({ managerStatus }) => managerStatus)
+  const managers = tx.managers()
   const old = managers.find(({ description }) => description?.plugins.every(({ type }) => type !== ipamDriverType))
   if (old)
     throw unavailable(
       `manager ${nodeName(old)} has an older skepd, which cannot ask IPAM plugins for addresses: upgrade it first`,
     )
   const isOverlay = spec.driver.name === '' || drivers.includes(spec.driver.name)
-  if (!(isOverlay ? managers : nodes).some((node) => hasPlugin(node, ipamDriverType, name)))
+  if (!(isOverlay ? managers : tx.list('node')).some((node) => hasPlugin(node, ipamDriverType, name)))
     throw invalid(
       `error during lookup of plugin ${name}: no ${isOverlay ? 'manager' : 'node'} has an IPAM driver of that name; install it on all of them, or leave it out. A plugin that skepd does not run is noticed within 30 seconds`,
     )
@@ -143,10 +143,10 @@ function validateIpam({ subnet, range, gateway, auxAddresses }: IpamConfig): voi
  * the new one gets the subnet when the last task on the old one has ended. Throws `forbidden` with the text of Docker's
  * address manager.
  */
-export function checkSubnets(spec: NetworkSpec, networks: readonly Network[]): void {
+export function checkSubnets(spec: NetworkSpec, tx: ReadTx): void {
   const wanted = subnetsOf(spec)
   if (wanted.length === 0) return
-  for (const network of networks) {
+  for (const network of tx.list('network')) {
     if (network.pendingDelete) continue
     const taken = [...(network.ipam?.configs ?? []).map(({ subnet }) => subnet), ...subnetsOf(network.spec)]
     for (const subnet of wanted) {
@@ -163,10 +163,10 @@ export function checkSubnets(spec: NetworkSpec, networks: readonly Network[]): v
  * Refuses a subnet that contains a node's address, because its containers could not reach that node. Throws
  * `forbidden`.
  */
-export function checkNodeAddresses(spec: NetworkSpec, nodes: readonly Node[]): void {
+export function checkNodeAddresses(spec: NetworkSpec, tx: ReadTx): void {
   const subnets = subnetsOf(spec).map((text) => ({ text, block: parseSubnet(text) }))
   if (subnets.length === 0) return
-  for (const node of nodes) {
+  for (const node of tx.list('node')) {
     for (const address of [node.status.address, node.description?.dataPathAddress ?? '']) {
       if (!isAddress(address)) continue
       const clash = subnets.find(({ block }) => containsAddress(block, address))?.text
@@ -179,11 +179,11 @@ export function checkNodeAddresses(spec: NetworkSpec, nodes: readonly Node[]): v
  * Refuses a subnet that overlaps a network of a node's host, because the node could not reach both. Throws `forbidden`.
  * Nodes that are down do not count: they may never come back.
  */
-export function checkHostNetworks(spec: NetworkSpec, nodes: readonly Node[]): void {
+export function checkHostNetworks(spec: NetworkSpec, tx: ReadTx): void {
   const subnets = subnetsOf(spec)
   if (subnets.length === 0) return
   const checked = new Set<string>()
-  for (const node of nodes) {
+  for (const node of tx.list('node')) {
     if (node.status.state === NodeState.down) continue
     for (const own of node.description?.hostNetworks?.subnets ?? []) {
       // Thousands of hosts may be on the same network.
@@ -207,16 +207,18 @@ function overlapError(why: string): StatusError {
  * The VXLAN identifier that a network asks for. Throws `invalid` for a malformed one, and `conflict` if another network
  * has it and is not being removed.
  */
-export function checkVni(spec: NetworkSpec, networks: readonly Network[]): void {
+export function checkVni(spec: NetworkSpec, tx: ReadTx): void {
   const asked = spec.driver.options[vniOption]
   if (asked === undefined) return
   const vni = Number(asked)
   if (!/^\d{1,8}$/.test(asked) || vni < 1 || vni > vniMax)
     throw invalid(`invalid VXLAN network identifier "${asked}": one number from 1 to ${vniMax} is needed`)
-  const holder = networks.find(
-    (network) =>
-      !network.pendingDelete && Number((network.driverState ?? network.spec.driver).options[vniOption]) === vni,
-  )
+  const holder = tx
+    .list('network')
+    .find(
+      (network) =>
+        !network.pendingDelete && Number((network.driverState ?? network.spec.driver).options[vniOption]) === vni,
+    )
   if (holder)
     throw conflict(
       `VXLAN network identifier ${vni} is in use by network ${holder.spec.name}: choose another one, or leave the option out`,

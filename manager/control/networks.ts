@@ -39,18 +39,16 @@ export class NetworkControl {
     return this.deps.store.update((tx) => {
       validateNetwork(spec)
       if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)
-      const networks = tx.list('network')
       const ingress = spec.ingress && tx.ingressNetwork()
       if (ingress) throw conflict(`ingress network (${ingress.spec.name}) is already present`)
-      checkSubnets(spec, networks)
-      checkVni(spec, networks)
-      const nodes = tx.list('node')
-      checkDriver(spec, nodes)
-      checkIpamDriver(spec, nodes)
+      checkSubnets(spec, tx)
+      checkVni(spec, tx)
+      checkDriver(spec, tx)
+      checkIpamDriver(spec, tx)
       // The subnet of a macvlan network, for example, is meant to be the one that the hosts are on.
       if (!nodeLocalDrivers.includes(spec.driver.name)) {
-        checkNodeAddresses(spec, nodes)
-        checkHostNetworks(spec, nodes)
+        checkNodeAddresses(spec, tx)
+        checkHostNetworks(spec, tx)
       }
       tx.create('network', { id, spec, pendingDelete: false })
       return must(tx.get('network', id), 'a created network is there')
