@@ -3,7 +3,7 @@ import { localVolumeMounts } from '#model/local-volumes.js'
 import type { Meta } from '#model/object.js'
 import type { TaskSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
-import { writtenSources } from '#model/task.js'
+import { writtenSources, type Task } from '#model/task.js'
 import type { TableName, Tables } from './store.js'
 import { storedTask } from './stored-task.js'
 
@@ -163,8 +163,8 @@ export const taskTable = table('task', {
       isUnchanged: (old, next) =>
         old.spec === next.spec &&
         old.volumes === next.volumes &&
-        old.networks.length === next.networks.length &&
-        old.networks.every(({ network }, at) => network.id === next.networks[at]?.network.id),
+        usesNetworksOf(old, next) &&
+        usesNetworksOf(next, old),
     },
   },
 })
@@ -206,6 +206,14 @@ function routeKeys(route: HttpRoute): string[] {
 /** Whether a task needs neither networks nor secrets nor configs. */
 function usesNothing({ networks, container }: TaskSpec): boolean {
   return networks.length === 0 && !container?.secrets.length && !container?.configs.length && !container?.privileges
+}
+
+/** Whether the task has or asks for each network that the other one has. */
+function usesNetworksOf({ networks, spec }: Task, other: Task): boolean {
+  return other.networks.every(
+    ({ network: { id } }) =>
+      networks.some(({ network }) => network.id === id) || spec.networks.some(({ target }) => target === id),
+  )
 }
 
 /** Ids of the networks that a task asks for. */

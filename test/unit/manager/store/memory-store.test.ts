@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
 import { kindOf } from '#base/errors.js'
 import type { ServiceId } from '#model/ids.js'
 import type { Service } from '#model/service.js'
@@ -230,6 +231,22 @@ describe('the store', () => {
       }),
     )
     assert.deepEqual([store.view().tasksByNode('').length, store.view().tasksByNode('n1').length], [0, 1])
+  })
+
+  it('finds a task by the networks that it asks for and by those that it has', async () => {
+    const { store } = createTestStore()
+    const settings = { aliases: [], addresses: [], driverOptions: {} }
+    const meta = { version: 1, createdAtMs: 0, updatedAtMs: 0 }
+    const spec = taskSpec({ networks: [{ target: 'asked', ...settings }] })
+    await store.update((tx) => tx.create('task', task('t1', { spec })))
+    const usedWith = async (...ids: string[]): Promise<string[]> => {
+      const networks = ids.map((id) => ({ network: { ...network(id), meta }, ...settings }))
+      await store.update((tx) => tx.update('task', { ...must(tx.get('task', 't1'), 'it was created'), networks }))
+      return ['asked', 'ingress'].filter((id) => store.view().tasksUsing('network', id).length === 1)
+    }
+    assert.deepEqual(await usedWith('asked'), ['asked'])
+    assert.deepEqual(await usedWith('ingress', 'asked'), ['asked', 'ingress'])
+    assert.deepEqual(await usedWith(), ['asked'])
   })
 
   it('publishes changes in order, with a commit event after each transaction', async () => {
