@@ -157,20 +157,15 @@ function flippedBit(data: Buffer, position: number): Bit | undefined {
     flip(data, bit)
     return isIntact
   }
-  const checked = 12 + data.readUInt32LE(position + 4)
-  if (position + 4 + checked <= data.length) {
-    const expected = data.readUInt32LE(position)
-    const difference = (crc32(data.subarray(position + 4, position + 4 + checked)) ^ expected) >>> 0
-    const found = findFlippedBit(difference, checked)
-    if (found) {
-      const bit = { at: position + 4 + found.at, mask: found.mask }
-      if (repairs(bit)) return bit
-    }
-  }
-  // The checksum itself, and the length, which decides what is checked.
+  // The checksum and the length come first: with a wrong length, `findFlippedBit` now and then blames another bit.
   for (let at = position; at < position + 8; at++)
     for (let mask = 1; mask < 256; mask <<= 1) if (repairs({ at, mask })) return { at, mask }
-  return undefined
+  const checked = 12 + data.readUInt32LE(position + 4)
+  if (position + 4 + checked > data.length) return undefined
+  const difference = crc32(data.subarray(position + 4, position + 4 + checked)) ^ data.readUInt32LE(position)
+  const found = findFlippedBit(difference, checked)
+  const bit = found && { at: position + 4 + found.at, mask: found.mask }
+  return bit && repairs(bit) ? bit : undefined
 }
 
 /**
