@@ -17,6 +17,8 @@ export class StateReserve implements Disposable {
   private isClosed = false
   /** The most that the writes under way can add. */
   private claimedBytes = 0
+  /** What may be claimed before the file is measured again, which takes as long as a write. */
+  private spareBytes = 0
 
   /** `usedBytes` is where the committed data ends in the file. */
   constructor(
@@ -30,10 +32,8 @@ export class StateReserve implements Disposable {
 
   /** Sets space aside for a write until the result is disposed. Undefined if there is none. */
   claim(bytes: number, kind: 'put' | 'delete'): Disposable | undefined {
-    const endBytes = this.usedBytes() + this.claimedBytes + bytes
-    const { size } = fstatSync(this.fd)
-    const isAllocated = endBytes + aheadBytes / 2 <= size || this.allocate(size, endBytes + aheadBytes)
-    if (!isAllocated && endBytes + (kind === 'put' ? deletionBytes : 0) > size) return undefined
+    this.spareBytes -= bytes
+    if (this.spareBytes < 0 && !this.makeRoom(bytes, kind)) return undefined
     this.claimedBytes += bytes
     return { [Symbol.dispose]: () => void (this.claimedBytes -= bytes) }
   }
@@ -41,6 +41,15 @@ export class StateReserve implements Disposable {
   [Symbol.dispose](): void {
     if (!this.isClosed) closeSync(this.fd)
     this.isClosed = true
+  }
+
+  /** Measures the file, and extends it if the data comes near its end. False if the write does not fit. */
+  private makeRoom(bytes: number, kind: 'put' | 'delete'): boolean {
+    const endBytes = this.usedBytes() + this.claimedBytes + bytes
+    const { size } = fstatSync(this.fd)
+    this.spareBytes = size - aheadBytes / 2 - endBytes
+    if (this.spareBytes >= 0 || this.allocate(size, endBytes + aheadBytes)) return true
+    return endBytes + (kind === 'put' ? deletionBytes : 0) <= size
   }
 
   /** False if the disk or the quota is full. A file system that cannot allocate ahead leaves the answer to the write. */
