@@ -17,7 +17,7 @@ export class StateReserve implements Disposable {
   private isClosed = false
   /** The most that the writes under way can add. */
   private claimedBytes = 0
-  /** What may be claimed before the file is measured again, which takes as long as a write. */
+  /** How many bytes writes may still claim before the file has to be measured again. Measuring is slow. */
   private spareBytes = 0
 
   /** `usedBytes` is where the committed data ends in the file. */
