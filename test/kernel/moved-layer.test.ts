@@ -7,6 +7,7 @@ import {
   readlinkSync,
   rmSync,
   symlinkSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs'
 import { createServer } from 'node:net'
@@ -56,6 +57,8 @@ describe('the image of a build step', () => {
   it('has the files of the step itself, and the same ones as where its archive is unpacked', async () => {
     const [built, pulled] = hosts as [RegistryHost, RegistryHost]
     const base = [
+      // Without an entry, the root would have the time at which each host unpacked it.
+      { name: './', mode: 0o755 },
       { name: 'etc/', mode: 0o711 },
       { name: 'etc/old', content: 'x' },
       { name: 'opt/a/x', content: 'x' },
@@ -74,6 +77,8 @@ describe('the image of a build step', () => {
     symlinkSync('nowhere', join(root, 'opt/link'))
     const server = createServer().listen(join(root, 'opt/socket'))
     await new Promise((resolve) => server.once('listening', resolve))
+    // These hold what the layer omits, and must keep their times when that is removed.
+    for (const folder of ['etc', 'opt']) utimesSync(join(root, folder), 1_000, 1_000)
 
     const { upper, lowers } = snapshots.view('step')
     const packed: PackedLayer = { entries: 0, bytes: 0, omitted: [] }

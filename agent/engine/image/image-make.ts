@@ -1,10 +1,13 @@
+import { lstatSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { rfc3339 } from '#base/clock.js'
 import { chunksUnlessAborted } from '#base/abort.js'
 import { internal, invalid } from '#base/errors.js'
 import type { ImageConfig } from '#model/engine-api/image.js'
 import { removeTree } from '#sys/remove-tree.js'
+import { setTimes } from '../kernel/files.js'
 import type { LayerChanges, PackedLayer } from '../snapshot/layer-archive.js'
-import { byteString, osPath } from '../snapshot/paths.js'
+import { byteString, osPath, type ByteString } from '../snapshot/paths.js'
 import type { LayerDraft } from '../snapshot/snapshotter.js'
 import { TarError } from '#base/tar/header.js'
 import { composeManifest } from './archive-plan.js'
@@ -174,9 +177,17 @@ async function moveLayer(
   const { entries, bytes, omitted } = packed
   if (entries > 0) {
     await snapshots.moveInto(key, draft)
-    for (const path of omitted) await removeTree(osPath(`${byteString(draft.folder)}/${path}`))
+    for (const path of omitted) await removeOmitted(`${byteString(draft.folder)}/${path}`)
   }
   return { diffId: digest, bytes, entries, unlisted: [''] }
+}
+
+/** Its directory keeps the time that it has in the archive. */
+async function removeOmitted(path: ByteString): Promise<void> {
+  const folder = osPath(dirname(path))
+  const { atimeNs, mtimeNs } = lstatSync(folder, { bigint: true })
+  await removeTree(osPath(path))
+  setTimes(folder, atimeNs, mtimeNs)
 }
 
 async function mediaTypeOf(blob: Pick<Ingested, 'path'>): Promise<string> {
