@@ -18,7 +18,7 @@ module.exports = class extends Mocha.reporters.Spec {
       )
     }
     const underWay = () => runner.currentRunnable?.fullTitle() ?? 'no test'
-    runner.on('fail', (test) => failed.push(test.fullTitle()))
+    runner.on('fail', (test, error) => failed.push(`${test.fullTitle()}\n${reasonOf(error)}`))
     const tooLong = setTimeout(() => {
       const line = `not over after ${timeText(maxMs)}, in: ${underWay()}`
       more.push(line)
@@ -38,6 +38,14 @@ module.exports = class extends Mocha.reporters.Spec {
       endInTime({ name, endMs: Number(endMs), onLeft: (line) => (more.push(line), write()) })
     })
   }
+}
+
+/** For the summary, because a CI may show only the end of the output. */
+function reasonOf(error) {
+  const calls = String(error.stack).match(/(?<=^ +)at .*/gm) ?? []
+  return [...String(error).slice(0, 1500).split('\n').slice(0, 30), ...calls.slice(0, 3)]
+    .map((line) => `      ${line}`)
+    .join('\n')
 }
 
 function timeText(ms) {

@@ -52,4 +52,15 @@ describe('the suite runner', function () {
     assert.match(output, /-- fine: 1 passed, 0 failed, 0 skipped/)
     assert.match(output, /\n2 passed, 3 failed, 0 skipped\n$/)
   })
+
+  it('repeats at the end why and where each test failed, however long the error is', async () => {
+    const { output } = await run(
+      '60000,60000,500',
+      suite('wrong', "\nit('adds', () => { throw new Error('not 4\\n' + 'detail\\n'.repeat(1000)) })"),
+    )
+    const summary = output.slice(output.lastIndexOf('\nfailed:\n'))
+    assert.match(summary, /wrong: adds\n +Error: not 4\n +detail\n/)
+    assert.match(summary, /at .*wrong\.test\.ts:2:/)
+    assert.ok(summary.length < 4_000, summary)
+  })
 })
