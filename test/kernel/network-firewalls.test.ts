@@ -22,7 +22,7 @@ describe('a host whose firewall drops what is forwarded', function () {
   const lines = (program: string): string[] => tool(program, '-S', 'FORWARD').trim().split('\n')
 
   /** A container that answers on a published port, and what it and its caller reach. */
-  async function start(): Promise<() => Promise<(string | undefined)[]>> {
+  async function start(): Promise<(timeoutMs?: number) => Promise<(string | undefined)[]>> {
     networks = await host.controller()
     await networks.recover(new Set())
     const { path = '' } = await networks.createSandbox(id)
@@ -30,7 +30,8 @@ describe('a host whose firewall drops what is forwarded', function () {
     await networks.publish(id, [{ protocol: 'tcp', containerPort: 80, hostPort: '8080', hostIp: '0.0.0.0' }])
     await host.serve(path, 80, 'container')
     await host.serve(host.client, 80, 'outside')
-    return () => Promise.all([host.ask(host.client, '192.0.2.1', 8080, 400), host.ask(path, '192.0.2.2', 80, 400)])
+    return (timeoutMs) =>
+      Promise.all([host.ask(host.client, '192.0.2.1', 8080, timeoutMs), host.ask(path, '192.0.2.2', 80, timeoutMs)])
   }
   const both = ['container 192.0.2.2', 'outside 192.0.2.1']
 
@@ -48,7 +49,7 @@ describe('a host whose firewall drops what is forwarded', function () {
       assert.equal(lines(program).length, 2, 'another start of the daemon adds nothing')
 
       tool(program, '-F', 'FORWARD')
-      assert.deepEqual(await ask(), [undefined, undefined])
+      assert.deepEqual(await ask(400), [undefined, undefined])
       await eventually('the rule is back', async () => {
         await host.clock.advance(5_000)
         return lines(program).length === 2
@@ -125,7 +126,7 @@ describe('a host whose firewall drops what is forwarded', function () {
     tool('iptables-nft', '-A', 'FORWARD', '-j', 'DOCKER-USER')
     tool('iptables-nft', '-A', 'FORWARD', '-j', 'DROP')
     const ask = await start()
-    assert.deepEqual(await ask(), [undefined, undefined])
+    assert.deepEqual(await ask(400), [undefined, undefined])
     assert.match(lines('iptables-nft')[2] ?? '', /skep/)
   })
 
@@ -159,7 +160,7 @@ describe('a host whose firewall drops what is forwarded', function () {
       tool('firewall-cmd', '--zone=trusted', '--remove-interface=skep0')
       await eventually('the device is back', async () => {
         await host.clock.advance(5_000)
-        return (await ask()).join() === both.join()
+        return (await ask(400)).join() === both.join()
       })
       await networks.removeSandbox(id)
       await networks.tearDown()

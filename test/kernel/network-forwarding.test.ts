@@ -46,10 +46,10 @@ describe('a host between two networks', () => {
   function forward(value: '0' | '1'): void {
     tool(host.host, 'sysctl', '-qw', `net.ipv4.ip_forward=${value}`, `net.ipv6.conf.all.forwarding=${value}`)
   }
-  const passes = async (): Promise<boolean[]> =>
+  const passes = async (timeoutMs?: number): Promise<boolean[]> =>
     Promise.all(
       ['198.51.100.2', '2001:db8:1::2'].map(
-        async (address) => (await host.ask(host.client, address, 80, 400)) !== undefined,
+        async (address) => (await host.ask(host.client, address, 80, timeoutMs)) !== undefined,
       ),
     )
 
@@ -65,12 +65,12 @@ describe('a host between two networks', () => {
 
   it('does not route between neighbours, whichever daemon turned forwarding on', async () => {
     const container = await start()
-    assert.deepEqual(await passes(), [false, false])
+    assert.deepEqual(await passes(400), [false, false])
     assert.equal(await host.ask(container, '198.51.100.2', 80), 'far 198.51.100.1')
     assert.equal(await host.ask(container, '2001:db8:1::2', 80), 'far 2001:db8:1::1')
     assert.equal(await host.ask(host.host, '198.51.100.2', 80), 'far 198.51.100.1')
     await host.controller()
-    assert.deepEqual(await passes(), [false, false], 'after a restart of the daemon')
+    assert.deepEqual(await passes(400), [false, false], 'after a restart of the daemon')
   })
 
   it('does not treat a host as a container because of its address alone', async () => {
@@ -103,7 +103,7 @@ describe('a host between two networks', () => {
     await host.clock.advance(5_000)
     assert.equal(await host.ask(container, '198.51.100.2', 80), 'far 198.51.100.1')
     assert.equal(await host.ask(container, '2001:db8:1::2', 80), 'far 2001:db8:1::1')
-    assert.deepEqual(await passes(), [false, false])
+    assert.deepEqual(await passes(400), [false, false])
   })
 
   it('forwards connections that another program translates', async () => {
