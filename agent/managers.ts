@@ -38,7 +38,10 @@ export class ManagerList {
     }
   }
 
-  /** This node is a manager until the signal is aborted. All that it has heard of may have been demoted since. */
+  /**
+   * This node is a manager until the signal is aborted. All that it has heard of may have been demoted since. They are
+   * tried first, because a manager that they do not name may wait in vain for a leader.
+   */
   addOwn(address: string, ended: AbortSignal): void {
     this.own = { address, ended }
   }
@@ -64,7 +67,8 @@ export class ManagerList {
       return suggested
     }
     const lacksOwn = own && !own.ended.aborted && !this.peers.some(({ address }) => address === own.address)
-    const peers = lacksOwn ? [...this.peers, { address: own.address, weight: 1 }] : this.peers
+    const triesOwn = lacksOwn && this.peers.every(({ address }) => this.failures.has(address))
+    const peers = triesOwn ? [...this.peers, { address: own.address, weight: 1 }] : this.peers
     const avoided = peers.some(({ address }) => address !== this.lastFailed) ? this.lastFailed : undefined
     const weights = peers.map(({ address, weight }) => {
       const failures = this.failures.get(address) ?? 0

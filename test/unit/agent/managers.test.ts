@@ -3,11 +3,13 @@ import { ManagerList } from '#agent/managers.js'
 import { seededRng } from '#base/rng.js'
 
 describe('the managers that a node knows', () => {
-  it('include the node itself while it is one, although no manager has told it so', () => {
+  it('include the node itself while it is one, once those that it was told of have failed', () => {
     const managers = new ManagerList(seededRng(1), [{ nodeId: 'gone', address: 'gone:2377', weight: 1 }])
     const chosen = (): unknown[] => [...new Set(Array.from({ length: 50 }, () => managers.choose()))].sort()
     const demoted = new AbortController()
     managers.addOwn('self:2377', demoted.signal)
+    assert.deepEqual(chosen(), ['gone:2377'])
+    managers.recordFailure('gone:2377')
     assert.deepEqual(chosen(), ['gone:2377', 'self:2377'])
     demoted.abort()
     assert.deepEqual(chosen(), ['gone:2377'])
