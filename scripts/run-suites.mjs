@@ -156,13 +156,12 @@ function ended(child, report, limitMs) {
  */
 const endToEndBesideOthers = [
   [
-    ...['network-services', 'attachable', 'skep-build', 'files', 'build', 'names', 'mesh', 'root-rotation'],
-    ...['membership', 'docker-answers', 'tutorial', 'any-node', 'swarm-backup', 'http'],
+    ...['skep-build', 'build', 'names', 'mesh', 'root-rotation', 'membership', 'docker-answers', 'swarm-backup'],
+    ...['http', 'http-certificates', 'usage', 'sdk'],
   ],
   [
-    ...['logs', 'compose', 'registry', 'workloads', 'engine', 'examples', 'daemon', 'sdk', 'buildkit', 'usage'],
-    ...['own-images', 'standby-copy', 'http-certificates', 'compose-data', 'local-volumes', 'volume-move'],
-    ...['volume-promote', 'volume-backup', 'transports', 'peers'],
+    ...['compose', 'workloads', 'engine', 'daemon', 'buildkit', 'own-images', 'standby-copy', 'compose-data'],
+    ...['local-volumes', 'volume-move', 'volume-promote', 'volume-backup', 'peers'],
   ],
 ].map((names) => names.map((name) => `${name}.test.ts`))
 const endToEndAlone = (file) => file.endsWith('.test.ts') && !endToEndBesideOthers.flat().includes(file)

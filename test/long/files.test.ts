@@ -16,7 +16,7 @@ import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { dockerIsAtLeast } from '../support/docker-client.js'
 import { SilentDisk } from '../support/silent-disk.js'
-import { printLogs, removeContainers, startLab } from './support.js'
+import { printLogs, removeContainers, startLab } from '../e2e/support.js'
 
 describe('files of containers, by the docker client', function () {
   let lab: Lab

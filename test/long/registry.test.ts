@@ -10,7 +10,7 @@ import { BuildKitClient } from '../support/buildkit-client.js'
 import { eventually } from '../support/eventually.js'
 import { registryProgram } from '../support/registry-process.js'
 import { signatureFile } from '../support/signed-image.js'
-import { nodes, printLogs, startSwarm } from './support.js'
+import { nodes, printLogs, startSwarm } from '../e2e/support.js'
 
 const port = 5000
 /** `ann` with the password `secret`. */

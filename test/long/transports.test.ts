@@ -15,7 +15,7 @@ import { eventually } from '../support/eventually.js'
 import { issueCertificate } from '../support/issue-certificate.js'
 import { Relay } from '../support/relay.js'
 import { writeSshStandIn } from '../support/ssh-stand-in.js'
-import { converged, printLogs } from './support.js'
+import { converged, printLogs } from '../e2e/support.js'
 
 /** A way to a daemon, through a relay that can cut it. */
 interface Transport {

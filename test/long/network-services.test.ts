@@ -6,8 +6,8 @@ import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { dockerIsAtLeast } from '../support/docker-client.js'
 import { eventually } from '../support/eventually.js'
-import { ask, loadNetworkImages, netnsOf, virtualIp } from './network-support.js'
-import { converged, hostnames, printLogs, startLab, type TaskJson } from './support.js'
+import { ask, loadNetworkImages, netnsOf, virtualIp } from '../e2e/network-support.js'
+import { converged, hostnames, printLogs, startLab, type TaskJson } from '../e2e/support.js'
 
 interface VerboseJson {
   Peers: { Name: string; IP: string }[]

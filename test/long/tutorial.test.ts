@@ -6,7 +6,7 @@ import { programsFolder, repositoryRoot } from '../lab/lab-paths.js'
 import { matchesPage, readCommands, type PageCommand } from '../support/console-page.js'
 import { eventually } from '../support/eventually.js'
 import { startWithPublicImages } from '../support/public-images.js'
-import { printLogs } from './support.js'
+import { printLogs } from '../e2e/support.js'
 
 /**
  * A reader types slower than a swarm settles. So commands that change nothing are repeated, and so is the removal of a

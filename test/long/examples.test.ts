@@ -9,7 +9,7 @@ import type { LabHost } from '../lab/lab-host.js'
 import { dockerIsAtLeast } from '../support/docker-client.js'
 import { eventually } from '../support/eventually.js'
 import { installPackage } from '../support/npm-package.js'
-import { converged, startSwarm } from './support.js'
+import { converged, startSwarm } from '../e2e/support.js'
 
 const folder = join(repositoryRoot, 'examples/two-services')
 

@@ -2,8 +2,8 @@ import { strict as assert } from 'node:assert'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
-import { ask, loadNetworkImages, netnsOf } from './network-support.js'
-import { converged, hostnames, printLogs, removeContainers, startSwarm } from './support.js'
+import { ask, loadNetworkImages, netnsOf } from '../e2e/network-support.js'
+import { converged, hostnames, printLogs, removeContainers, startSwarm } from '../e2e/support.js'
 
 interface NetworkJson {
   Name: string

@@ -8,7 +8,7 @@ import { programsFolder } from '../lab/lab-paths.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
 import { postgresImage } from '../support/postgres-image.js'
-import { converged, nodes, printLogs, startSwarm, tasks, type TaskJson } from './support.js'
+import { converged, nodes, printLogs, startSwarm, tasks, type TaskJson } from '../e2e/support.js'
 
 const containerOf = (task: TaskJson): string => task.Status.ContainerStatus?.ContainerID ?? ''
 

@@ -8,7 +8,7 @@ import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { programsFolder } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
-import { printLogs, removeContainers, startLab, startSwarm } from './support.js'
+import { printLogs, removeContainers, startLab, startSwarm } from '../e2e/support.js'
 
 /**
  * Records everything that a log target receives, on a unix socket, which can be reached from every network namespace.
