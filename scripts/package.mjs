@@ -19,6 +19,7 @@ import {
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { downloadNode } from './download-node.mjs'
+import { debianRelations, shellChecks } from './package/programs.mjs'
 import { isNeededAtRuntime } from './package/runtime-files.mjs'
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)))
@@ -33,27 +34,8 @@ const native = ['koffi', 'lmdb', 'node-unix-socket']
 const home = '/usr/lib/skep'
 /** `SKEP_DEB_COMPRESSION=none` saves tests the minutes that xz takes. */
 const compression = process.env.SKEP_DEB_COMPRESSION ?? 'xz'
-/** What Node.js is linked with, and what setup.sh installs. */
-const depends = [
-  'libc6 (>= 2.28)',
-  'libstdc++6 (>= 5)',
-  'libgcc-s1 | libgcc1',
-  'crun | runc',
-  'conmon',
-  'iproute2',
-  'nftables',
-  'libnftables1',
-  'procps',
-]
-const recommends = [
-  'apparmor',
-  'haproxy (>= 2.6)',
-  'rsync',
-  'wireguard-go',
-  'uidmap',
-  'slirp4netns | passt',
-  'fuse-overlayfs',
-]
+/** What Node.js is linked with. */
+const libraries = ['libc6 (>= 2.28)', 'libstdc++6 (>= 5)', 'libgcc-s1 | libgcc1']
 /** The control group above the containers of a daemon with the default exec root. */
 const cgroup = `skep-${createHash('sha256').update('/run/skep').digest('hex').slice(0, 8)}`
 
@@ -187,8 +169,9 @@ function deb(arch, folder) {
     Architecture: arch,
     Maintainer: 'skep <noreply@skep.invalid>',
     'Installed-Size': size,
-    Depends: depends.join(', '),
-    Recommends: recommends.join(', '),
+    Depends: [...libraries, ...debianRelations('required')].join(', '),
+    Recommends: debianRelations('feature', 'someHosts').join(', '),
+    Suggests: debianRelations('rare').join(', '),
     Section: 'admin',
     Priority: 'optional',
     Description: description,
@@ -221,7 +204,7 @@ function archive(arch, folder) {
   mkdirSync(staging)
   renameSync(folder, join(staging, 'files'))
   const installer = readFileSync(join(root, 'scripts/package/install.sh'), 'utf8')
-  writeFileSync(join(staging, 'install.sh'), script(installer), { mode: 0o755 })
+  writeFileSync(join(staging, 'install.sh'), script(`${shellChecks()}\n${installer}`), { mode: 0o755 })
   const path = join(out, `${name}.tar.gz`)
   run('tar', ['--owner=0', '--group=0', '-czf', path, '-C', work, name])
   rmSync(staging, { recursive: true })

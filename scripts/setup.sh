@@ -5,13 +5,14 @@
 #   scripts/setup.sh --demo     also what the demo needs
 #   scripts/setup.sh --test     also what the tests need
 #   scripts/setup.sh --long     also what the long tests need: Chromium
+#   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
 #   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium and, where micromamba exists, Traefik
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
 #
 # It installs Debian or Ubuntu packages with apt-get, runs `npm ci`, and builds dist/. Where micromamba exists, the
 # tests also get eight programs from conda-forge, in .cache. It changes no
 # configuration of the machine and starts no service. On another distribution it names the packages to
-# install, and stops if a program is missing.
+# install, and stops if a required program is missing.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -21,6 +22,7 @@ fail() { printf 'setup: %s\n' "$*" >&2; exit 1; }
 with_demo=0
 with_test=0
 with_long=0
+with_host=0
 with_bench=0
 with_peer=0
 for arg in "$@"; do
@@ -28,45 +30,39 @@ for arg in "$@"; do
     --demo) with_demo=1 ;;
     --test) with_demo=1; with_test=1 ;;
     --long) with_demo=1; with_test=1; with_long=1 ;;
+    --host) with_demo=1; with_host=1 ;;
     --bench) with_demo=1; with_test=1; with_bench=1 ;;
     --peer) with_peer=1 ;;
-    *) fail "unknown option '$arg' (known: --demo, --test, --long, --bench, --peer)" ;;
+    *) fail "unknown option '$arg' (known: --demo, --test, --long, --host, --bench, --peer)" ;;
   esac
 done
 
 node -e 'const [a,b]=process.versions.node.split(".").map(Number); process.exit(a>20||(a===20&&b>=19)?0:1)' ||
   fail "Node.js 20.19 or later is needed; this is $(node --version)"
 
-# program or file -> Debian package
+# Defines has_file and each_missing_program, from the list in src/model/host-programs.json.
+checks=$(node scripts/host-programs.mjs checks)
+eval "$checks"
+
+# Debian's packages.
 missing=()
-need() { # need PACKAGE PROBE...: the probe is a program's name or a path pattern
-  local package=$1 probe
-  shift
-  for probe in "$@"; do
-    case "$probe" in
-      /*) compgen -G "$probe" >/dev/null && return 0 ;;
-      *) command -v "$probe" >/dev/null 2>&1 && return 0 ;;
-    esac
-  done
-  missing+=("$package")
+add_missing() { [[ " ${missing[*]} " == *" $1 "* ]] || missing+=("$1"); }
+# need PACKAGE PROBE...: a probe is a program's name or a path pattern
+need() { has_file "${@:2}" || add_missing "$1"; }
+
+# An optional program that cannot be installed here does not stop the set-up.
+need_for_skepd() {
+  if [ "$4" = required ] || { has_file apt-get && [ "$(id -u)" = 0 ]; }; then
+    add_missing "$1"
+  else
+    say "warning: $2 is missing (Debian's package $1): it is needed for $3"
+  fi
 }
-need crun crun
-need conmon conmon /usr/libexec/podman/conmon
-need iproute2 ip
-need nftables nft
-need libnftables1 '/usr/lib/*/libnftables.so.1' '/usr/lib64/libnftables.so.1' '/usr/lib/libnftables.so.1'
-need procps ps
-# For moving volumes between nodes.
-need rsync rsync
-# For backups of volumes.
-need restic restic
-# For HTTP routes. skepd runs an instance of its own.
-need haproxy haproxy /usr/sbin/haproxy
+each_missing_program need_for_skepd
 # For encrypted overlay networks on kernels without WireGuard. Other kernels do not need it.
 if command -v apt-get >/dev/null 2>&1; then need wireguard-go wireguard-go; fi
 if [ $with_demo = 1 ]; then
   need busybox busybox
-  need util-linux nsenter
   need curl curl
 fi
 if [ $with_test = 1 ]; then
@@ -86,7 +82,6 @@ if [ $with_test = 1 ]; then
   need slirp4netns slirp4netns
   need ethtool ethtool
   need runc runc /usr/sbin/runc
-  need catatonit catatonit /usr/libexec/podman/catatonit
   need passt pasta
   need fuse-overlayfs fuse-overlayfs
   need e2fsprogs mkfs.ext4
@@ -99,6 +94,13 @@ fi
 if [ $with_long = 1 ] || [ $with_bench = 1 ]; then need chromium chromium; fi
 if [ $with_long = 1 ]; then
   need libnss3-tools certutil
+fi
+if [ $with_host = 1 ]; then
+  need qemu-system-x86 qemu-system-x86_64
+  need qemu-utils qemu-img
+  need mmdebstrap mmdebstrap
+  need debian-archive-keyring '/usr/share/keyrings/debian-archive-keyring.*'
+  need e2fsprogs mkfs.ext4
 fi
 if [ $with_bench = 1 ]; then
   need iperf3 iperf3
@@ -125,14 +127,14 @@ if [ ${#missing[@]} -gt 0 ]; then
     made_policy=0
   else
     fail "missing: ${missing[*]} (Debian's names). Install them and run this again.
-What skepd needs, with busybox, util-linux and curl for the demo:
-  Fedora, RHEL:  dnf install crun conmon iproute nftables nftables-libs procps-ng rsync restic haproxy busybox util-linux curl
-  openSUSE:      zypper install crun conmon iproute2 nftables libnftables1 procps rsync restic haproxy busybox util-linux curl
-  Arch:          pacman -S crun conmon iproute2 nftables procps-ng rsync restic haproxy busybox util-linux curl
-  Alpine:        apk add crun conmon iproute2 nftables procps rsync restic haproxy busybox util-linux curl bash coreutils findutils gcompat
-What the tests need too: git, the OpenSSH client, openssl, nginx, PostgreSQL's and redis' servers, the registry of
+What skepd needs, with busybox and curl for the demo:
+  Fedora, RHEL:  dnf install $(node scripts/host-programs.mjs fedora) busybox curl
+  openSUSE:      zypper install $(node scripts/host-programs.mjs suse) busybox curl
+  Arch:          pacman -S $(node scripts/host-programs.mjs arch) busybox curl
+  Alpine:        apk add $(node scripts/host-programs.mjs alpine) busybox curl bash gcompat
+What the tests need too: git, openssl, nginx, PostgreSQL's and redis' servers, the registry of
 the distribution project (docker-registry), docker-compose, the Python package docker, newuidmap, slirp4netns,
-ethtool, runc, catatonit, pasta (passt), fuse-overlayfs, pebble, and mkfs for ext4, xfs and btrfs.
+ethtool, runc, pasta (passt), fuse-overlayfs, pebble, and mkfs for ext4, xfs and btrfs.
 Encrypted networks use the kernel's WireGuard; only kernels without it need the program wireguard-go."
   fi
 fi

@@ -6,11 +6,11 @@ import { internal, StatusError } from '#base/errors.js'
 import { spawnWithFds } from '#engine/kernel/spawn.js'
 import { envProgram, programEnvironment } from '#engine/volume/programs.js'
 import type { Credentials, Repository } from '#model/backup-repository.js'
+import { hostPrograms } from '#model/host-programs.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 
-/** 0.14 brought compression, and is Debian 12's. */
-const oldestVersion = '0.14.0'
+const oldestVersion = hostPrograms.restic.versionMin
 /** restic removes its lock after SIGINT. One that hangs on a server is killed after this time. */
 const stopTimeoutMs = 5_000
 const messageCharactersMax = 4_000

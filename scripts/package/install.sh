@@ -7,13 +7,21 @@ usage() {
 [ "$(id -u)" = 0 ] || { echo "install.sh: root is needed" >&2; exit 1; }
 cd "$(dirname "$0")/files"
 files() { find . ! -type d ! -path ./etc/skep/daemon.json | sed 's/^\.//'; }
+report_missing() {
+  if [ "$4" = required ]; then
+    echo "install.sh: $2 is missing: install it first" >&2
+    lacks_required=1
+  else
+    echo "install.sh: warning: $2 is missing: it is needed for $3" >&2
+  fi
+}
 case "${1:-install}" in
   install)
     old=
     [ ! -e /usr/lib/skep/skepd ] || old=older
-    for program in conmon ip nft ps; do
-      command -v $program >/dev/null || { echo "install.sh: $program is missing: install it first" >&2; exit 1; }
-    done
+    lacks_required=
+    each_missing_program report_missing
+    [ -z "$lacks_required" ] || exit 1
     # Replaced by renames: the programs may be running.
     files | while read -r path; do
       mkdir -p "$(dirname "$path")"

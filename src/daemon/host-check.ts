@@ -1,7 +1,8 @@
 import { release } from 'node:os'
-import { access, readdir, readFile } from 'node:fs/promises'
+import { readFile } from 'node:fs/promises'
 import { must } from '#base/assert.js'
 import { messageOf, StatusError } from '#base/errors.js'
+import { hostPrograms, installAdvice } from '#model/host-programs.js'
 import { exec } from '#sys/exec.js'
 import { isInChroot } from '#engine/kernel/chroot.js'
 import { isInUserNamespace } from '#engine/kernel/own-users.js'
@@ -12,6 +13,7 @@ import type { RuntimeChoice } from '#engine/runtime/oci-runtime.js'
 import { findProgram, knownRuntimes, versionOf } from '#engine/runtime/programs.js'
 import type { DaemonConfig } from './config.js'
 import { encryptionCheck } from '#node/encryption-check.js'
+import { findMissingFiles } from './missing-files.js'
 import { findOutdatedComponents } from './outdated-components.js'
 import { findMeans } from './rootless/requirements.js'
 
@@ -93,21 +95,12 @@ export async function findTools(options: HostCheckOptions): Promise<{ missing: s
   }
   if (!(await kernelHas('overlay')))
     recordProblem('overlayfs: the kernel does not have it; load it with "modprobe overlay"')
-  if (
-    !(await anyFile([
-      '/usr/lib/*/libnftables.so.1',
-      '/usr/lib64/libnftables.so.1',
-      '/usr/lib/libnftables.so.1',
-      '/lib/*/libnftables.so.1',
-    ]))
-  ) {
-    recordProblem(
-      'nftables: its library libnftables.so.1 is not installed; install the package libnftables1 (Debian, Ubuntu) or nftables-libs',
-    )
-  }
+  const { libnftables } = hostPrograms
+  if ((await findMissingFiles(libnftables, options.environment)).length > 0)
+    recordProblem(`nftables: its library libnftables.so.1 is not installed; ${installAdvice(libnftables)}`)
   const { runtimes, absent } = await findRuntimes(options, recordProblem)
   const conmon = await findProgram('conmon', options.environment)
-  if (conmon === undefined) recordProblem('conmon: it is not installed; install the package conmon')
+  if (conmon === undefined) recordProblem(`conmon: it is not installed; ${installAdvice(hostPrograms.conmon)}`)
   if (missing.length > 0 || !cgroupMode || conmon === undefined) return { missing }
   const appArmor = isInUserNamespace() ? AppArmor.none : await AppArmor.open()
   const problem = await encryptionCheck(options).problem()
@@ -176,7 +169,7 @@ async function findRuntimes(
       `OCI runtime: specified default runtime '${defaultRuntime}' does not exist; install it or give its path with --add-runtime`,
     )
   else if (found.length === 0)
-    recordProblem('OCI runtime: neither crun nor runc is installed; install the package crun')
+    recordProblem(`OCI runtime: neither crun nor runc is installed; ${installAdvice(hostPrograms.runtime)}`)
   return { runtimes: found, absent }
 }
 
@@ -197,24 +190,4 @@ async function kernelHas(fileSystem: string): Promise<boolean> {
   if (await has()) return true
   await exec('modprobe', [fileSystem]).catch(() => undefined)
   return has()
-}
-
-async function anyFile(patterns: readonly string[]): Promise<boolean> {
-  for (const pattern of patterns) {
-    const [before = '', after] = pattern.split('*')
-    if (after === undefined) {
-      if (await exists(before)) return true
-      continue
-    }
-    const names = await readdir(before).catch(() => [] as string[])
-    for (const name of names) if (await exists(`${before}${name}${after}`)) return true
-  }
-  return false
-}
-
-async function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  )
 }

@@ -1,14 +1,9 @@
 import { accessSync, constants } from 'node:fs'
 import { invalid } from '#base/errors.js'
+import { hostPrograms, installAdvice } from '#model/host-programs.js'
 
 /** Where distributions install small init programs. */
-const usualPaths = [
-  '/usr/bin/docker-init',
-  '/usr/bin/tini-static',
-  '/usr/bin/catatonit',
-  '/usr/libexec/podman/catatonit',
-  '/usr/bin/tini',
-]
+const usualPaths = hostPrograms.init.files.flat()
 
 /** The host's program for `--init`. Throws `invalid` with the package's name if there is none. */
 export function initProgramPath(configured: string | undefined): string {
@@ -16,7 +11,7 @@ export function initProgramPath(configured: string | undefined): string {
   if (found !== undefined) return found
   throw invalid(
     configured === undefined
-      ? 'no init program for --init on this host; install one: apt-get install catatonit (or tini), or set --init-path'
+      ? `no init program for --init on this host; ${installAdvice(hostPrograms.init)}, or set --init-path`
       : `the init program ${configured} cannot be run; install it or correct --init-path`,
   )
 }

@@ -1,10 +1,11 @@
 import { constants } from 'node:fs'
 import { access } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
+import { hostPrograms } from '#model/host-programs.js'
 import { exec } from '#sys/exec.js'
 
 /** The default OCI runtimes, best first. */
-export const knownRuntimes: readonly string[] = ['crun', 'runc']
+export const knownRuntimes: readonly string[] = hostPrograms.runtime.files.flat()
 
 /** Searched besides PATH, which is short under init systems. */
 const programFolders = [

@@ -1,12 +1,12 @@
 import { onAbort } from '#base/abort.js'
 import { StatusError } from '#base/errors.js'
+import { hostPrograms } from '#model/host-programs.js'
 import { isAtLeast } from '#model/release.js'
 import { exec } from '#sys/exec.js'
 import { spawnWithFds, type DescriptorUse, type SpawnedProcess } from '../kernel/spawn.js'
 import { envProgram, programEnvironment } from './programs.js'
 
-/** 3.2 brought `--atimes` and xxHash, and distributions began with 3.2.3. */
-const oldestVersion = '3.2.3'
+const oldestVersion = hostPrograms.rsync.versionMin
 
 /**
  * What runs before rsync. rsync forks, and notices the end of its peer only at its next message. As the first process

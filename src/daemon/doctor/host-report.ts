@@ -19,12 +19,14 @@ import {
   missingPart,
   mtuFinding,
 } from './host-findings.js'
+import { programFindings } from './program-findings.js'
 
 /** Checks what every host needs, whether the daemon runs or not. A daemon that runs has found its tools already. */
 export async function hostReport(config: DaemonConfig, clock: Clock, found?: HostTools): Promise<HostReport> {
   const dataRoot = existingFolder(config['data-root'])
   const findings = [
     ...toolFindings(found ? { missing: [], tools: found } : await findTools({ ...hostCheckOptions(config), dataRoot })),
+    ...(await programFindings(config['init-path'] ?? '', process.env)),
     found && isInUserNamespace()
       ? delegatedFinding(readCgroupSupport(found.cgroupMode))
       : controllerFinding(await readFile('/proc/cgroups', 'utf8').catch(() => '')),

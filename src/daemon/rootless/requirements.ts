@@ -3,16 +3,17 @@ import { userInfo } from 'node:os'
 import { errnoOf, internal, messageOf } from '#base/errors.js'
 import { readSysctl } from '#engine/kernel/sysctl.js'
 import { findProgram } from '#engine/runtime/programs.js'
+import { hostPrograms, installAdvice } from '#model/host-programs.js'
 import { freeIds, idRangesOf, parseSubordinateIds } from '#model/subordinate-ids.js'
 import type { IdRange } from '#model/id-mapping.js'
 
 /** The programs that make and enter the namespaces of a daemon without root, with their packages. */
 const packages = {
-  newuidmap: 'uidmap (Debian, Ubuntu) or shadow-utils',
-  newgidmap: 'uidmap (Debian, Ubuntu) or shadow-utils',
-  unshare: 'util-linux',
-  nsenter: 'util-linux',
-  setsid: 'util-linux',
+  newuidmap: hostPrograms.uidmap,
+  newgidmap: hostPrograms.uidmap,
+  unshare: hostPrograms.utilLinux,
+  nsenter: hostPrograms.utilLinux,
+  setsid: hostPrograms.utilLinux,
 } as const
 
 /**
@@ -48,7 +49,7 @@ export async function findMeans(
   const programs: Record<string, string> = {}
   for (const [name, from] of Object.entries(packages)) {
     const path = await findProgram(name, env)
-    if (path === undefined) missing.push(`${name}: it is not installed; install the package ${from}`)
+    if (path === undefined) missing.push(`${name}: it is not installed; ${installAdvice(from)}`)
     else programs[name] = path
   }
   let router: RootlessMeans['router'] | undefined
@@ -56,7 +57,7 @@ export async function findMeans(
     const path = await findProgram(program, env)
     if (path !== undefined) router ??= { program, path }
   }
-  if (!router) missing.push('slirp4netns or pasta: neither is installed; install the package slirp4netns or passt')
+  if (!router) missing.push(`slirp4netns or pasta: neither is installed; ${installAdvice(hostPrograms.router)}`)
   const { uid, gid, username } = userInfo()
   const ranges = (path: string, option: string): IdRange[] => {
     try {

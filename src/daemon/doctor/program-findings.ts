@@ -1,0 +1,28 @@
+import { isExecutable } from '#engine/runtime/programs.js'
+import type { Finding } from '#model/doctor-report.js'
+import { describeFiles, hostPrograms, installAdvice, type HostProgram } from '#model/host-programs.js'
+import { findMissingFiles } from '../missing-files.js'
+
+/** skepd does not start without these, so the host check reports them as problems. */
+const checkedAtStart: readonly HostProgram[] = [hostPrograms.runtime, hostPrograms.conmon, hostPrograms.libnftables]
+
+/**
+ * Names missing programs before a feature needs them. These are warnings, because the host may never use the feature.
+ * `initPath` is empty unless it was set.
+ */
+export async function programFindings(initPath: string, environment: NodeJS.ProcessEnv): Promise<Finding[]> {
+  const findings: Finding[] = []
+  for (const program of Object.values<HostProgram>(hostPrograms)) {
+    if (!['required', 'feature'].includes(program.need) || checkedAtStart.includes(program)) continue
+    const warn = (fault: string, Remedy: string): void => {
+      findings.push({ Check: 'programs', Level: 'warning', Message: `${fault}: needed for ${program.purpose}`, Remedy })
+    }
+    if (program === hostPrograms.init && initPath !== '') {
+      if (!(await isExecutable(initPath))) warn(`cannot run ${initPath}`, 'install it, or correct "init-path"')
+      continue
+    }
+    const missing = await findMissingFiles(program, environment)
+    if (missing.length > 0) warn(`cannot find ${describeFiles(missing)}`, installAdvice(program))
+  }
+  return findings
+}
