@@ -8,6 +8,7 @@ import { FakeDaemon } from '../support/fake-backends.js'
 import { serviceSpec, task } from '../support/objects.js'
 import { TaskState } from '#model/task-state.js'
 import type { NodeId, ServiceId } from '#model/ids.js'
+import { skipWithout } from '../support/skip.js'
 
 /** The real docker client against the API with fake backends. */
 describe('the docker client', function () {
@@ -17,8 +18,7 @@ describe('the docker client', function () {
 
   before(function () {
     if (docker !== undefined) return
-    console.warn('SKIPPED: there is no docker client: run scripts/setup.sh --test')
-    this.skip()
+    skipWithout(this, 'the docker client')
   })
   beforeEach(async () => {
     daemon = await FakeDaemon.start()

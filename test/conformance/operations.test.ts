@@ -11,14 +11,14 @@ import type { NodeId, ServiceId } from '#model/ids.js'
 import { FakeDaemon, fakeDeps } from '../support/fake-backends.js'
 import { EngineDefinition, definitionPath } from '../support/engine-definition.js'
 import { serviceSpec, task } from '../support/objects.js'
+import { skipBecause } from '../support/skip.js'
 
 const definition = EngineDefinition.load()
 
 describe('the Engine API’s definition', function () {
   before(function () {
     if (definition) return
-    console.warn(`SKIPPED: the definition is not at ${definitionPath}`)
-    this.skip()
+    skipBecause(this, `the Engine API's definition is not at ${definitionPath}`)
   })
 
   it('every operation is served', () => {

@@ -3,6 +3,7 @@ import { Agent, request } from 'node:http'
 import { seededRng, shuffled } from '#base/rng.js'
 import { EngineDefinition, definitionPath, type BodyField } from '../support/engine-definition.js'
 import { FakeDaemon } from '../support/fake-backends.js'
+import { skipBecause } from '../support/skip.js'
 
 const definition = EngineDefinition.load()
 
@@ -56,10 +57,7 @@ describe('wrong bodies of requests', function () {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
 
   before(async function () {
-    if (!definition) {
-      console.warn(`SKIPPED: the definition is not at ${definitionPath}`)
-      this.skip()
-    }
+    if (!definition) skipBecause(this, `the Engine API's definition is not at ${definitionPath}`)
     daemon = await FakeDaemon.start()
     await post('POST', '/containers/create?name=web', JSON.stringify({ Image: 'busybox' }))
     await post('POST', '/networks/create', JSON.stringify({ Name: 'net' }))

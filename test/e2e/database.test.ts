@@ -4,11 +4,12 @@ import { join } from 'node:path'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
-import { earlierDaemon } from '../support/earlier-release.js'
+import { earlierDaemon, isInHistory } from '../support/earlier-release.js'
 import { eventually } from '../support/eventually.js'
 import { postgresImage } from '../support/postgres-image.js'
 import { allWell, leaderOf, powerCut } from './faults.js'
 import { converged, hostnames, nodes, printLogs, startSwarm, tasks, updateState } from './support.js'
+import { skipBecause } from '../support/skip.js'
 
 /** Connects by name for each row, and writes down what the database has answered. */
 const clientScript = `trap exit TERM
@@ -31,7 +32,8 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
   let other: LabHost
 
   before(async () => {
-    lab = await startSwarm({ hosts: 3, managers: 3, daemon: await earlierDaemon('0.1.0') })
+    const daemon = isInHistory('0.1.0') ? await earlierDaemon('0.1.0') : undefined
+    lab = await startSwarm({ hosts: 3, managers: 3, daemon })
     const first = lab.host(1)
     // 0.1.0 says no goodbye, so its upgrade has to fit between heartbeats.
     await first.docker('swarm', 'update', '--dispatcher-heartbeat', '10s')
@@ -108,7 +110,8 @@ describe('PostgreSQL in a swarm of three managers, with a client on each', funct
       { timeoutMs: 60_000, everyMs: 200 },
     )
 
-  it('keeps running through an upgrade from 0.1.0, host by host', async () => {
+  it('keeps running through an upgrade from 0.1.0, host by host', async function () {
+    if (!isInHistory('0.1.0')) skipBecause(this, 'the upgrade from 0.1.0 needs the git history: git fetch --unshallow')
     const before = await database()
     const leader = await leaderOf(lab, home)
     let checks = 0

@@ -22,6 +22,7 @@ import { legacyArchive } from '../support/image-archive.js'
 import { QuickClock } from '../support/quick-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
 import { tarOf } from '#base/tar/writer.js'
+import { skipBecause } from '../support/skip.js'
 
 const megabyte = 1024 * 1024
 const refusal = /no space left on device: .* kept for containers: free space with "skep system prune"/
@@ -72,7 +73,7 @@ describe('the reserve of a disk on which archives are unpacked', function () {
   })
 
   it('is taken from the blocks of root once no others are left', async function () {
-    if (!existsSync('/dev/loop-control')) this.skip()
+    if (!existsSync('/dev/loop-control')) skipBecause(this, 'this machine has no loop devices')
     const image = join(folder, 'ext4')
     execFileSync('mkfs.ext4', ['-q', '-m', '25', image, '32M'])
     execFileSync('umount', [disk])

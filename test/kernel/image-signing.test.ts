@@ -19,6 +19,7 @@ import { RegistryProcess, registryProgram } from '../support/registry-process.js
 import { signatureFile } from '../support/signed-image.js'
 import { tarOf } from '#base/tar/writer.js'
 import { runLine } from '../unit/cli/support/run-line.js'
+import { skipWithout } from '../support/skip.js'
 
 /** `skep image sign` and `verify` with Debian's registry. */
 describe('signing an image', function () {
@@ -29,11 +30,7 @@ describe('signing an image', function () {
   let daemon: FakeDaemon
 
   before(async function () {
-    if (registryProgram === undefined) {
-      if (process.env['CI']) throw new Error('docker-registry is needed: scripts/setup.sh --test')
-      console.warn('SKIPPED: docker-registry is missing; run scripts/setup.sh --test')
-      this.skip()
-    }
+    if (registryProgram === undefined) skipWithout(this, 'docker-registry')
     folder = mkdtempSync(join(tmpdir(), 'skep-signing-'))
     registry = await RegistryProcess.start()
     const repository = `${registry.host}/team/app`

@@ -6,6 +6,7 @@ import { nullLogger } from '#base/log.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { eventually } from '#test/support/eventually.js'
 import { NetworkHost } from '#test/support/network-host.js'
+import { skipWithout } from '../support/skip.js'
 
 const id = '1'.repeat(64)
 
@@ -131,7 +132,8 @@ describe('a host whose firewall drops what is forwarded', function () {
   })
 
   /** The real one with a message bus of its own, where it is installed. */
-  ;(existsSync('/usr/sbin/firewalld') ? it : it.skip)('lets packets of containers pass firewalld', async function () {
+  it('lets packets of containers pass firewalld', async function () {
+    if (!existsSync('/usr/sbin/firewalld')) skipWithout(this, 'firewalld', 'install it')
     this.timeout(120_000)
     const bus = join(host.folder, 'bus')
     process.env['DBUS_SYSTEM_BUS_ADDRESS'] = `unix:path=${bus}`

@@ -5,6 +5,7 @@ import { inNetns } from '#engine/kernel/netns.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import type { EndpointInfo, NetworkSpec } from '#engine/network/types.js'
 import { NetworkHost } from '../support/network-host.js'
+import { skipBecause } from '../support/skip.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }
 
@@ -56,7 +57,7 @@ describe('ipvlan networks in the kernel', () => {
   }
 
   it('are refused with the reason where the kernel has none, and nothing of them is kept', async function () {
-    if (isHere) this.skip()
+    if (isHere) skipBecause(this, 'this kernel has ipvlan, so its lack cannot be tested')
     for (const parent of ['uplink0', '']) {
       await assert.rejects(
         networks.createNetwork(lan({ options: { parent } })),
@@ -73,7 +74,7 @@ describe('ipvlan networks in the kernel', () => {
 
   for (const mode of ['l2', 'l3', 'l3s']) {
     it(`put containers behind the address of the host's device in the mode ${mode}`, async function () {
-      if (!isHere) this.skip()
+      if (!isHere) skipBecause(this, 'this kernel has no ipvlan')
       await networks.createNetwork(lan({ options: { ipvlan_mode: mode } }))
       await networks.createSandbox(ids.two)
       await assert.rejects(

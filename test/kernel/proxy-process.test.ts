@@ -23,6 +23,7 @@ import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { mountsOf, processesOf } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
+import { skipBecause } from '../support/skip.js'
 
 const ports = { httpPort: 80, httpsPort: 443 }
 const answering = (text: string): string => `global
@@ -147,7 +148,7 @@ describe('the process of the HTTP proxy', function () {
   })
 
   it('refuses a directory on a disk', async function () {
-    if (statfsSync(host.folder).type === 0x01021994) this.skip()
+    if (statfsSync(host.folder).type === 0x01021994) skipBecause(this, 'the temporary directory is not on a disk')
     mkdirSync(directory)
     bindMount(directory, directory)
     await assert.rejects(open().prepare(ports), /is not a tmpfs/)

@@ -14,6 +14,7 @@ import { imageId, legacyArchive, ociLayout, type TestImage } from '../support/im
 import { RegistryHost } from '../support/registry-host.js'
 import { RegistryProcess, registryProgram } from '../support/registry-process.js'
 import { tarOf } from '#base/tar/writer.js'
+import { skipWithout } from '../support/skip.js'
 
 const base = [{ name: 'bin/sh', content: 'shell', mode: 0o755 }]
 const app: TestImage = {
@@ -32,9 +33,7 @@ describe('the docker client and a real registry', function () {
 
   before(function () {
     if (registryProgram !== undefined && docker !== undefined) return
-    if (process.env['CI']) throw new Error('docker-registry and docker are needed: scripts/setup.sh --test')
-    console.warn('SKIPPED: docker-registry or docker is missing; run scripts/setup.sh --test')
-    this.skip()
+    skipWithout(this, 'docker-registry or docker')
   })
   const open = async (
     options: Parameters<typeof RegistryProcess.start>[0],
@@ -134,7 +133,7 @@ describe('the docker client and a real registry', function () {
 
   it('pushes and pulls all platforms of an image, or one of them', async function () {
     // Older clients cannot push one platform.
-    if (!(await dockerIsAtLeast(27))) this.skip()
+    if (!(await dockerIsAtLeast(27))) skipWithout(this, 'a docker client of version 27 or later', 'put one on the PATH')
     await open({})
     const other: TestImage = { ...app, architecture: 'riscv64', layers: [[{ name: 'other', content: 'o' }]] }
     const layout = tarOf(...ociLayout('docker.io/library/app:2', [other, app], { attested: true }))

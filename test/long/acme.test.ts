@@ -8,6 +8,7 @@ import { eventually } from '../support/eventually.js'
 import { createRoutedService, waitForRoute } from '../support/http-lab.js'
 import { NameServer } from '../support/name-server.js'
 import { isCurrentPebble, Pebble } from '../support/pebble.js'
+import { skipWithout } from '../support/skip.js'
 
 const slowly = { timeoutMs: 90_000, everyMs: 250 }
 
@@ -149,7 +150,7 @@ describe('certificates by ACME on three hosts', function () {
   })
 
   it('renews, and keeps the old certificate and warns while the authority is away', async function () {
-    if (!isCurrentPebble) this.skip()
+    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --test')
     await h1.skep('service', 'update', '-d', '--http', 'app.test=80', 'web')
     await pebble[Symbol.asyncDispose]()
     pebble = await Pebble.start({ host: lab.outside, nameServer, lifetimeSeconds: 45 })

@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { existsSync } from 'node:fs'
 import { checkSeed, dockerCompose, startCheckLab } from '../compose-check/check.js'
 import type { Lab } from '../lab/lab.js'
+import { fromCondaForge, skipWithout } from '../support/skip.js'
 
 /** `npm run compose-check` plays many seeds. */
 const seeds = [5, 11, 13]
@@ -11,10 +12,7 @@ describe('skep compose beside docker compose', function () {
   let lab: Lab | undefined
 
   before(async function () {
-    if (!existsSync(dockerCompose)) {
-      console.warn('SKIPPED: docker compose 5 is missing; install micromamba and run scripts/setup.sh --test')
-      this.skip()
-    }
+    if (!existsSync(dockerCompose)) skipWithout(this, 'docker compose 5', fromCondaForge)
     lab = await startCheckLab(1)
   })
   after(() => lab?.close())

@@ -7,6 +7,7 @@ import type { LabHost } from '../lab/lab-host.js'
 import { eventually } from '../support/eventually.js'
 import { askProxy, createRoutedService, waitForRoute } from '../support/http-lab.js'
 import { PacketCapture } from '../support/packet-capture.js'
+import { skipBecause } from '../support/skip.js'
 
 const routeOf = (name: string): string => `${name}.internal=80 https=optional`
 
@@ -128,7 +129,7 @@ describe('the network between the HTTP proxies and tasks', function () {
       )
     ) {
       await latecomer.runOk('ip', ['link', 'delete', 'probe'])
-      this.skip()
+      skipBecause(this, 'this kernel has WireGuard, so no host can lack it')
     }
     await latecomer.stop()
     await latecomer.startDaemon(['--wireguard-path', '/nowhere'])

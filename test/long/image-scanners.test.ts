@@ -16,6 +16,7 @@ import { ManualClock } from '../support/manual-clock.js'
 import { RegistryHost } from '../support/registry-host.js'
 import { tarOf } from '#base/tar/writer.js'
 import { zipOf } from '../support/zip.js'
+import { skipBecause } from '../support/skip.js'
 
 describe('scans by grype and Trivy', function () {
   this.timeout(120_000)
@@ -138,7 +139,8 @@ describe('scans by grype and Trivy', function () {
     })
 
   it('refuse containers while the program is missing', async function () {
-    if (await findProgram('grype', {})) this.skip()
+    if (await findProgram('grype', {}))
+      skipBecause(this, 'grype is installed for the whole machine, so it cannot be hidden')
     await using host = await hostWith(await writeGrypeDatabase(), { PATH: '' })
     await assert.rejects(create(host), /vulnerability.db needs the program grype: install it in \/usr\/local\/bin/)
   })

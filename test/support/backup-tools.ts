@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { fromCondaForge, skipWithout } from './skip.js'
 
 /** Has rclone, sshd and a current restic: `scripts/setup.sh --test` installs them where micromamba exists. */
 const backupToolsFolder = join(import.meta.dirname, '../../.cache/backup-tools/bin')
@@ -8,8 +9,7 @@ const backupToolsFolder = join(import.meta.dirname, '../../.cache/backup-tools/b
 export function backupToolOrSkip(context: Mocha.Context, name: 'rclone' | 'restic' | 'sshd'): string {
   const path = join(backupToolsFolder, name)
   if (existsSync(path)) return path
-  console.warn(`SKIPPED: ${path} is missing; install micromamba and run scripts/setup.sh --test`)
-  return context.skip()
+  return skipWithout(context, name, fromCondaForge)
 }
 
 /** For a server that is started with `s3ServerArguments`. */

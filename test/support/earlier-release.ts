@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -9,6 +10,10 @@ export type EarlierRelease = keyof typeof commits
 
 export const isEarlierRelease = (name: string | undefined): name is EarlierRelease =>
   name !== undefined && Object.hasOwn(commits, name)
+
+/** False in a shallow clone and in an unpacked archive of the source. */
+export const isInHistory = (release: EarlierRelease): boolean =>
+  spawnSync('git', ['-C', root, 'cat-file', '-e', `${commits[release]}^{commit}`]).status === 0
 
 /** The command of an earlier release's skepd. The first call builds it from the git history into `.cache`. */
 export async function earlierDaemon(release: EarlierRelease): Promise<string[]> {

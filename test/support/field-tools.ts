@@ -1,5 +1,6 @@
 import { delimiter, join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
+import { fromCondaForge, skipWithout } from './skip.js'
 
 /** The PATH with the programs that Debian lacks: `scripts/setup.sh --test` installs them where micromamba exists. */
 export const toolEnvironment = {
@@ -10,6 +11,5 @@ export const toolEnvironment = {
 export async function toolOrSkip(context: Mocha.Context, name: string): Promise<string> {
   const found = await findProgram(name, toolEnvironment)
   if (found !== undefined) return found
-  console.warn(`SKIPPED: ${name} is missing; install it, or micromamba and run scripts/setup.sh --test`)
-  return context.skip()
+  return skipWithout(context, name, fromCondaForge)
 }

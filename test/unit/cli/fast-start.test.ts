@@ -15,6 +15,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Script } from 'node:vm'
 import { repositoryRoot } from '../../lab/lab-paths.js'
+import { skipBecause } from '#test/support/skip.js'
 
 /** Contains what packing could damage: a text of several lines, `//` in a text, and characters beyond ASCII. */
 const program = `#!/usr/bin/env node
@@ -115,7 +116,7 @@ describe('programs with compiled code beside them', () => {
       assert.equal(isUsed(), false)
     }
     chmodSync(`${path}.cache`, 0o644)
-    if (process.getuid?.() !== 0) this.skip()
+    if (process.getuid?.() !== 0) skipBecause(this, 'only root can give a file away')
     chownSync(`${path}.cache`, 65534, 65534)
     assert.equal(isUsed(), false)
   })

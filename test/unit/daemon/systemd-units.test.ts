@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { findProgram } from '#engine/runtime/programs.js'
 import { exec } from '#sys/exec.js'
+import { skipWithout } from '#test/support/skip.js'
 
 const examples = join(import.meta.dirname, '../../../examples')
 
@@ -11,7 +12,7 @@ describe('the units for systemd', () => {
   it('are accepted by it without a warning', async function () {
     this.timeout(60_000)
     const analyze = await findProgram('systemd-analyze', process.env)
-    if (analyze === undefined) this.skip()
+    if (analyze === undefined) skipWithout(this, 'systemd-analyze', 'install systemd')
     for (const [units, ...flags] of [['systemd'], ['systemd-user', '--user']] as const) {
       const folder = mkdtempSync(join(tmpdir(), 'units-'))
       try {

@@ -6,12 +6,12 @@ import { dropBody, Transport, type Call } from '#registry/transport.js'
 import { eventually } from '#test/support/eventually.js'
 import { isCurrentPebble, type PebbleOptions } from '#test/support/pebble.js'
 import { AcmeSwarm, answerWith, payloadOf } from './acme-swarm.js'
+import { skipWithout } from '#test/support/skip.js'
 
 const minuteMs = 60_000
 const dayMs = 24 * 60 * minuteMs
 const name = 'app.example.test'
 const problem = (type: string, detail: string): object => ({ type: `urn:ietf:params:acme:error:${type}`, detail })
-const itWithCurrentPebble = isCurrentPebble ? it : it.skip
 
 describe('the ACME loop with pebble', () => {
   let swarm: AcmeSwarm
@@ -164,27 +164,25 @@ describe('the ACME loop with pebble', () => {
     assert.notEqual((await swarm.waitForCertificate(name, old)).keyPem, old.keyPem)
   })
 
-  itWithCurrentPebble(
-    'renews when the renewal information says so, and names the certificate that it replaces',
-    async () => {
-      await start()
-      const old = await swarm.obtain(name)
-      const planned = await eventually('the renewal is planned', () => swarm.record(name).renewal)
-      assert.ok(
-        planned.startMs > Date.now() + 50 * dayMs &&
-          planned.startMs <= planned.renewAtMs &&
-          planned.renewAtMs <= planned.endMs,
-      )
-      await swarm.pebble.suggestRenewal(old.chainPem, Date.now() - dayMs, Date.now())
-      await swarm.skip(planned.checkAtMs - swarm.clock.nowMs())
-      await swarm.waitForCertificate(name, old)
-      assert.deepEqual(
-        swarm.orders.map((order) => order['replaces']),
-        [undefined, await renewalIdOf(old.chainPem)],
-      )
-      assert.match(swarm.pebble.log, /is a replacement of/)
-    },
-  )
+  it('renews when the renewal information says so, and names the certificate that it replaces', async function () {
+    if (!isCurrentPebble) skipWithout(this, 'a current pebble', 'install Go and run scripts/setup.sh --test')
+    await start()
+    const old = await swarm.obtain(name)
+    const planned = await eventually('the renewal is planned', () => swarm.record(name).renewal)
+    assert.ok(
+      planned.startMs > Date.now() + 50 * dayMs &&
+        planned.startMs <= planned.renewAtMs &&
+        planned.renewAtMs <= planned.endMs,
+    )
+    await swarm.pebble.suggestRenewal(old.chainPem, Date.now() - dayMs, Date.now())
+    await swarm.skip(planned.checkAtMs - swarm.clock.nowMs())
+    await swarm.waitForCertificate(name, old)
+    assert.deepEqual(
+      swarm.orders.map((order) => order['replaces']),
+      [undefined, await renewalIdOf(old.chainPem)],
+    )
+    assert.match(swarm.pebble.log, /is a replacement of/)
+  })
 
   it('replaces an account that the authority has deactivated', async () => {
     await start()

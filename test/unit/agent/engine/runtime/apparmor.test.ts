@@ -6,6 +6,7 @@ import { AppArmor, type AppArmorPaths } from '#engine/runtime/apparmor.js'
 import { profileText } from '#engine/runtime/apparmor-profile.js'
 import { findProgram } from '#engine/runtime/programs.js'
 import { exec } from '#sys/exec.js'
+import { skipWithout } from '#test/support/skip.js'
 
 describe('AppArmor', () => {
   let folder: string
@@ -67,7 +68,7 @@ describe('AppArmor', () => {
 
   it('has a profile that its parser accepts, with and without its own files', async function () {
     const parser = await findProgram('apparmor_parser', process.env)
-    if (parser === undefined) this.skip()
+    if (parser === undefined) skipWithout(this, 'apparmor_parser', 'install apparmor')
     for (const has of [() => true, () => false]) {
       const input = profileText({ daemonProfile: 'unconfined', has })
       const { code, stderr } = await exec(parser, ['--skip-kernel-load', '--skip-cache'], { input })

@@ -10,6 +10,7 @@ import { newerSyscallsStub } from '#engine/runtime/newer-syscalls.js'
 import { compileSeccomp, compileWithLibrary } from '#engine/runtime/seccomp-filter.js'
 import { shortenFilter } from '#engine/runtime/shorten-filter.js'
 import { runFilter } from '#test/support/bpf.js'
+import { skipBecause } from '#test/support/skip.js'
 
 /** Docker's published profile. It is kept beside the project, like the definitions of the Engine API. */
 const published = resolve(import.meta.dirname, '../../../../../../shared/reference/seccomp-docker-29.json')
@@ -26,10 +27,7 @@ function linesOf({ syscalls }: OciSeccomp): string[] {
 describe("the default filter of system calls is Docker's", () => {
   let profile: string
   before(function () {
-    if (!existsSync(published)) {
-      console.warn(`SKIPPED: Docker's profile is not at ${published}`)
-      this.skip()
-    }
+    if (!existsSync(published)) skipBecause(this, `Docker's seccomp profile is not at ${published}`)
     profile = readFileSync(published, 'utf8')
   })
   for (const arch of ['x64', 'arm64', 'riscv64', 's390x', 'ppc64']) {

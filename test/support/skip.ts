@@ -1,0 +1,18 @@
+/** The runner repeats the lines that begin with this in its summary. */
+export const skipPrefix = 'SKIPPED: '
+
+/** Skips a test, or from a `before` hook its group, for a reason that no set-up can remove. */
+export function skipBecause(context: Mocha.Context, reason: string): never {
+  console.warn(`${skipPrefix}${reason}`)
+  return context.skip()
+}
+
+/** Skips for want of a program. Under `CI=true` the test fails instead, because nobody would notice the skip. */
+export function skipWithout(context: Mocha.Context, program: string, remedy = 'run scripts/setup.sh --test'): never {
+  const reason = `${program} is missing: ${remedy}`
+  if (process.env['CI'] === 'true') throw new Error(reason)
+  return skipBecause(context, reason)
+}
+
+/** The remedy for programs that Debian lacks. */
+export const fromCondaForge = 'install micromamba and run scripts/setup.sh --test'
