@@ -21,6 +21,7 @@ import type { PeerCall, PeerHandler } from '#wire/peer/peers.js'
 import { eventually } from '../../support/eventually.js'
 import { ManualClock } from '../../support/manual-clock.js'
 import { testCluster, type ChangingIdentity, TestCluster } from './test-cluster.js'
+import { freePort } from '../../support/free-port.js'
 
 interface TestNode {
   peers: PeerNode
@@ -59,11 +60,6 @@ describe('a stream between nodes', () => {
     await once(server.listen(0, '127.0.0.1'), 'listening')
     scope.defer(() => server.close())
     return { port: (server.address() as AddressInfo).port, close: () => server.close() }
-  }
-  async function freePort(): Promise<number> {
-    const server = await listen(() => undefined)
-    server.close()
-    return server.port
   }
   /** Nodes whose id begins with `m` are managers. */
   async function addNode(nodeId: string, { of = cluster, port = 0 } = {}): Promise<TestNode> {

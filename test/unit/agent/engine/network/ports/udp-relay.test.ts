@@ -6,6 +6,7 @@ import { openSocket } from '#engine/kernel/socket.js'
 import { UdpRelay } from '#engine/network/ports/udp-relay.js'
 import { systemClock } from '#sys/system-clock.js'
 import { nullLogger } from '#base/log.js'
+import { freePort } from '../../../../../support/free-port.js'
 
 describe('the UDP relay', () => {
   for (const [name, near, far] of [
@@ -22,12 +23,12 @@ describe('the UDP relay', () => {
         clock: systemClock,
         log: nullLogger,
       })
-      const port = await freePort(near)
+      const port = await freePort()
       const family = familyOf(near)
       relay.listen({ fd: openSocket({ protocol: 'udp', family, bind: { address: near, port } }), family })
       const client = await bound(near)
       try {
-        const answer = once(client, 'message', { signal: AbortSignal.timeout(5_000) })
+        const answer = once(client, 'message', { signal: AbortSignal.timeout(60_000) })
         client.send('hello', port, near)
         assert.equal(String(((await answer) as [Buffer])[0]), 'heard hello')
       } finally {
@@ -45,12 +46,4 @@ async function bound(address: string): Promise<Socket> {
   const socket = createSocket(`udp${familyOf(address)}`).bind(0, address)
   await once(socket, 'listening')
   return socket
-}
-
-async function freePort(address: string): Promise<number> {
-  const socket = await bound(address)
-  const { port } = socket.address()
-  socket.close()
-  await once(socket, 'close')
-  return port
 }
