@@ -1,8 +1,11 @@
 import { startSwarm } from '../e2e/support.js'
-import { raiseAndLowerLoad } from '../support/rising-load.js'
+import { raiseAndLowerLoad, type LoadRates } from '../support/rising-load.js'
 import type { BenchContext } from './bench.js'
 import type { Figure } from './report.js'
 import { rounded } from './statistics.js'
+
+/** A little below the targets of 2 and 10 replicas, so that their number does not depend on the last digit. */
+const rates: LoadRates = { targetForTask: 10, calm: 19.2, peak: 96 }
 
 /** The time from a fivefold load until its replicas run, on three hosts. */
 export async function benchAutoscale(context: BenchContext, daemon: string): Promise<Figure[]> {
@@ -10,7 +13,7 @@ export async function benchAutoscale(context: BenchContext, daemon: string): Pro
   try {
     // The lab's period is shorter than the default.
     await lab.host(1).skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
-    const { upMs, failures } = await raiseAndLowerLoad(lab).finally(async () =>
+    const { upMs, failures } = await raiseAndLowerLoad(lab, rates).finally(async () =>
       context.say(
         `autoscale: ${await lab.host(1).skep('service', 'inspect', '-f', '{{json .Skep.Decisions}}', 'elastic')}`,
       ),

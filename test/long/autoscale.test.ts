@@ -15,6 +15,8 @@ describe('automatic scaling', function () {
   before(async () => {
     directory = mkdtempSync(join(tmpdir(), 'skep-autoscale-'))
     lab = await startSwarm({ hosts: 2, managers: 1 })
+    // A slow node must not count as down, which would replace its tasks.
+    await lab.host(1).skep('swarm', 'update', '--dispatcher-heartbeat', '5s')
   })
   afterEach(async function () {
     if (this.currentTest?.state === 'failed') await printLogs(lab)
@@ -25,7 +27,9 @@ describe('automatic scaling', function () {
   })
 
   it('follows requests that rise and fall, and loses none', async () => {
-    assert.deepEqual((await raiseAndLowerLoad(lab)).failures, [])
+    // A third of the peak is enough for all replicas, so a busy machine need not keep the pace.
+    const rates = { targetForTask: 3, calm: 4, peak: 96 }
+    assert.deepEqual((await raiseAndLowerLoad(lab, rates)).failures, [])
     const shown = await lab.host(1).skep('service', 'inspect', '--pretty', 'elastic')
     assert.match(shown, /scaled from 2 to \d+: requests are at [^]* to 2: no more were needed for 5s/)
     await lab.host(1).skep('service', 'rm', 'elastic')
