@@ -8,6 +8,7 @@ import type { Lab } from '../lab/lab.js'
 import { eventually } from '../support/eventually.js'
 import { spreadWeb, startWebSwarm } from '../support/host-loss.js'
 
+/** One minute is four times the silence after which a node is down, and twenty times the probing of a silent host. */
 const troubleMs = Number(process.env['TROUBLE_MINUTES'] ?? 10) * 60_000
 /** 0 suits a machine that is saturated already. */
 const busyProcesses = Number(process.env['TROUBLE_BUSY_PROCESSES'] ?? 12 * availableParallelism())
@@ -25,9 +26,10 @@ describe('hosts that are in trouble but alive', function () {
     })
   const countMoves = async (): Promise<number> => (await listTasks()).filter((id) => !known.includes(id)).length
 
-  async function troubleInTurn(trouble: (host: LabHost, turn: number) => Promise<void>): Promise<void> {
+  /** However short the time or slow the machine, each host meets each of the `kinds` of trouble. */
+  async function troubleInTurn(kinds: number, trouble: (host: LabHost, turn: number) => Promise<void>): Promise<void> {
     const untilMs = performance.now() + troubleMs
-    for (let turn = 0; performance.now() < untilMs; turn++) {
+    for (let turn = 0; turn < 3 * kinds || performance.now() < untilMs; turn++) {
       await trouble(lab.host(1 + (turn % 3)), turn)
       await sleep(8_000)
     }
@@ -55,13 +57,13 @@ describe('hosts that are in trouble but alive', function () {
   })
 
   it('keep their tasks while skepd is restarted', async () => {
-    await troubleInTurn((host) => host.restart())
+    await troubleInTurn(1, (host) => host.restart())
     assert.equal(await countMoves(), 0)
   })
 
   // A skepd that is killed says no goodbye. If a busy host needs three heartbeats to start it, its node is down.
   it('are not taken for dead while skepd is killed or stalled', async () => {
-    await troubleInTurn(async (host, turn) => {
+    await troubleInTurn(2, async (host, turn) => {
       if (turn % 2 === 0) {
         host.freeze()
         await sleep(7_000)
@@ -76,7 +78,8 @@ describe('hosts that are in trouble but alive', function () {
     assert.doesNotMatch(await lab.host(1).skep('service', 'inspect', 'web'), /its host is unreachable/)
   })
 
-  it('keep their tasks with saturated CPUs', async () => {
+  // Its busy processes would starve every test beside it.
+  it('keep their tasks with saturated CPUs @alone', async () => {
     const busy = Array.from({ length: busyProcesses }, () => lab.host(1).spawn('sh', ['-c', 'while :; do :; done']))
     await sleep(troubleMs)
     for (const child of busy) if (child.kill('SIGKILL')) await once(child, 'exit')
