@@ -191,8 +191,8 @@ describe('the daemon: settings, signals, figures and TLS', function () {
     assert.equal(await host.docker(...run, 'busybox', 'sh', '-c', shown), '64\n128\nNoNewPrivs:\t1')
     const own = ['--ulimit', 'nofile=32', '--security-opt', 'no-new-privileges=false']
     assert.equal(await host.docker(...run, ...own, 'busybox', 'sh', '-c', shown), '32\n32\nNoNewPrivs:\t0')
-    // It needs five seconds to end, and has one.
-    const slow = 'trap "sleep 5; exit 0" TERM; echo ready; while :; do sleep 0.1; done'
+    // It needs nine seconds to end, and has one instead of the usual ten.
+    const slow = 'trap "sleep 9; exit 0" TERM; echo ready; while :; do sleep 0.1; done'
     const id = await host.docker('run', '-d', '--network', 'none', 'busybox', 'sh', '-c', slow)
     await eventually('it is ready', async () => (await host.docker('logs', id)) === 'ready')
     await host.docker('stop', id)

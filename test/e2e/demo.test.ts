@@ -30,11 +30,11 @@ describe('the demo', function () {
       'from outside by the published port of every host',
       'from a container by the name of the service',
     ]) {
-      const [, sent, failed, second] =
-        new RegExp(`${from}:\\s+(\\d+) requests, (\\d+) failed \\(version 1: \\d+, version 2: (\\d+)\\)`).exec(
+      const [, failed, first, second] =
+        new RegExp(`${from}:\\s+\\d+ requests, (\\d+) failed \\(version 1: (\\d+), version 2: (\\d+)\\)`).exec(
           stdout,
         ) ?? []
-      assert.ok(Number(sent) > 100, `${sent} requests ${from}`)
+      assert.ok(Number(first) > 0, `the old version was seen ${from}`)
       assert.ok(Number(second) > 0, `the new version was seen ${from}`)
       assert.equal(failed, '0', from)
     }

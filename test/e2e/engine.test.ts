@@ -218,7 +218,7 @@ describe('containers and images, by the docker client', function () {
   })
 
   it('executes commands in a running container', async () => {
-    await host.docker('run', '-d', '--name', 'box', 'busybox', 'sleep', '60')
+    await host.docker('run', '-d', '--name', 'box', 'busybox', 'sleep', '1000')
     assert.equal(
       await host.docker('exec', '-e', 'A=1', '-w', '/etc', 'box', 'sh', '-c', 'echo $A $(pwd) $(id -u)'),
       '1 /etc 0',
@@ -241,7 +241,7 @@ describe('containers and images, by the docker client', function () {
       '2',
       'busybox',
       'sleep',
-      '60',
+      '1000',
     )
     await eventually(
       'unhealthy',
@@ -255,7 +255,9 @@ describe('containers and images, by the docker client', function () {
 
   it('lives on through the death of the daemon, which takes everything up again', async () => {
     await host.docker('run', '-d', '--name', 'web', '-p', '8081:80', 'web:1')
-    await host.docker('run', '-d', '--name', 'short', 'busybox', 'sh', '-c', 'sleep 1; echo over; exit 5')
+    const script = 'until test -e /go; do sleep 0.05; done; echo over; exit 5'
+    await host.docker('run', '-d', '--name', 'short', 'busybox', 'sh', '-c', script)
+    const shortProcess = `/proc/${await host.docker('inspect', '--format', '{{.State.Pid}}', 'short')}`
     const pid = await host.docker('inspect', '--format', '{{.State.Pid}}', 'web')
     await eventually(
       'the server listens',
@@ -263,10 +265,8 @@ describe('containers and images, by the docker client', function () {
     )
     await host.kill9()
     assert.match((await lab.outside.http(`http://${host.ipv4}:8081/`)).body, /^version 1/)
-    await eventually(
-      'the short one is over',
-      async () => (await host.run('pgrep', ['-f', 'echo over; exit 5'])).code !== 0,
-    )
+    await host.runOk('touch', [`${shortProcess}/root/go`])
+    await eventually('the short one is over', async () => (await host.run('test', ['-e', shortProcess])).code !== 0)
     await host.startDaemon()
     assert.equal(await host.docker('inspect', '--format', '{{.State.Status}} {{.State.Pid}}', 'web'), `running ${pid}`)
     assert.equal(await host.docker('inspect', '--format', '{{.State.Status}} {{.State.ExitCode}}', 'short'), 'exited 5')
@@ -305,7 +305,7 @@ describe('containers and images, by the docker client', function () {
   it('shows the id of an image whose name was moved or removed', async () => {
     const id = await host.docker('inspect', '--format', '{{.Id}}', 'busybox')
     await host.docker('tag', 'busybox', 'moved:1')
-    await host.docker('run', '-d', '--name', 'box', 'moved:1', 'sleep', '60')
+    await host.docker('run', '-d', '--name', 'box', 'moved:1', 'sleep', '1000')
     const shown = (): Promise<string> => host.docker('ps', '--no-trunc', '--format', '{{.Image}}')
     assert.equal(await shown(), 'moved:1')
     await host.docker('tag', 'web:1', 'moved:1')
@@ -341,7 +341,7 @@ describe('containers and images, by the docker client', function () {
     const body = (target: string, more: object = {}): string =>
       JSON.stringify({
         Image: 'busybox',
-        Cmd: ['sleep', '60'],
+        Cmd: ['sleep', '1000'],
         HostConfig: { Mounts: [{ Type: 'image', Source: 'mounted:1', Target: target, ...more }] },
       })
     const post = async (path: string, text = ''): Promise<string> =>

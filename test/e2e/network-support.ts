@@ -43,19 +43,22 @@ export async function netnsOf(host: LabHost, name: string): Promise<string | und
   return ids[0] === undefined ? undefined : join(host.execRoot, 'netns', ids[0])
 }
 
-/** The last line of a web server's answer to a request from a namespace, or the reason of a failure. */
+/**
+ * The last line of a web server's answer to a request from a namespace, or the reason of a failure. `connectTimeoutMs`
+ * notices lost packets: the kernel accepts a connection at once, however long a busy server takes to answer.
+ */
 export function ask(
   netns: string,
   address: string,
   port: number,
   path = '/cgi-bin/who',
-  timeoutMs = 5_000,
+  connectTimeoutMs = 5_000,
 ): Promise<string> {
   return new Promise((resolve) => {
     const family = address.includes(':') ? 6 : 4
     const socket = new Socket({ fd: inNetns(netns, () => openSocket({ protocol: 'tcp', family })) })
     let text = ''
-    socket.setTimeout(timeoutMs, () => {
+    socket.setTimeout(connectTimeoutMs, () => {
       // Distinguishes lost packets from a slow server.
       resolve(
         `no answer in time ${socket.connecting ? 'to connect' : 'but a connection'} from port ${socket.localPort ?? 0}`,
@@ -65,7 +68,7 @@ export function ask(
     socket.on('error', (thrown) => resolve(thrown.message))
     socket.on('data', (chunk) => (text += chunk.toString()))
     socket.on('close', () => resolve(text.trim().split('\n').at(-1) ?? ''))
-    socket.connect(port, address, () => socket.write(`GET ${path} HTTP/1.0\r\n\r\n`))
+    socket.connect(port, address, () => socket.setTimeout(30_000).write(`GET ${path} HTTP/1.0\r\n\r\n`))
   })
 }
 

@@ -126,7 +126,9 @@ describe('a service on three hosts', function () {
       '--restart-delay',
       '200ms',
       '--update-monitor',
-      '2s',
+      '1h',
+      '--update-delay',
+      '1h',
       'web:1',
     )
     await converged(manager, 'web', 3)
@@ -171,7 +173,9 @@ describe('a service on three hosts', function () {
       '--restart-delay',
       '200ms',
       '--update-monitor',
-      '2s',
+      '1h',
+      '--update-delay',
+      '1h',
       '--update-failure-action',
       'rollback',
       '--rollback-monitor',

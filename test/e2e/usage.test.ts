@@ -38,9 +38,11 @@ describe('the usage of services and nodes', () => {
     for (const host of [leader, follower]) {
       const hot = await eventually('hot is busy, and cold is measured', async () => {
         const items = await readUsage(host, 'services?service=hot&service=cold')
-        return items.every(({ MeasuredTasks }) => MeasuredTasks === 1) && (items[0]?.Usage.CPUs ?? 0) > 0.03 && items[0]
+        const cpus = items[0]?.Usage.CPUs ?? 0
+        // A single figure may be off if the daemon was held up while it took the sample.
+        assert.ok(cpus > 0.03 && cpus < 0.3, `its limit is 0.2 CPUs, and it uses ${cpus}`)
+        return items.every(({ MeasuredTasks }) => MeasuredTasks === 1) && items[0]
       })
-      assert.ok((hot.Usage.CPUs ?? 0) < 0.3, `its limit is 0.2 CPUs, and it uses ${hot.Usage.CPUs}`)
       assert.ok((hot.Usage.MemoryBytes ?? 0) > 0 && hot.Usage.SentBytesPerSecond !== null)
     }
     assert.match(

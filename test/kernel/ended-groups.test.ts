@@ -16,7 +16,7 @@ describe('the cgroups of containers that end on a host with many', function () {
     settings: Parameters<EngineHost['engine']['create']>[1] = {},
   ): Promise<{ id: string; path: string }> {
     const { engine } = host
-    const { Id: id = '' } = await engine.create(undefined, { Image: 'busybox', Cmd: ['sleep', '60'], ...settings })
+    const { Id: id = '' } = await engine.create(undefined, { Image: 'busybox', Cmd: ['sleep', '1000'], ...settings })
     await engine.start(id)
     return { id, path: cgroupPath(engine.context, engine.find(id)) }
   }
@@ -38,7 +38,7 @@ describe('the cgroups of containers that end on a host with many', function () {
   })
 
   it('are removed at once if processes are left in them, which are killed', async () => {
-    const { id, path } = await start({ Cmd: ['sh', '-c', 'sleep 60 & sleep 61'], HostConfig: { PidMode: 'host' } })
+    const { id, path } = await start({ Cmd: ['sh', '-c', 'sleep 1000 & sleep 1001'], HostConfig: { PidMode: 'host' } })
     await eventually('both run', () => host.engine.context.cgroups.processes(path).length >= 2)
     await host.engine.kill(id, 'KILL')
     assert(!exists(path))

@@ -13,7 +13,7 @@ describe('execs on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create('execs', {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       Env: ['FROM=container'],
       HostConfig: { NetworkMode: 'none', Ulimits: [{ Name: 'nofile', Soft: 60, Hard: 70 }] },
     })
@@ -102,7 +102,7 @@ describe('execs on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create('once', {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       HostConfig: { NetworkMode: 'none' },
     })
     await engine.start(id)
@@ -118,7 +118,7 @@ describe('execs on the real kernel', function () {
     assert.ok((await execs.inspect(quick)).Pid > 1)
     await assert.rejects(execs.startDetached(quick, {}), { message: `exec command ${quick} has already run` })
 
-    const paused = await execs.create(id, { Cmd: ['sleep', '60'], Tty: true })
+    const paused = await execs.create(id, { Cmd: ['sleep', '1000'], Tty: true })
     await engine.pause(id)
     await assert.rejects(execs.create('once', { Cmd: ['true'] }), {
       message: 'Container once is paused, unpause the container before exec',
@@ -165,7 +165,7 @@ describe('execs on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create(undefined, {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       HostConfig: { NetworkMode: 'none', OomScoreAdj: 321 },
     })
     await engine.start(id)
@@ -187,14 +187,21 @@ describe('execs on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create(undefined, {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
-      Healthcheck: { Test: ['CMD-SHELL', 'echo so far; sleep 1000; true'], Interval: 5e7, Timeout: 2e8, Retries: 2 },
+      Cmd: ['sleep', '1000'],
+      Healthcheck: {
+        Test: ['CMD-SHELL', 'echo so far; touch /tmp/said; sleep 1000; true'],
+        Interval: 5e7,
+        Timeout: 9e11,
+        Retries: 2,
+      },
       HostConfig: { NetworkMode: 'none' },
     })
     await engine.start(id)
+    await eventually('the check has printed its line', () => engine.statPath(id, '/tmp/said'))
+    for (let check = 0; check < 2; check++) await host.clock.expire(900_000)
     await eventually('it is unhealthy', () => engine.find(id).record.state.health?.status === 'unhealthy')
     const [result] = engine.find(id).record.state.health?.log ?? []
-    assert.deepEqual([result?.ExitCode, result?.Output], [-1, 'Health check exceeded timeout (200ms): so far\n'])
+    assert.deepEqual([result?.ExitCode, result?.Output], [-1, 'Health check exceeded timeout (15m0s): so far\n'])
     await engine.remove(id, { force: true, volumes: true, link: false })
   })
 
@@ -202,7 +209,7 @@ describe('execs on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create(undefined, {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       HostConfig: { NetworkMode: 'none' },
     })
     await engine.start(id)

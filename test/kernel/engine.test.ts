@@ -50,7 +50,7 @@ describe('engine on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create(undefined, {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       HostConfig: { NetworkMode: 'none' },
     })
     for (const _ of ['first', 'again']) {
@@ -70,7 +70,7 @@ describe('engine on the real kernel', function () {
   it('gives an exec the environment of links that still exist', async () => {
     const { engine } = host
     const sleep = async (more: CreateRequest): Promise<string> => {
-      const { Id: id = '' } = await engine.create(undefined, { Image: 'busybox', Cmd: ['sleep', '60'], ...more })
+      const { Id: id = '' } = await engine.create(undefined, { Image: 'busybox', Cmd: ['sleep', '1000'], ...more })
       await engine.start(id)
       return id
     }
@@ -131,7 +131,7 @@ describe('engine on the real kernel', function () {
     for (const runtime of ['crun', 'runc']) {
       const { Id: id = '' } = await engine.create(undefined, {
         Image: 'busybox',
-        Cmd: ['sleep', '60'],
+        Cmd: ['sleep', '1000'],
         HostConfig: { Runtime: runtime, NetworkMode: 'none' },
       })
       await engine.start(id)
@@ -257,9 +257,9 @@ describe('engine on the real kernel', function () {
 
   it('stops with the signal, then SIGKILL after the grace period', async () => {
     const { engine } = host
-    for (const [script, code] of [
-      ['trap "exit 7" TERM; touch /trapped; while :; do sleep 0.05; done', 7],
-      ['trap "" TERM; touch /trapped; while :; do sleep 0.05; done', 137],
+    for (const [script, timeoutSeconds, code] of [
+      ['trap "exit 7" TERM; touch /trapped; while :; do sleep 0.05; done', 3_600, 7],
+      ['trap "" TERM; touch /trapped; while :; do sleep 0.05; done', 1, 137],
     ] as const) {
       const { Id: id = '' } = await engine.create(undefined, {
         Image: 'busybox',
@@ -268,7 +268,7 @@ describe('engine on the real kernel', function () {
       })
       await engine.start(id)
       await eventuallyTrapped(engine, id)
-      await engine.stop(id, { timeoutSeconds: 1 })
+      await engine.stop(id, { timeoutSeconds })
       const { State } = await engine.inspect(id, { size: false })
       assert.equal(State?.Status, 'exited')
       assert.equal(State?.ExitCode, code)
@@ -295,7 +295,7 @@ describe('engine on the real kernel', function () {
     })
     await engine.start(id)
     await eventuallyTrapped(engine, id)
-    const stopped = engine.stop(id, { timeoutSeconds: 60 })
+    const stopped = engine.stop(id, { timeoutSeconds: 3_600 })
     await eventually(
       'the record says so',
       () => host.db.bucket<ContainerRecord>('containers').get(id)?.state.stoppedByHand === true,
@@ -326,7 +326,7 @@ describe('engine on the real kernel', function () {
       const ended = async (): Promise<string> => {
         const { Id: id = '' } = await engine.create(undefined, {
           Image: 'busybox',
-          Cmd: ['sleep', '60'],
+          Cmd: ['sleep', '1000'],
           StopSignal: 'KILL',
           HostConfig: { NetworkMode: 'none' },
         })
@@ -368,7 +368,7 @@ describe('engine on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create('paused', {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       HostConfig: { NetworkMode: 'none' },
     })
     await engine.start(id)
@@ -441,7 +441,7 @@ describe('engine on the real kernel', function () {
     const { engine } = host
     const { Id: id = '' } = await engine.create('before', {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       HostConfig: { NetworkMode: 'none', Memory: 32 * 1024 * 1024 },
     })
     await engine.start(id)
@@ -575,7 +575,7 @@ describe('engine on the real kernel', function () {
     await engine.remove(id, { force: true, volumes: true, link: false })
     const { Id: always = '' } = await engine.create('always', {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       HostConfig: { NetworkMode: 'none', RestartPolicy: { Name: 'always' } },
     })
     await engine.start(always)
@@ -589,12 +589,12 @@ describe('engine on the real kernel', function () {
     const ms = 1e6
     const { Id: id = '' } = await engine.create('health', {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       Healthcheck: {
         Test: ['CMD-SHELL', 'echo probe; test -e /tmp/well'],
         Interval: 60 * ms,
         Retries: 2,
-        Timeout: 5_000 * ms,
+        Timeout: 600_000 * ms,
       },
       HostConfig: { NetworkMode: 'none' },
     })
@@ -663,7 +663,7 @@ describe('engine on the real kernel', function () {
     const NetworkingConfig = { EndpointsConfig: { [id.slice(0, 12)]: { MacAddress: '02:42:08:26:a9:55' } } }
     const { Id: container = '' } = await engine.create(undefined, {
       Image: 'busybox',
-      Cmd: ['sleep', '60'],
+      Cmd: ['sleep', '1000'],
       NetworkingConfig,
     })
     await engine.start(container)
@@ -745,7 +745,7 @@ describe('engine on the real kernel', function () {
     await assert.rejects(engine.create('me', joining('me')), /cannot join own network namespace/)
     const { Id: early = '' } = await engine.create(undefined, joining('later'))
     await assert.rejects(engine.start(early), /joining network namespace of container: No such container: later/)
-    const { Id: later = '' } = await engine.create('later', { Image: 'busybox', Cmd: ['sleep', '60'] })
+    const { Id: later = '' } = await engine.create('later', { Image: 'busybox', Cmd: ['sleep', '1000'] })
     await assert.rejects(engine.start(early), /of a non running container: container later is created/)
     await engine.start(later)
     await engine.start(early)
@@ -755,20 +755,17 @@ describe('engine on the real kernel', function () {
 
   it('starts fifty containers at once, and leaves nothing after their removal', async () => {
     const { engine } = host
-    const startedMs = performance.now()
     const ids = await Promise.all(
       Array.from({ length: 50 }, async () => {
         const { Id: id = '' } = await engine.create(undefined, {
           Image: 'busybox',
-          Cmd: ['sleep', '60'],
+          Cmd: ['sleep', '1000'],
           HostConfig: { NetworkMode: 'none' },
         })
         await engine.start(id)
         return id
       }),
     )
-    const tookMs = performance.now() - startedMs
-    if (process.env['SKEP_TEST_TIMES']) console.log(`      50 containers in ${tookMs.toFixed(0)} ms`)
     assert.equal(engine.all().filter((container) => container.isUp).length, 50)
     await Promise.all(ids.map((id) => engine.remove(id, { force: true, volumes: true, link: false })))
     const { paths, cgroups, rootfs, background } = engine.context

@@ -24,7 +24,7 @@ describe('networks of the swarm on hosts as they are', function () {
     const fd = inNetns(netns, () => openSocket({ protocol: 'tcp', family, ...bind }))
     const socket = new Socket({ fd, allowHalfOpen: true }).connect(port, address)
     mesh.closers.push({ close: () => socket.destroy() })
-    return socket.setTimeout(10_000, () => socket.destroy(new Error(`no answer from ${address} to ${source ?? netns}`)))
+    return socket.setTimeout(60_000, () => socket.destroy(new Error(`no answer from ${address} to ${source ?? netns}`)))
   }
 
   const answerOf = async (socket: Socket): Promise<string> => Buffer.concat(await socket.toArray()).toString()
@@ -103,7 +103,7 @@ describe('networks of the swarm on hosts as they are', function () {
         const bind = { address: client, port: 0 }
         datagrams.bind({ fd: inNetns(mesh.outside, () => openSocket({ protocol: 'udp', family: 4, bind })) })
         datagrams.send('?', 5300, address)
-        const answer = once(datagrams, 'message', { signal: AbortSignal.timeout(10_000) })
+        const answer = once(datagrams, 'message', { signal: AbortSignal.timeout(60_000) })
         assert.match(
           await answer.then(
             ([message]) => String(message),

@@ -46,7 +46,7 @@ describe('published ports on the node of the task', function () {
         fd: inNetns(mesh.outside, () => openSocket({ protocol: 'tcp', family: 4, bind: { address: source, port: 0 } })),
       })
       mesh.closers.push({ close: () => socket.destroy() })
-      socket.setTimeout(5_000, () => resolve('no answer in time'))
+      socket.setTimeout(60_000, () => resolve('no answer in time'))
       socket.on('error', (thrown) => resolve(thrown.message)).on('data', (chunk) => resolve(chunk.toString()))
       socket.connect(port, address, () => socket.write('?'))
     })

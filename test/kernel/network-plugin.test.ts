@@ -13,18 +13,23 @@ import { clusterNetwork, endpointRow } from '../support/network-rows.js'
 import { NetworkHost } from '../support/network-host.js'
 import { PluginServer } from '../support/plugin-server.js'
 import { systemClock } from '#sys/system-clock.js'
+import { ManualClock } from '../support/manual-clock.js'
 
 const ids = { one: '1'.repeat(64), two: '2'.repeat(64) }
 type Fields = Record<string, unknown>
 
-/** Has no answer to some methods, or another one. */
-type Faults = Record<string, 'silence' | Fields>
+/** Has no answer to some methods, or another one. `silence` times out at once, and `held` leaves that to the test. */
+type Faults = Record<string, 'silence' | 'held' | Fields>
 
-/** Plugins get a twentieth of the usual time to answer. */
+const answerTimeoutMs = 30_000
+/** A call to a plugin times out only when a test says so. */
+const answerClock = new ManualClock()
+/** Other waits take a twentieth of the usual time. */
 const hastyClock: Clock = {
   nowMs: () => systemClock.nowMs(),
   monotonicMs: () => systemClock.monotonicMs(),
-  setTimer: (delayMs, callback) => systemClock.setTimer(delayMs / 20, callback),
+  setTimer: (delayMs, callback) =>
+    delayMs === answerTimeoutMs ? answerClock.setTimer(delayMs, callback) : systemClock.setTimer(delayMs / 20, callback),
 }
 
 const tool = (netns: string, ...command: string[]): string =>
@@ -43,7 +48,8 @@ class VethPlugin {
       ['NetworkDriver', 'IpamDriver'],
       (method, body) => {
         const fault = this.faults[method]
-        if (fault === 'silence') return undefined
+        if (fault === 'silence') void answerClock.advance(answerTimeoutMs)
+        if (fault === 'silence' || fault === 'held') return undefined
         try {
           return fault ?? this.answer(method, body)
         } catch (thrown) {
@@ -309,10 +315,13 @@ describe('network and IPAM plugins', () => {
     await refused(join({ Gateway: 'north' }), connect, /veths answered with a gateway that cannot be used: "north"/)
     const other = { Interface: { Address: '198.51.100.77/24' } }
     await refused({ 'NetworkDriver.CreateEndpoint': other }, connect, /changed the Address that it was given/)
-    plugin.faults = { 'NetworkDriver.CreateEndpoint': 'silence' }
+    plugin.faults = { 'NetworkDriver.CreateEndpoint': 'held' }
+    plugin.server.calls.length = 0
     const waiting = assert.rejects(connect(), /did not answer \/NetworkDriver.CreateEndpoint/)
+    await eventually('the plugin is asked', () => plugin.methods().includes('CreateEndpoint'))
     await networks.createSandbox(ids.two)
     await networks.connect(ids.two, 'bridge', { containerName: 'two' })
+    await answerClock.advance(answerTimeoutMs)
     await waiting
     plugin.faults = {}
     assert.deepEqual(networks.endpointsOf(ids.one), [])

@@ -239,7 +239,7 @@ describe('network primitives', () => {
         )
         assert(inside.forwardingEntries().some((one) => one.address === `192.0.2.${other}` && one.bridge === 'self'))
       }
-      assert.match(tool('o1', 'busybox', 'ping', '-c', '1', '-W', '2', '10.0.0.2'), /1 packets received/)
+      assert.match(tool('o1', 'busybox', 'ping', '-c', '1', '-W', '60', '10.0.0.2'), /1 packets received/)
     })
   })
 

@@ -198,7 +198,7 @@ describe('pulling', function () {
   })
 
   it('takes up a download that stalls, and one whose server is away for a moment', async () => {
-    await using patient = await RegistryHost.open(clock, { idleTimeoutMs: 300 })
+    await using patient = await RegistryHost.open(clock, { idleTimeoutMs: 2_000 })
     const { layers } = registry.addImage('app', 'v1', large)
     const digest = layers[1] as string
     const data = registry.blobs.get(digest) as Buffer

@@ -186,12 +186,11 @@ describe('a moment of volumes', function () {
 
     it('does not count the pause for health checks', async () => {
       const Test = ['CMD-SHELL', 'touch /data/checking; until test -e /data/go; do sleep 0.01; done']
-      await run('checked', ['data:/data'], { Healthcheck: { Test, Interval: 1e7, Timeout: 15e8, Retries: 1 } })
+      await run('checked', ['data:/data'], { Healthcheck: { Test, Interval: 1e7, Timeout: 1e12, Retries: 1 } })
       const health = () => engine.find('checked').record.state.health
       await eventually('a check runs', () => existsSync(join(volumes.folder('data'), 'checking')))
       await engine.whileWritersFrozen(['data'], never, async () => {
-        const untilMs = Date.now() + 1600
-        await eventually('the check has timed out', () => Date.now() > untilMs)
+        await host.clock.expire(1_000_000)
         writeFileSync(join(volumes.folder('data'), 'go'), '')
       })
       await eventually('it has a result', () => health()?.status !== 'starting')
@@ -203,10 +202,10 @@ describe('a moment of volumes', function () {
         'trap "touch /data/asked; until test -e /data/go; do sleep 0.01; done; exit 0" TERM; touch /data/up; sleep 1000 & wait'
       await run('slow', ['data:/data'], { Cmd: ['sh', '-c', script] })
       await eventually('it is up', () => existsSync(join(volumes.folder('data'), 'up')))
-      const stopped = engine.stop('slow', { timeoutSeconds: 1 })
+      const stopped = engine.stop('slow', { timeoutSeconds: 1_000 })
+      await eventually('it has the signal', () => existsSync(join(volumes.folder('data'), 'asked')))
       await engine.whileWritersFrozen(['data'], never, async () => {
-        const untilMs = Date.now() + 1200
-        await eventually('the grace period is over', () => Date.now() > untilMs)
+        await host.clock.expire(1_000_000)
         writeFileSync(join(volumes.folder('data'), 'go'), '')
       })
       await stopped

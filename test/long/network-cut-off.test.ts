@@ -111,7 +111,7 @@ describe('flows to a host that is cut off', function () {
     await eventually('all tasks answer', async () => (await answering(shell, vip, 80)).length === 3)
   })
 
-  it('go to tasks elsewhere within seconds, and to all again when it is back', async () => {
+  it('go to tasks elsewhere before the managers notice, and to all again when it is back', async () => {
     // The managers would need ten minutes to notice.
     await first.docker('swarm', 'update', '--dispatcher-heartbeat', '200s')
     await eventually('the host to be cut off beats so seldom', () =>

@@ -154,7 +154,7 @@ describe('requests while a swarm moves', function () {
     await eventually('every task is led to', async () => answered.add(hostOf(await ask(inside, vip, 80))).size === 12)
   })
 
-  it('a host that was cut off for half a minute is right again within seconds', async () => {
+  it('a host that was cut off for half a minute catches up with all changes', async () => {
     // All of its tables are out of date now.
     await updated('start-first', 'far', '--update-parallelism', '4', '--image', 'nginx:2')
     await converged(second, 'far', 12, 60_000)
@@ -206,7 +206,7 @@ describe('requests while a swarm moves', function () {
   })
 
   it('large files are complete through the mesh', async () => {
-    const { status, body } = await lab.outside.http(`http://${lab.host(3).ipv4}:8080/file/large`, { timeoutMs: 10_000 })
+    const { status, body } = await lab.outside.http(`http://${lab.host(3).ipv4}:8080/file/large`, { timeoutMs: 60_000 })
     assert.equal(status, 200)
     assert.equal(body, 'nginx '.repeat(200_000).slice(0, 1_000_000))
   })

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { setTimeout as wait } from 'node:timers/promises'
 import { printLogs, startSwarm } from '../e2e/support.js'
 import type { LabHost } from '../lab/lab-host.js'
 import type { Lab } from '../lab/lab.js'
@@ -68,14 +69,21 @@ describe('sleeping services on three managers and a worker', function () {
   it('stays awake for short requests, and answers all that come around the moment of sleep', async () => {
     await create('busy', 1, '3s', ...routed('busy'), 'web:1')
     await awaitRoute(worker, 'busy')
-    await ask(worker, 'busy')
-    const before = await decisionsOf(manager, 'busy')
-    await eventually(
-      'eight seconds have passed',
-      passAfter(8_000, () => ask(worker, 'busy')),
-      { everyMs: 700, timeoutMs: 30_000 },
-    )
-    assert.deepEqual(await decisionsOf(manager, 'busy'), before)
+    // If a busy machine leaves a gap of the idle time, the service may sleep, and the attempt shows nothing.
+    const [before, after] = await eventually('requests have come for eight seconds without a gap', async () => {
+      let previousMs = performance.now()
+      await ask(worker, 'busy')
+      const first = await decisionsOf(manager, 'busy')
+      for (const endMs = performance.now() + 8_000; ; await wait(700)) {
+        const sentMs = performance.now()
+        await ask(worker, 'busy')
+        const last = await decisionsOf(manager, 'busy')
+        if (performance.now() - previousMs >= 3_000) return false
+        if (sentMs >= endMs) return [first, last]
+        previousMs = sentMs
+      }
+    })
+    assert.deepEqual(after, before)
     for (let round = 0; round < 3; round++) {
       await eventually('it goes to sleep', async () => (await decisionsOf(manager, 'busy')).at(-1) === 'sleep', {
         everyMs: 5,
@@ -138,9 +146,3 @@ describe('sleeping services on three managers and a worker', function () {
     assert.deepEqual(await decisionsOf(manager, 'late'), ['wake'])
   })
 })
-
-/** A condition that acts each time, and holds after this time. */
-function passAfter(ms: number, act: () => Promise<unknown>): () => Promise<boolean> {
-  const endMs = performance.now() + ms
-  return () => act().then(() => performance.now() >= endMs)
-}

@@ -84,6 +84,7 @@ export const busyboxConfig: ImageConfig = {
 /** An engine with its real parts, in its own directory and network namespace. */
 export interface EngineHost {
   engine: Engine
+  clock: CountedClock
   db: StateDb
   network: NetworkController
   /**
@@ -208,7 +209,7 @@ async function openIn(
   scope.use(engine)
   holder.engine = engine
   await engine.startRestarting()
-  return { engine, db, network, close: () => scope[Symbol.asyncDispose]() }
+  return { engine, clock, db, network, close: () => scope[Symbol.asyncDispose]() }
 }
 
 /**

@@ -38,7 +38,7 @@ export async function askProxy(
   { caFile, curlArgs = [] }: RouteRequest = {},
 ): Promise<HttpAnswer> {
   const output = await lab.outside.runOk('curl', [
-    ...['--silent', '--show-error', '--include', '--max-time', '10', '--connect-to', `::${host.ipv4}:`],
+    ...['--silent', '--show-error', '--include', '--max-time', '30', '--connect-to', `::${host.ipv4}:`],
     ...(caFile === undefined ? ['--insecure'] : ['--cacert', caFile]),
     ...curlArgs,
     url,

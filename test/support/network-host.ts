@@ -156,7 +156,7 @@ export class NetworkHost implements Disposable {
    * A server's answer to a connection from a namespace. Undefined if there is no connection within `timeoutMs`. Shorten
    * that only where no answer is expected, because a busy machine may pause the test for longer.
    */
-  async ask(netns: string, address: string, port: number, timeoutMs = 3_000): Promise<string | undefined> {
+  async ask(netns: string, address: string, port: number, timeoutMs = 20_000): Promise<string | undefined> {
     const fd = inNetns(netns, () => openSocket({ protocol: 'tcp', family: address.includes(':') ? 6 : 4 }))
     const socket = new Socket({ fd })
     try {

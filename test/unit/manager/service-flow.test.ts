@@ -42,7 +42,7 @@ describe('a service between the control API and the agents', () => {
     const ids = idSource(systemRng)
     const spec = defaultClusterSpec()
     const founded = await foundCluster({
-      spec: { ...spec, dispatcher: { heartbeatPeriodNs: 2e8 } },
+      spec: { ...spec, dispatcher: { heartbeatPeriodNs: 1e9 } },
       defaultAddressPool: ['10.0.0.0/8'],
       subnetSize: 24,
       dataPathPort: 4789,

@@ -1,20 +1,22 @@
 import { strict as assert } from 'node:assert'
-import { createServer } from 'node:http'
+import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { ConnectionError } from '#registry/errors.js'
 import { Transport, type Call } from '#registry/transport.js'
+import { eventually } from '../../support/eventually.js'
 
 describe('connections to registries', () => {
   it('name the client, and time out if the server is silent, but wait longer after an upload', async () => {
     let userAgent: string | undefined
+    const uploads: ServerResponse[] = []
     const server = createServer((request, response) => {
       userAgent = request.headers['user-agent']
       if (request.method === 'GET') return
       request.resume()
-      setTimeout(() => response.writeHead(201).end(), 200)
+      uploads.push(response)
     })
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
-    using transport = new Transport({ userAgent: 'test', idleTimeoutMs: 50 })
+    using transport = new Transport({ userAgent: 'test', idleTimeoutMs: 2_000 })
     const send = (method: Call['method'], body?: Uint8Array) =>
       transport.send({
         method,
@@ -25,9 +27,9 @@ describe('connections to registries', () => {
         ...(body && { body }),
       })
     try {
-      assert.equal((await send('PUT')).status, 201)
+      const uploaded = Promise.all([send('PUT'), send('PATCH', Buffer.from('layer'))])
+      await eventually('both uploads have arrived', () => uploads.length === 2)
       assert.equal(userAgent, 'test UpstreamClient(Docker-Client/29 \\(linux\\))')
-      assert.equal((await send('PATCH', Buffer.from('layer'))).status, 201)
       await assert.rejects(
         send('GET'),
         (thrown: Error) =>
@@ -35,6 +37,9 @@ describe('connections to registries', () => {
           !thrown.neverConnected &&
           thrown.message.endsWith('timeout awaiting response headers'),
       )
+      // The uploads have now waited for longer than the request that timed out.
+      for (const response of uploads) response.writeHead(201).end()
+      for (const { status } of await uploaded) assert.equal(status, 201)
     } finally {
       server.closeAllConnections()
       server.close()

@@ -48,6 +48,7 @@ describe('the system clock', () => {
   })
 
   it('is the clock of this machine', () => {
-    assert.ok(Math.abs(systemClock.nowMs() - Date.now()) < 100)
+    const [beforeMs, readMs, afterMs] = [Date.now(), systemClock.nowMs(), Date.now()]
+    assert.ok(readMs > beforeMs - 100 && readMs < afterMs + 100)
   })
 })

@@ -344,7 +344,11 @@ describe('the gRPC server and client', () => {
     await assert.rejects(hanging, { kind: 'cancelled' })
     await eventually('the handler is stopped', () => calls[0]?.signal.aborted)
 
-    await assert.rejects(echo({ ref: 'hang' }, { timeoutMs: 50 }), { kind: 'deadline', message: /within 50 ms/ })
+    const clock = new ManualClock()
+    const pool = scope.use(new ConnectionPool(await cluster.identity('caller', 'manager'), clock))
+    const limited = clientOf(table, pool.to(address)).echo({ ref: 'hang' }, { timeoutMs: 50 })
+    await eventually('the handler runs', () => calls.length === 2)
+    await Promise.all([assert.rejects(limited, { kind: 'deadline', message: /within 50 ms/ }), clock.advance(50)])
     await eventually('the handler is stopped', () => calls[1]?.signal.aborted)
 
     for await (const { ref } of count({ ref: '100000' })) if (ref.startsWith('3 ')) break

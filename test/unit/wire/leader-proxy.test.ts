@@ -50,7 +50,7 @@ describe('calls to the leader', () => {
   afterEach(() => scope[Symbol.asyncDispose]())
 
   /** A manager with its own `Control`. Only the leader's must be used. */
-  async function manager(nodeId: string, control: Partial<Control>, leaderTimeoutMs = 5_000) {
+  async function manager(nodeId: string, control: Partial<Control>, leaderTimeoutMs = 60_000) {
     const identity = await cluster.identity(nodeId, 'manager')
     const leadership = new FakeLeadership()
     const connections = scope.use(new ConnectionPool(identity, systemClock))

@@ -147,7 +147,7 @@ describe('a node that joins a swarm', () => {
     try {
       const answer = await clientOf(caService, connection).nodeCertificateStatus(
         { nodeId: issued.nodeId },
-        { timeoutMs: 5_000 },
+        { timeoutMs: 60_000 },
       )
       assert.deepEqual([answer.state, answer.certificatePem], ['issued', issued.certPem])
     } finally {

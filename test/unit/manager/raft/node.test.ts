@@ -12,10 +12,11 @@ import { node as nodeObject } from '#test/support/objects.js'
 import { LoopbackGroup, type LoopbackMember } from './loopback-group.js'
 
 const bytes = (text: string): Uint8Array => Buffer.from(text)
-const fast = { tickMs: 20 }
+/** With shorter ticks, one slow write on a busy disk would start an election. */
+const pace = { tickMs: 100 }
 
 async function startGroup(size: number, options = {}): Promise<{ group: LoopbackGroup; members: LoopbackMember[] }> {
-  const group = await LoopbackGroup.create({ ...fast, ...options })
+  const group = await LoopbackGroup.create({ ...pace, ...options })
   const members = [await group.start('m1', { kind: 'bootstrap' })]
   await leaderOf(group)
   for (let i = 2; i <= size; i++) {
@@ -59,7 +60,7 @@ describe('a Raft member', () => {
   })
 
   it('leads alone, keeps its entries over a restart, and refuses to remove itself', async () => {
-    const group = await LoopbackGroup.create(fast)
+    const group = await LoopbackGroup.create(pace)
     await using _ = group
     const changes: Leadership[] = []
     const { node } = await group.start('m1', { kind: 'bootstrap' })
@@ -159,7 +160,7 @@ describe('a Raft member', () => {
   })
 
   it('saves a growing state after ever more entries, not again and again', async () => {
-    const group = await LoopbackGroup.create({ ...fast, snapshotEveryBytes: 5_000 })
+    const group = await LoopbackGroup.create({ ...pace, snapshotEveryBytes: 5_000 })
     await using _ = group
     const { node, machine } = await group.start('m1', { kind: 'bootstrap' })
     await leaderOf(group)
@@ -238,7 +239,7 @@ describe('a Raft member', () => {
   })
 
   it('admits only nodes with the role of a manager', async () => {
-    await using group = await LoopbackGroup.create(fast)
+    await using group = await LoopbackGroup.create(pace)
     const a = await group.start('a', { kind: 'bootstrap' })
     await eventually('a leads', () => a.node.isLeader)
     group.admit = (nodeId) => assertManager({ spec: { ...nodeObject(nodeId).spec, role: 'worker' } }, nodeId)
@@ -319,7 +320,7 @@ describe('a Raft member', () => {
   it('encrypts its log, and starts only with the key', async () => {
     const dataKeys = [{ id: 1, key: new Uint8Array(32).fill(5) }]
     const group = await LoopbackGroup.create({
-      ...fast,
+      ...pace,
       settings: () => ({ ...raftSettingsDefault, entriesPerSnapshot: 20, entriesBehindSnapshot: 2 }),
     })
     await using _ = group
@@ -338,7 +339,7 @@ describe('a Raft member', () => {
       { id: 0, key: new Uint8Array(32).fill(5) },
       { id: 1, key: new Uint8Array(32).fill(6) },
     ]
-    const group = await LoopbackGroup.create({ ...fast, segmentBytes: 1000 })
+    const group = await LoopbackGroup.create({ ...pace, segmentBytes: 1000 })
     await using _ = group
     const { node } = await group.start('m1', { kind: 'bootstrap' }, { dataKeys: [old] })
     await leaderOf(group)
@@ -367,7 +368,7 @@ describe('a Raft member', () => {
   })
 
   it('refuses to start with a damaged log, or without one', async () => {
-    const group = await LoopbackGroup.create(fast)
+    const group = await LoopbackGroup.create(pace)
     await using _ = group
     await assert.rejects(group.start('m1'), /there is no Raft log in .*: this node is not a manager yet/)
     const { node } = await group.start('m1', { kind: 'bootstrap' })
