@@ -204,7 +204,9 @@ describe('a daemon without root', function () {
 
   it('ends all of its processes when no container runs', async () => {
     await end('SIGTERM')
-    await eventually('no process is left', () => user.processes().length === 0).catch(() => undefined)
+    await eventually('no process is left', () => user.processes().length === 0, { timeoutMs: 5_000 }).catch(
+      () => undefined,
+    )
     assert.deepEqual([user.processes(), user.groups()], [[], []])
     assert.equal(existsSync(join(user.runtimeFolder, 'docker.sock')), false)
   })

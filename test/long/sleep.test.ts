@@ -70,7 +70,7 @@ describe('sleeping services on three managers and a worker', function () {
     await create('busy', 1, '3s', ...routed('busy'), 'web:1')
     await awaitRoute(worker, 'busy')
     // If a busy machine leaves a gap of the idle time, the service may sleep, and the attempt shows nothing.
-    const [before, after] = await eventually('requests have come for eight seconds without a gap', async () => {
+    const keepAsking = async (): Promise<string[][] | false> => {
       let previousMs = performance.now()
       await ask(worker, 'busy')
       const first = await decisionsOf(manager, 'busy')
@@ -82,7 +82,8 @@ describe('sleeping services on three managers and a worker', function () {
         if (sentMs >= endMs) return [first, last]
         previousMs = sentMs
       }
-    })
+    }
+    const [before, after] = await eventually('eight seconds pass without a gap', keepAsking, { timeoutMs: 60_000 })
     assert.deepEqual(after, before)
     for (let round = 0; round < 3; round++) {
       await eventually('it goes to sleep', async () => (await decisionsOf(manager, 'busy')).at(-1) === 'sleep', {
