@@ -7,7 +7,9 @@ import { entryName, tarOf, type TarFile } from '#base/tar/writer.js'
 export interface ImageRecipe {
   /** `web:1` */
   name: string
+  entrypoint?: string[]
   command: string[]
+  stopSignal?: string
   env?: string[]
   /** More files by absolute path, in a second layer. */
   files?: Record<string, { content: string | Buffer; mode?: number }>
@@ -43,7 +45,9 @@ export async function busyboxArchive(recipes: ImageRecipe[]): Promise<Buffer> {
         created: epoch.toISOString(),
         config: {
           Env: ['PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', ...(recipe.env ?? [])],
+          Entrypoint: recipe.entrypoint,
           Cmd: recipe.command,
+          StopSignal: recipe.stopSignal,
           Labels: recipe.labels ?? {},
           User: recipe.user ?? '',
           WorkingDir: recipe.workingDir ?? '/',
