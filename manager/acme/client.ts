@@ -74,7 +74,8 @@ const authorizationsMax = 4
 
 /**
  * The requests of ACME (RFC 8555) to one authority. It keeps no state but the directory and nonces. Each method rejects
- * with `AcmeProblem`, `AuthorityAway` or the signal's reason.
+ * with `AcmeProblem`, `AuthorityAway` or the signal's reason. No library is used, because those on npm support neither
+ * renewal information nor profiles.
  */
 export class AcmeClient {
   private directory: Directory | undefined

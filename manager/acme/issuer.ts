@@ -119,6 +119,7 @@ export class Issuer {
     if (!(await store.update((tx) => this.beginOrder(tx, name, planned)))) return undefined
     const replaced = issuedBy(record, authority)
     const url = await client.placeOrder(account, name, replaced && (await renewalIdOf(replaced.chainPem)))
+    // With the URL and key in the store, any leader can continue. A crash before this write leaves one unused order.
     const order = { ...planned, url }
     await this.change(name, (current) => ({ ...current, order }))
     log.info('placed an order for a certificate', { name, url })

@@ -30,6 +30,8 @@ export interface VersionChange<K extends FileTable> {
  * Gives the name of a secret or config to an object with the new content, and updates the services that use the old one.
  * The old object stays for rollbacks. Content that an earlier version has makes that one current again, so that services
  * that were rolled back to it go on. Returns the object that now has the name.
+ *
+ * Each version is a separate object, so that code which knows objects only by id runs and rolls back any of them.
  */
 export function changeVersion<K extends FileTable>(tx: WriteTx, change: VersionChange<K>): Tables[K] {
   const { table, current, version, spec } = change

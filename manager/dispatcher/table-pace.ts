@@ -4,7 +4,10 @@ import { FloodGauge } from '#base/flood-gauge.js'
 /** Beyond this many messages with network tables in a second, changes that can wait are gathered. */
 const messagesPerSecondMax = 500
 
-/** Decides when nodes get the changes of their network tables that can wait. */
+/**
+ * Decides when nodes get the changes of their network tables that can wait: those that take no backend away. They are
+ * batched because a message costs more than its rows.
+ */
 export class TablePace {
   private readonly messages: FloodGauge
   private busyUntilMs = -Infinity

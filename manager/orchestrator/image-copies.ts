@@ -42,7 +42,10 @@ interface Needed {
   shortSinceMs?: number
 }
 
-/** Has two nodes, and each manager that has it anyway, keep every image that no registry has. */
+/**
+ * Has two nodes, and each manager that has it anyway, keep every image that no registry has. A node releases an image
+ * when it asks, before a prune, what services need. So a new leader need not know who keeps what.
+ */
 class ImageCopies implements LoopHandler {
   readonly name = 'image copies'
   readonly ignoresTasks = true

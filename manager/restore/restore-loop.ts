@@ -66,6 +66,7 @@ interface Failure {
 /**
  * Finds a node for each volume of a restored swarm. Its old node comes first, if that has returned. Any other restores
  * it from its backups. Until then the volume's location has `restore`, which keeps its tasks waiting.
+ * Only the restore of a swarm sets that mark, so no other swarm restores a volume by itself, and none does so twice.
  */
 class RestoreLoop implements LoopHandler {
   readonly name = 'volume restorer'

@@ -58,6 +58,7 @@ export class StandbyRound {
       const askedAtMs = clock.monotonicMs()
       const captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId })
       const afterMs = Math.max(0, Math.min(Number(captured.afterMs) || 0, clock.monotonicMs() - askedAtMs))
+      // The primary reports a duration instead of a time, so that no two clocks are compared.
       momentMs = Math.floor(momentMs + afterMs)
       ;({ originals = [] } = await this.inspectPrimary())
       const { details } = captured

@@ -12,7 +12,7 @@ export interface Changes {
   Networks?: NetworkCreate[]
   Services?: ServiceSpec[]
   RemovedServices?: string[]
-  /** The entries of `Services` that get their previous spec by a rollback. Since 0.2.0. */
+  /** The entries of `Services` that get their previous spec by a rollback. */
   RolledBackServices?: string[]
   /** Credentials for the services' images, by the services' names, as in `X-Registry-Auth`. */
   RegistryAuth?: Record<string, string>

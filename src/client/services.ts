@@ -43,12 +43,12 @@ export class ServicesClient {
     })
   }
 
-  /** Not in Docker's API: starts a run of a service that has a schedule. Since 0.2.0. */
+  /** Not in Docker's API: starts a run of a service that has a schedule. */
   run(ref: string): Promise<ServiceRun> {
     return this.client.json('POST', `/skep/v1${at(ref)}/run`)
   }
 
-  /** Not in Docker's API: lets an update go on from its canary. Since 0.2.0. */
+  /** Not in Docker's API: lets an update go on from its canary. */
   promote(ref: string): Promise<void> {
     return this.client.json('POST', `/skep/v1${at(ref)}/promote`)
   }

@@ -107,7 +107,7 @@ export class NodesClient {
     return this.client.json('DELETE', at(ref), { query: { force } })
   }
 
-  /** Says which tasks wait for the node because it holds their volumes. Since 0.2.0. */
+  /** Says which tasks wait for the node because it holds their volumes. */
   async warnings(id: string): Promise<string[]> {
     return (await this.client.json<{ Warnings: string[] }>('GET', `/skep/v1${at(id)}/warnings`)).Warnings
   }

@@ -36,7 +36,7 @@ export interface PlannedChange {
   replaced: number
   started: number
   stopped: number
-  /** Only if the update stops at a canary: the tasks that are replaced after its promotion. Since 0.2.0. */
+  /** Only if the update stops at a canary: the tasks that are replaced after its promotion. */
   afterCanary?: number
   /** Slots that are updated at the same time. 0 is all. */
   parallelism: number

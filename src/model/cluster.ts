@@ -111,7 +111,10 @@ export interface Cluster {
   fipsEnabled: boolean
   /** The newest release whose features the swarm has used. Older nodes cannot be managers. Absent for the first. */
   managerReleaseMin?: string
-  /** Set once the swarm was restored from a backup: whether it holds its schedules, and since when it does or does not. */
+  /**
+   * Set once the swarm was restored from a backup: whether it holds its schedules, and since when it does or does not.
+   * It is outside the spec, because clients replace that as a whole.
+   */
   scheduleHold?: { isHeld: boolean; changedAtMs: number }
   rebalanceRequest?: RebalanceRequest
 }

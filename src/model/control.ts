@@ -40,9 +40,9 @@ export interface Control {
   createService(spec: ServiceSpec): Promise<Service>
   /** `rollback` restores the previous spec instead of the given one. `registryAuthFrom` is reserved. */
   updateService(id: string, version: number, spec: ServiceSpec, rollback: boolean): Promise<Service>
-  /** Starts a run of a service that has a schedule. It is the last one in the result's `runs`. Since 0.2.0. */
+  /** Starts a run of a service that has a schedule. It is the last one in the result's `runs`. */
   runService(ref: string): Promise<Service>
-  /** Lets an update go on from its canary. Since 0.2.0. */
+  /** Lets an update go on from its canary. */
   promoteService(ref: string): Promise<void>
   removeService(ref: string): Promise<void>
   /** Running and desired tasks of each service, for `service ls`. */

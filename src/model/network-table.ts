@@ -27,7 +27,7 @@ export interface NetworkEndpoint {
   aliases: string[]
   /** Whether it gets new connections: it runs, is healthy, and is not about to stop. */
   serving: boolean
-  /** `tasks.NAME` lists it although it does not serve yet, because its service asks for that. Since 0.2.0. */
+  /** `tasks.NAME` lists it although it does not serve yet, because its service asks for that. */
   starting?: boolean
   /** Absent: derived from the IPv4 address. */
   macAddress?: string
@@ -49,9 +49,9 @@ export interface NetworkService {
   preferLocal: boolean
   /** Published TCP ports (ingress mode) whose connections start with a PROXY protocol v2 header. */
   proxyProtocolPorts: number[]
-  /** Only on the network of the HTTP proxies. Since 0.2.0. */
+  /** Only on the network of the HTTP proxies. */
   http?: ServiceRoutes
-  /** Absent for a service that never sleeps. Since 0.2.0. */
+  /** Absent for a service that never sleeps. */
   sleep?: SleepState
 }
 
@@ -65,7 +65,7 @@ export interface ServiceRoutes {
   createdAtMs: number
 }
 
-/** Other data for the HTTP proxies, such as settings and certificates. Nodes keep it in memory only. Since 0.2.0. */
+/** Other data for the HTTP proxies, such as settings and certificates. Nodes keep it in memory only. */
 export interface HttpRow {
   networkId: NetworkId
   key: string

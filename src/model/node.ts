@@ -138,7 +138,7 @@ export interface Node {
   /** The role in the certificate that the node uses now. It follows `spec.role` with a delay. */
   observedRole: NodeRole
   certificate: NodeCertificate
-  /** Its address on the network of the HTTP proxies, while that exists. Set by the allocator. Since 0.2.0. */
+  /** Its address on the network of the HTTP proxies, while that exists. Set by the allocator. */
   httpAddress?: string
 }
 

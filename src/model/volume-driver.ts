@@ -5,7 +5,7 @@ export interface VolumeDriver {
 }
 
 /**
- * The kind of the question that asks a node about the driver of a volume, since 0.2.0. Its body is the volume's name. The
+ * The kind of the question that asks a node about the driver of a volume. Its body is the volume's name. The
  * answer is a `VolumeDriver` in JSON, or `null` if the node does not have the volume.
  */
 export const volumeDriverQuestion = 'volume-driver'

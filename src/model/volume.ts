@@ -76,7 +76,7 @@ export interface VolumePublish {
   state: PublishState
   /** The driver's data for the node. */
   publishContext: Record<string, string>
-  /** The node may only read it, because one node at a time may write. Since 0.2.0. */
+  /** The node may only read it, because one node at a time may write. */
   readOnly?: boolean
   /** Why the next state is not reached yet. Empty if nothing has failed. */
   message: string

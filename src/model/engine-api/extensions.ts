@@ -10,7 +10,7 @@ export type SwarmService = Omit<Service, 'UpdateStatus'> & {
   Skep?: ServiceExtensions
 }
 
-/** The leader's data about a service, outside its spec. Since 0.2.0. */
+/** The leader's data about a service, outside its spec. */
 export interface ServiceExtensions {
   /** The latest steps that the leader took by itself, oldest first. */
   Decisions?: { Time: string; Kind: string; Reason: string }[]
