@@ -3,27 +3,30 @@ import { nodeSpec } from '#model/node.js'
 import type { Field, Fields } from '#model/schema/message.js'
 import { configSpec, secretSpec } from '#model/secret.js'
 import { serviceSpec } from '#model/service.js'
+import { formatReleaseTable, type Row } from './markdown-table.js'
 
 const introduction = `# Fields that skep adds to specs
 
 <!-- Written by \`npm run docs\` from the declarations in src/model: edit those. -->
 
-They are in objects named \`Skep\`. [API](api.md#additions) says what they mean. \`[]\` marks a list.
+They are in objects named \`Skep\`. [API](api.md#added-fields) says what they mean. \`[]\` marks a list.
 `
 
-/** The text of docs/api-fields.md: a table for each object named `Skep` that `src/model` declares. */
-export function apiFieldsPage(): string {
-  const rowsByObject = new Map<string, string[]>()
+/** The text of docs/reference/api-fields.md: a table for each object named `Skep` that `src/model` declares. */
+export function apiFieldsPage(previous: string): string {
+  const rowsByObject = new Map<string, Row[]>()
   for (const spec of [serviceSpec, nodeSpec, secretSpec, configSpec, clusterSpec]) {
     for (const { path, field } of listFields(spec.fields, spec.proto)) {
       const [, object, name] = /^(.*?\.Skep)\.(.*)$/.exec(path) ?? []
       if (object === undefined) continue
-      rowsByObject.set(object, [...(rowsByObject.get(object) ?? []), `| \`${name}\` | ${describeType(field)} |\n`])
+      rowsByObject.set(object, [...(rowsByObject.get(object) ?? []), [`\`${name}\``, describeType(field)]])
     }
   }
-  const sections = [...rowsByObject].map(
-    ([object, rows]) => `\n## \`${object}\`\n\n| field | type |\n| --- | --- |\n${rows.join('')}`,
-  )
+  const sections = [...rowsByObject].map(([object, rows]) => {
+    const heading = `\n## \`${object}\`\n\n`
+    const previousTable = previous.split(heading)[1]?.split('\n\n')[0] ?? ''
+    return heading + formatReleaseTable(['field', 'type'], rows, previousTable)
+  })
   return introduction + sections.join('')
 }
 

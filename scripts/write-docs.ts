@@ -1,7 +1,7 @@
-// Writes the pages that follow from the declarations of commands and specs, and man pages for packages.
-//   npm run docs                 docs/cli and docs/api-fields.md
+// Writes the pages that follow from the declarations in the source, and man pages for packages.
+//   npm run docs                 docs/cli, and the pages in manual-tables.ts
 //   npm run docs -- --man DIR    man pages into DIR
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { globalFlags } from '#client/config/contexts/endpoint.js'
 import { daemonManPage, manPages } from '#cli/manual/man.js'
@@ -9,8 +9,8 @@ import { optionsOf } from '#cli/manual/pages.js'
 import { sections } from '#cli/tree.js'
 import { version } from '#cli/version.js'
 import { daemonFlags } from '#daemon/flags.js'
-import { apiFieldsPage } from './api-fields.js'
 import { cliDocs } from './manual-pages.js'
+import { pageUpdates } from './manual-tables.js'
 
 function write(folder: string, pages: ReadonlyMap<string, string>): void {
   mkdirSync(folder, { recursive: true })
@@ -23,7 +23,10 @@ if (option === undefined) {
   const pages = cliDocs()
   write(docs, pages)
   for (const name of readdirSync(docs)) if (!pages.has(name)) rmSync(join(docs, name))
-  writeFileSync(join(docs, '../api-fields.md'), apiFieldsPage())
+  for (const [page, update] of Object.entries(pageUpdates)) {
+    const path = join(import.meta.dirname, '..', page)
+    writeFileSync(path, update(readFileSync(path, 'utf8')))
+  }
 } else if (option === '--man' && folder !== undefined) {
   const commands = sections.flatMap((section) => section.commands)
   write(folder, manPages(commands, optionsOf(globalFlags), version))

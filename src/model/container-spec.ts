@@ -197,7 +197,7 @@ const modeOf = (what: string, valid: RegExp) => ({
   fault: (mode: string) => (valid.test(mode) ? undefined : `ContainerSpec: invalid ${what} mode: ${mode}`),
 })
 
-/** The container part of a task's spec. `docs/contributing.md` lists what else a new field needs. */
+/** The container part of a task's spec. `docs/internals/contributing.md` lists what else a new field needs. */
 export const containerSpec = message('ContainerSpec', {
   image: field(1, 'Image', text, { always: true }),
   labels: field(2, 'Labels', labels),

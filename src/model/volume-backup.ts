@@ -121,7 +121,7 @@ export function backupPath(volume: string, verb: BackupVerb): string {
   return `/skep/v1/volumes/${encodeURIComponent(volume)}/${verb}`
 }
 
-/** The query parameters of the routes, which docs/api.md explains. */
+/** The query parameters of the routes, which docs/reference/api-routes.md explains. */
 export type BackupQuery = Partial<
   Record<'repository' | 'secret' | 'node' | 'at' | 'id' | 'beside', string | undefined> &
     Record<'init' | 'alone' | 'allowForeign' | 'takeOver' | 'dryRun', boolean | undefined>

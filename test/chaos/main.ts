@@ -1,2 +1,2 @@
-/** `npm run chaos` has two runs, each with its own flags. See `docs/contributing.md`. */
+/** `npm run chaos` has two runs, each with its own flags. See `docs/internals/testing.md`. */
 await (process.argv.includes('--soak') ? import('./soak/main.js') : import('./managers.js'))

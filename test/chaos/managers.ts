@@ -1,6 +1,6 @@
 /**
  * Five managers under kills, cuts, pauses and full disks, with a writer and a reader on each. No acknowledged write may
- * be lost, and no read may show the past. See `docs/contributing.md`.
+ * be lost, and no read may show the past. See `docs/internals/reliability.md`.
  *     npm run chaos -- [--minutes 10] [--seed N] [--hosts 5]
  */
 import { mkdirSync, writeFileSync } from 'node:fs'

@@ -1,6 +1,6 @@
 /**
  * Plays seeded commands and edits with docker compose and with `skep compose`, and compares what they do. See
- * `docs/contributing.md`.
+ * `docs/internals/testing.md`.
  *     npm run compose-check -- [--first 1] [--seeds 200] [--seed N]... [--jobs 2] [--skep PROGRAM]
  */
 import { existsSync } from 'node:fs'

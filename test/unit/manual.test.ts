@@ -1,20 +1,25 @@
 import { strict as assert } from 'node:assert'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { apiRoutes } from '#api/routes.js'
-import { apiFieldsPage } from '../../scripts/api-fields.js'
-import { fakeDeps } from '../support/fake-backends.js'
+import { currentRelease, firstRelease, isAtLeast } from '#model/release.js'
+import { pageUpdates } from '../../scripts/manual-tables.js'
+import { formatReleaseTable, generatedTable, parseRows } from '../../scripts/markdown-table.js'
 
 const root = join(import.meta.dirname, '../..')
-const readPage = (path: string): string => readFileSync(join(root, path), 'utf8')
-const withoutCodeBlocks = (text: string): string => text.replaceAll(/^```.*?^```/gms, '')
-const pages = ['README.md', ...readdirSync(join(root, 'docs')).map((name) => `docs/${name}`)].filter((path) =>
-  path.endsWith('.md'),
-)
+const read = (path: string): string => readFileSync(join(root, path), 'utf8')
+const withoutCodeBlocks = (text: string): string => text.replaceAll(/^ *```.*?^ *```/gms, '')
+const listPages = (directory: string): string[] => listFiles(directory).filter((path) => path.endsWith('.md'))
+const pages = ['README.md', ...listPages('docs')]
+
+function listFiles(directory: string): string[] {
+  return readdirSync(join(root, directory), { recursive: true, encoding: 'utf8' })
+    .map((name) => join(directory, name))
+    .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile())
+}
 
 /** The anchors that GitHub gives to the headings of a page. */
 function listAnchors(page: string): string[] {
-  return [...withoutCodeBlocks(readPage(page)).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
+  return [...withoutCodeBlocks(read(page)).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()
       .replaceAll(/[^\w -]/g, '')
@@ -22,28 +27,93 @@ function listAnchors(page: string): string[] {
   )
 }
 
-describe('the pages of the manual', () => {
-  it('list the fields that skep adds to the API: after a change, run `npm run docs`', () => {
-    assert.equal(readPage('docs/api-fields.md'), apiFieldsPage())
-  })
+/** The targets of a page's links into the repository, from its root and with their anchors. */
+function listLinks(page: string): string[] {
+  return [...withoutCodeBlocks(read(page)).matchAll(/\]\((?!https?:)([^)#]*)(#[^)]+)?\)/g)].map(
+    ([, file, anchor = '']) => (file ? join(dirname(page), file) : page) + anchor,
+  )
+}
 
-  it('list the routes that skep adds to the API', () => {
-    const page = readPage('docs/api.md').replaceAll(/\/(NAME|ID)\b/g, '/:')
-    const missing = apiRoutes(fakeDeps())
-      .map(({ method, path }) => `${method} ${path.replaceAll(/:\w+/g, ':')}`)
-      .filter((route) => route.includes(' /skep/') && !page.includes(`\`${route}`))
-    assert.deepEqual(missing, [])
-  })
+function isBroken(link: string): boolean {
+  const [file = '', anchor] = link.split('#')
+  return !existsSync(join(root, file)) || (anchor !== undefined && !listAnchors(file).includes(anchor))
+}
 
-  it('link only to files and headings that exist', () => {
-    const broken = pages.flatMap((page) =>
-      [...withoutCodeBlocks(readPage(page)).matchAll(/\]\((?!https?:)([^)#]*)(?:#([^)]+))?\)/g)]
-        .filter(([, file, anchor]) => {
-          const target = file ? join(dirname(page), file) : page
-          return !existsSync(join(root, target)) || (anchor !== undefined && !listAnchors(target).includes(anchor))
-        })
-        .map(([link]) => `${page}: ${link}`),
+/** Fails with all that `find` returns, each after the name of its file. */
+function assertNone(files: readonly string[], find: (file: string) => readonly string[]): void {
+  assert.notEqual(files.length, 0)
+  assert.deepEqual(
+    files.flatMap((file) => find(file).map((found) => `${file}: ${found}`)),
+    [],
+  )
+}
+
+describe('the manual', () => {
+  for (const [page, update] of Object.entries(pageUpdates))
+    it(`matches the source in ${page}: after a change, run \`npm run docs\``, () => {
+      assert.equal(read(page), update(read(page)))
+    })
+
+  it('describes each row that `npm run docs` has added', () => {
+    assertNone(Object.keys(pageUpdates), (page) =>
+      parseRows(generatedTable.exec(read(page))?.[0] ?? '')
+        .filter((cells) => cells.includes(''))
+        .map(String),
     )
-    assert.deepEqual(broken, [])
+  })
+
+  it('keeps the release and description of a generated row, and gives a new row the current release', () => {
+    const header = '| name | meaning | since |\n| --- | --- | --- |\n'
+    const kept = '| kept | on \\| off | 0.1.0 |\n'
+    assert.equal(
+      formatReleaseTable(['name', 'meaning'], [['kept'], ['new']], `${header}| gone | text | 0.1.0 |\n${kept}`),
+      `${header}${kept}| new |  | ${currentRelease} |\n`,
+    )
+  })
+
+  it('links only to files and headings that exist', () => {
+    assertNone([...pages, ...listPages('examples')], (page) => listLinks(page).filter(isBroken))
+  })
+
+  it('has the pages and headings that errors, help, comments and examples name', () => {
+    const files = ['.ci', 'agent', 'examples', 'manager', 'proto', 'scripts', 'src', 'test'].flatMap(listFiles)
+    // The page of another project follows the address of its repository and a comma.
+    const mention = /docs\/(?<!github\.com\/\S+(?:,[\s*]+)?docs\/)[\w/-]+\.(?:md|png)(?:#[\w-]+)?/g
+    assertNone([...files, '.gitattributes', '.oxlintrc.json'], (file) =>
+      (read(file).match(mention) ?? []).filter(isBroken),
+    )
+  })
+
+  it("lists every page in the README's index or in the index of commands", () => {
+    const listed = new Set(['README.md', ...listLinks('README.md'), ...listLinks('docs/cli/README.md')])
+    assertNone(pages, (page) => (listed.has(page) ? [] : ['is not listed']))
+  })
+
+  it('names releases only on the upgrade page, in generated columns and in the output of commands', () => {
+    const exempt = ['docs/operate/upgrade.md', 'docs/reference/api-fields.md']
+    assertNone(
+      pages.filter((page) => !exempt.includes(page)),
+      (page) => {
+        const text = read(page)
+          .replaceAll(/^```console.*?^```/gms, '')
+          .replace(generatedTable, (table) => table.replaceAll(/[\d.]+ \|$/gm, ''))
+        const versions = text.match(/(?<![\d.])\d+\.\d+\.\d+(?!\.?\d)/g) ?? []
+        return versions.filter((version) => isAtLeast(version, firstRelease) && isAtLeast(currentRelease, version))
+      },
+    )
+  })
+
+  it('names only source files that exist in the pages for developers', () => {
+    const path = /(?<=`)(?:agent|manager|proto|scripts|src|test)\/[\w./-]*(?=`)/g
+    assertNone(listPages('docs/internals'), (page) => (read(page).match(path) ?? []).filter(isBroken))
+  })
+
+  it("lists all of the leader's loops", () => {
+    const imports = read('manager/leader-loops.ts').matchAll(/^import \{ \w+Loops?\b.* from '\.\/(.*)\.js'$/gm)
+    const page = read('docs/internals/architecture.md')
+    assertNone(
+      [...imports].map(([, module]) => `${module}.ts`),
+      (file) => (page.includes(`| \`${file}\` |`) ? [] : ['is not listed']),
+    )
   })
 })

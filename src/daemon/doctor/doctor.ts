@@ -152,7 +152,7 @@ export class Doctor {
     else if (swarm.error !== '')
       findings.push(problem('swarm', `this node cannot take part in its swarm: ${swarm.error}`))
     if (membership) {
-      const remedy = 'let the node leave the swarm and join again: docs/operations.md has the steps for managers'
+      const remedy = 'let the node leave the swarm and join again: docs/operate/failover.md has the steps for managers'
       const { certPem } = membership.identity.current()
       findings.push(
         certificateFinding("this node's certificate", certPem, clock.nowMs(), { renewed: true, remedy }),

@@ -38,7 +38,7 @@ function httpNetworkFindings(tables: ClusterTables): Finding[] {
       Check,
       Level: 'warning',
       Message: `requests travel to tasks on other hosts unencrypted: a node could not encrypt when network ${httpNetworkName} was created`,
-      Remedy: 'give all nodes WireGuard, then have the network created again: docs/https.md has the steps',
+      Remedy: 'give all nodes WireGuard, then have the network created again: docs/reference/https.md has the steps',
     },
   ]
 }

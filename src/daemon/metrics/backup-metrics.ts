@@ -1,7 +1,7 @@
 import type { VolumeBackupStatus } from '#model/backup-status.js'
 import { MetricsWriter } from './metrics-writer.js'
 
-const helps = {
+export const helps = {
   skep_volume_backup_failed: 'Whether the last scheduled backup of the volume has failed',
   skep_volume_backup_overdue: 'Whether a scheduled backup of the volume is overdue',
   skep_volume_backup_last_success_timestamp_seconds: 'The moment of the last good backup, in Unix seconds, or 0',

@@ -1,7 +1,7 @@
 import type { HttpCertificateStatus } from '#model/http-status.js'
 import { MetricsWriter } from './metrics-writer.js'
 
-const helps = {
+export const helps = {
   skep_http_certificate_expiry_timestamp_seconds: 'The end of the certificate of a name, in Unix seconds, or 0',
   skep_http_certificate_expiring: 'Whether the certificate of a name ends soon or has ended',
   skep_http_certificate_failed: 'Whether the last attempt to get a certificate for a name has failed',

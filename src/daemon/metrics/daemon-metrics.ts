@@ -39,7 +39,7 @@ const loopPeriodMs = 100
  * "Collect Docker metrics with Prometheus"), the metrics of the process and event loop, and the metrics of containers.
  */
 export class DaemonMetrics {
-  private readonly registry = new Registry()
+  readonly registry = new Registry()
   private readonly layers: LayerSizes
   private asked = false
 

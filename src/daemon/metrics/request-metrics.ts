@@ -3,7 +3,7 @@ import { TimeSlice } from '#sys/time-slice.js'
 import type { RequestFigures } from '#manager/usage/request-figures.js'
 import { MetricsWriter } from './metrics-writer.js'
 
-const help = {
+export const helps = {
   skep_http_requests_total: 'The number of requests that have ended at all proxies',
   skep_http_request_errors_total: 'The number of requests that got a status of 500 or more, from a task or a proxy',
   skep_http_request_latency_seconds: 'The time until the answer began',
@@ -13,7 +13,7 @@ const help = {
 
 /** The requests of each route. No label has a client's text. Empty in a swarm without routes. */
 export async function requestMetrics(requests: RequestFigures): Promise<string> {
-  const writer = new MetricsWriter(help)
+  const writer = new MetricsWriter(helps)
   const slice = new TimeSlice()
   const services = new Map<string, string>()
   for (const { service, route, counts } of requests.listRoutes()) {

@@ -1,7 +1,7 @@
 import type { VolumeStandbyStatus } from '#model/standby-status.js'
 import { MetricsWriter } from './metrics-writer.js'
 
-const helps = {
+export const helps = {
   skep_volume_standby_failed: 'Whether the last standby copy of the volume has failed',
   skep_volume_standby_overdue: 'Whether a standby copy of the volume is overdue',
   skep_volume_standby_last_success_timestamp_seconds: 'The moment of the last good standby copy, in Unix seconds, or 0',

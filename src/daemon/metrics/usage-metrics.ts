@@ -26,15 +26,22 @@ const gauges: Record<string, { help: string; read: (item: UsageItemJson) => numb
   },
 }
 
+const kinds = ['service', 'node'] as const
+
+export const helps: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    kinds.flatMap((kind) => Object.entries(gauges).map(([name, { help }]) => [`swarm_${kind}_${name}`, help])),
+  ),
+  swarm_usage_omitted: 'The number of services or nodes without series',
+}
+
 /** The usage of the swarm's services and nodes. A figure that is missing has no sample. */
 export async function usageMetrics(usage: Pick<ClusterUsage, 'describe'>): Promise<string> {
-  const helps: Record<string, string> = { swarm_usage_omitted: 'The number of services or nodes without series' }
   const writer = new MetricsWriter(helps)
   const slice = new TimeSlice()
-  for (const kind of ['service', 'node'] as const) {
+  for (const kind of kinds) {
     const { Items: items } = await usage.describe({ scope: `${kind}s`, services: [], nodes: [], history: false })
     writer.add('swarm_usage_omitted', { kind }, Math.max(0, items.length - itemsMax))
-    for (const [name, { help }] of Object.entries(gauges)) helps[`swarm_${kind}_${name}`] = help
     for (const item of items.slice(0, itemsMax)) {
       const labels = { [`${kind}_id`]: item.ID, [`${kind}_name`]: item.Name }
       for (const [name, { read }] of Object.entries(gauges)) {

@@ -29,7 +29,7 @@ export function swarmBackupFindings(status: BackupStatus | undefined): Finding[]
   return report('ok', `is next due at ${status.NextTime} (${last})`)
 }
 
-const helps = {
+export const helps = {
   skep_swarm_backup_failed: "Whether this manager's last scheduled backup of the swarm has failed",
   skep_swarm_backup_overdue: "Whether this manager's scheduled backup of the swarm is overdue",
   skep_swarm_backup_last_success_timestamp_seconds: 'The moment of its last good backup, in Unix seconds, or 0',

@@ -1,6 +1,6 @@
 /**
  * Three hosts under steady load and an update every 20 s. No request and no acknowledged row may be lost, and nothing
- * may keep growing. See `docs/contributing.md`.
+ * may keep growing. See `docs/internals/testing.md`.
  *     npm run chaos -- --soak [--minutes 30]
  */
 import { join } from 'node:path'

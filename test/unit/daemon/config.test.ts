@@ -84,7 +84,7 @@ describe('the daemon’s configuration', () => {
     assert.throws(() => load({}, '--feature', 'cdi=maybe'), /invalid feature "cdi=maybe"/)
   })
 
-  it('knows all settings of dockerd, or tells why not, as the manual does', () => {
+  it('knows all settings of dockerd, or tells why not', () => {
     // The flags of dockerd 29.7.2.
     const flags = `add-runtime allow-direct-routing authorization-plugin bip bip6 bridge bridge-accept-fwmark
       cdi-spec-dir cgroup-parent config-file containerd containerd-namespace containerd-plugins-namespace cpu-rt-period
@@ -100,12 +100,6 @@ describe('the daemon’s configuration', () => {
       userns-remap validate version`.split(/\s+/)
     assert.deepEqual(
       flags.filter((name) => Object.hasOwn(daemonFlags, name) === Object.hasOwn(unsupportedSettings, name)),
-      [],
-    )
-    const manual = readFileSync(join(import.meta.dirname, '../../../docs/configuration.md'), 'utf8')
-    const rows = Object.entries(unsupportedSettings).map(([name, reason]) => `| \`${name}\` | ${reason} |`)
-    assert.deepEqual(
-      rows.filter((row) => !manual.includes(row)),
       [],
     )
     assert.throws(() => load({ rootless: true, nonsense: 1 }), /option: rootless, nonsense\n"rootless" of dockerd is/)
@@ -147,7 +141,7 @@ describe('the daemon’s configuration', () => {
   })
 
   it('accepts the settings that the manual gives for the CIS benchmark', () => {
-    const manual = readFileSync(join(import.meta.dirname, '../../../docs/cis-benchmark.md'), 'utf8')
+    const manual = readFileSync(join(import.meta.dirname, '../../../docs/reference/cis-benchmark.md'), 'utf8')
     const [, settings = ''] = /```json\n(\{\n {2}"icc"[^]*?)```/.exec(manual) ?? []
     const { icc, 'no-new-privileges': restricted, 'userns-remap': remap } = load(settings)
     assert.deepEqual([icc, restricted, remap], [false, true, 'default'])

@@ -1,0 +1,89 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { apiRoutes } from '#api/routes.js'
+import { helps as backupHelps } from '#daemon/metrics/backup-metrics.js'
+import { helps as certificateHelps } from '#daemon/metrics/certificate-metrics.js'
+import { DaemonMetrics, type MetricsDeps } from '#daemon/metrics/daemon-metrics.js'
+import { help as containerHelps } from '#daemon/metrics/metrics-writer.js'
+import { helps as requestHelps } from '#daemon/metrics/request-metrics.js'
+import { helps as standbyHelps } from '#daemon/metrics/standby-metrics.js'
+import { helps as usageHelps } from '#daemon/metrics/usage-metrics.js'
+import { helps as swarmBackupHelps } from '#daemon/swarm-backups/reports.js'
+import { unsupportedSettings } from '#daemon/unsupported-settings.js'
+import { describePackages, hostPrograms, type HostProgram } from '#model/host-programs.js'
+import { scheduleLabels } from '#model/job-runs.js'
+import { fakeDeps } from '#test/support/fake-backends.js'
+import { apiFieldsPage } from './api-fields.js'
+import { formatReleaseTable, formatTable, generatedTable } from './markdown-table.js'
+
+/** Takes a text as it is in the repository, and returns what it should be. */
+type Update = (previous: string) => string
+
+/** The pages outside docs/cli that `npm run docs` updates. */
+export const pageUpdates: Readonly<Record<string, Update>> = {
+  'docs/install.md': replaceTable(programsTable),
+  'docs/reference/api-fields.md': apiFieldsPage,
+  'docs/reference/api-routes.md': replaceTable(routesTable),
+  'docs/reference/configuration.md': replaceTable(unsupportedSettingsTable),
+  'docs/reference/labels.md': replaceTable(labelsTable),
+  'docs/reference/metrics.md': replaceTable(metricsTable),
+}
+
+function replaceTable(update: Update): Update {
+  return (page) => {
+    if (!generatedTable.test(page)) throw new Error(`"${page.split('\n', 1)[0]}" has no table for \`npm run docs\``)
+    return page.replace(generatedTable, update)
+  }
+}
+
+function programsTable(): string {
+  const needs = { required: 'required', feature: 'recommended', someHosts: 'some hosts', rare: 'optional' }
+  const rows = Object.values<HostProgram>(hostPrograms).map((program) => {
+    const name = describePackages(program) + (program.versionMin === undefined ? '' : ` ${program.versionMin}+`)
+    return [name, needs[program.need], program.purpose]
+  })
+  return formatTable(['package', 'need', 'used for'], rows)
+}
+
+function unsupportedSettingsTable(): string {
+  const rows = Object.entries(unsupportedSettings).map(([name, reason]) => [`\`${name}\``, reason])
+  return formatTable(['flag or key', 'reason, or alternative'], rows)
+}
+
+function routesTable(previous: string): string {
+  const rows = apiRoutes(fakeDeps())
+    .filter(({ path }) => path.startsWith('/skep/'))
+    .sort((a, b) => a.path.localeCompare(b.path, 'en'))
+    .map(({ method, path }) => [`\`${method} ${path.replaceAll(/:(\w+)/g, '{$1}')}\``])
+  return formatReleaseTable(['route', 'description'], rows, previous)
+}
+
+/** Labels have no common list, so this finds their names among the strings of src/model. */
+function labelsTable(previous: string): string {
+  const model = join(import.meta.dirname, '../src/model')
+  const names = readdirSync(model, { recursive: true, encoding: 'utf8' })
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) => readFileSync(join(model, file), 'utf8').match(/(?<=')skep\.[a-z.-]+(?=')/g) ?? [])
+  const rows = [...new Set([...names, ...Object.values(scheduleLabels)])]
+    .sort()
+    .map((name) => [`\`${name.replace(/\.$/, '.*')}\``])
+  return formatReleaseTable(['label', 'on', 'meaning'], rows, previous)
+}
+
+function metricsTable(previous: string): string {
+  // The constructor only registers the metrics. Nothing else of a daemon is used until they are read.
+  const parts = { engine: { context: { host: { cpus: 0, memoryBytes: 0 }, observer: {} } }, events: {} }
+  const registered = new DaemonMetrics({ parts } as MetricsDeps).registry.getMetricsAsArray()
+  const helps = {
+    ...requestHelps,
+    ...certificateHelps,
+    ...backupHelps,
+    ...standbyHelps,
+    ...swarmBackupHelps,
+    ...usageHelps,
+    ...Object.fromEntries(registered.map(({ name, help }) => [name, help])),
+    ...containerHelps,
+  }
+  const rows = Object.entries(helps).map(([name, help]) => [`\`${name}\``, help])
+  return formatReleaseTable(['metric', 'meaning'], rows, previous)
+}
