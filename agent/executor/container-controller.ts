@@ -137,6 +137,8 @@ export class ContainerController implements Controller {
     const container = await this.inspect()
     const id = container.Id as string
     const isNew = !hasRun(container)
+    // The task names its container by now, but the start may have to wait for its turn.
+    using pendingStart = isNew ? this.deps.engine.announceStart(id) : undefined
     // The host may have restarted since the container was created. Then its files and mounts are gone.
     if (isNew && !this.hasFiles) {
       await mountVolumes(this.task, this.deps.volumes, signal)
@@ -150,6 +152,8 @@ export class ContainerController implements Controller {
         await this.ensureProofs(signal)
         await this.deps.limit.run(() => this.startOnce(id), signal)
       }
+      // Requests do not wait for hooks or health checks.
+      pendingStart?.[Symbol.dispose]()
       await this.postStart(id, signal)
       if (events) {
         changed()

@@ -23,6 +23,8 @@ export interface TaskEngine {
     options?: { imageId?: string },
   ): Promise<ContainerCreateResponse>
   inspect(ref: string, options: { size: boolean }): Promise<ContainerInspectResponse>
+  /** Until the result is disposed, requests that need the container to run wait for its start. */
+  announceStart(ref: string): Disposable
   /** Throws `notModified` if it runs. */
   start(ref: string): Promise<void>
   /** Ends a container for good: stops it if it runs, and refuses further starts with `reason`. */

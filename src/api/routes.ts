@@ -2,6 +2,7 @@ import type { ApiDeps } from './backends.js'
 import { buildRoutes } from './build/handlers.js'
 import { configRoutes } from './configs/handlers.js'
 import { containerRoutes } from './containers/handlers.js'
+import { withStartWaits } from './containers/start-waits.js'
 import { eventRoutes } from './events/handlers.js'
 import { execRoutes } from './exec/handlers.js'
 import { httpRoutes } from './http/handlers.js'
@@ -31,7 +32,10 @@ export function apiRoutes(deps: ApiDeps): Route[] {
   return [
     ...systemRoutes(deps),
     ...eventRoutes(deps),
-    ...withTaskRoutes([...containerRoutes(deps), ...execRoutes(deps), ...connectionRoutes(deps)], deps),
+    ...withTaskRoutes(
+      withStartWaits([...containerRoutes(deps), ...execRoutes(deps), ...connectionRoutes(deps)], deps),
+      deps,
+    ),
     ...imageRoutes(deps),
     ...buildRoutes(deps),
     ...networkRoutes(deps),

@@ -47,6 +47,10 @@ export class FakeContainers implements ContainersBackend {
     throw notFound(`No such container: ${ref}`)
   }
 
+  waitForStart(): Promise<void> {
+    return Promise.resolve()
+  }
+
   async statPath(ref: string, path: string) {
     this.find(ref)
     if (path !== '/file') throw notFound(`Could not find the file ${path} in container ${ref}`)

@@ -77,6 +77,10 @@ export class FakeEngine implements TaskEngine {
     this.publish(container, `health_status: ${status}`)
   }
 
+  announceStart(): Disposable {
+    return { [Symbol.dispose]: () => undefined }
+  }
+
   async list(options: { all: boolean; filters: ListFilters }) {
     await Promise.resolve()
     return [...this.containers.values()]

@@ -39,6 +39,8 @@ export class Container {
   staysAfterExit = false
   /** Set while a user restarts it. Resolves when that has succeeded or failed. */
   userRestart: Promise<void> | undefined
+  /** Starts that are under way or wait for their turn. Each resolves when it has succeeded or failed. */
+  readonly pendingStarts = new Set<Promise<void>>()
   /** Set while it runs with health checks. */
   healthChecks: HealthChecks | undefined
   /** Set while it waits for a restart by its policy. */
@@ -75,6 +77,10 @@ export class Container {
   }
   get isUp(): boolean {
     return hasProcesses(this.status)
+  }
+
+  get isStartPending(): boolean {
+    return !this.isUp && this.pendingStarts.size > 0
   }
 
   /** Whether it has ended, and no start is in progress or due. */

@@ -57,6 +57,7 @@ import { mountPoints } from './files/mount-points.js'
 import { connectNetwork, disconnectNetwork, removeLink } from './net/networks.js'
 import { pruneContainers } from './prune.js'
 import { handleOutOfMemory } from './life/out-of-memory.js'
+import { announceStart, waitForStart } from './life/pending-start.js'
 import { recover } from './life/recover.js'
 import { removeContainer } from './life/remove.js'
 import { startContainer } from './life/start.js'
@@ -303,6 +304,17 @@ export class Engine implements AsyncDisposable {
 
   async start(ref: string): Promise<void> {
     await this.measureAction('start', () => startContainer(this.context, this.find(ref)))
+  }
+
+  /** See `announceStart`. */
+  announceStart(ref: string): Disposable {
+    return announceStart(this.find(ref))
+  }
+
+  /** See `waitForStart`. Resolves at once for an unknown container. */
+  async waitForStart(ref: string, limitMs?: number): Promise<void> {
+    const container = this.context.store.findIfThere(ref)
+    if (container) await waitForStart(this.context, container, limitMs)
   }
 
   async stop(ref: string, options: StopOptions = {}): Promise<void> {

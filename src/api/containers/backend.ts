@@ -25,6 +25,8 @@ export interface ContainersBackend {
   inspect(ref: string, options: { size: boolean }): Promise<ContainerInspectResponse>
   /** Throws `notModified` if it already runs. */
   start(ref: string): Promise<void>
+  /** Resolves when a start that is under way has ended, or takes too long. At once for an unknown container. */
+  waitForStart(ref: string, limitMs?: number): Promise<void>
   /** Throws `notModified` if it does not run. `timeoutSeconds` -1 waits without a limit. */
   stop(ref: string, options: { signal?: string; timeoutSeconds?: number }): Promise<void>
   restart(ref: string, options: { signal?: string; timeoutSeconds?: number }): Promise<void>

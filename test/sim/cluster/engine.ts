@@ -98,6 +98,7 @@ export class SimEngine {
         if (this.luck.slow > 0) await work()
         return inspected(this.find(ref))
       },
+      announceStart: () => ({ [Symbol.dispose]: () => undefined }),
       start: async (ref) => {
         await work()
         this.start(this.find(ref))

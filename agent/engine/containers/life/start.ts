@@ -6,12 +6,18 @@ import type { EngineContext } from '../context.js'
 import { admitForStart } from './admission.js'
 import { neededContainers } from './dependencies.js'
 import { launch } from './launch.js'
+import { announceStart, waitForStart } from './pending-start.js'
 
 /**
  * Starts a stopped container. Throws `notModified` if it runs, `conflict` if its state does not allow it, `forbidden`
  * if a policy refuses its image, and the runtime's message if its program cannot be run. A failure leaves nothing behind.
  */
 export async function startContainer(context: EngineContext, container: Container): Promise<void> {
+  for (const id of neededContainers(container.record)) {
+    const needed = context.store.byExactId(id)
+    if (needed?.isStartPending) await waitForStart(context, needed)
+  }
+  using _pending = announceStart(container)
   await container.exclusive(async () => {
     assertStartable(container)
     const admitted = await admitForStart(context, container)
