@@ -18,6 +18,11 @@ export function findTask(tx: ReadTx, ref: string): Task | undefined {
   return findInSlot(tx, service, rest.join('.'))
 }
 
+/** Whether the reference has a form for which `findTask` can find something. */
+export function mayNameTask(ref: string): boolean {
+  return ref.includes('.') || (ref.length >= idPrefixLengthMin && /^[0-9a-z]+$/.test(ref))
+}
+
 /** The slot as it is written in names. Tasks of global services have their node instead. */
 export function slotName({ slot, nodeId }: Task): string {
   return slot > 0 ? String(slot) : nodeId

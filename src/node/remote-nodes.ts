@@ -1,4 +1,5 @@
 import type { Duplex } from 'node:stream'
+import { TimeLimit, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { ApiUser } from '#model/api-user.js'
 import { nodeName, NodeState } from '#model/node.js'
@@ -11,11 +12,32 @@ import { containerName } from '#agent/executor/container-spec.js'
 import type { Manager } from '#manager/manager.js'
 import { resolve } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { findInSlot, findTask, slotName } from '#manager/store/task-lookup.js'
+import { findInSlot, findTask, mayNameTask, slotName } from '#manager/store/task-lookup.js'
 
-// Both functions read this manager's own copy of the store, so they answer at once, also without a leader.
+// These functions read this manager's own copy of the store, so they also answer without a leader.
 
-/** See `RemoteBackend.locateTask`. */
+const catchUpMaxMs = 2_000
+
+/**
+ * See `RemoteBackend.locateTask`. Clients learn of a task's container from the leader, so a follower that knows of none
+ * catches up before it says so.
+ */
+export async function locateCurrentTask(
+  { store, raft }: Pick<Manager, 'store' | 'raft'>,
+  ownNodeId: string,
+  ref: string,
+  clock: Clock,
+): Promise<LocatedTask | undefined> {
+  if (!mayNameTask(ref)) return undefined
+  const isKnown = (): boolean => findTask(store.view(), ref)?.status.container !== undefined
+  if (!raft.isLeader && raft.leader() && !isKnown()) {
+    using limit = new TimeLimit(clock, catchUpMaxMs, () => unavailable('the leader does not answer'))
+    await raft.readIndex(limit.signal).catch(() => undefined)
+  }
+  return locateTask(store.view(), ownNodeId, ref)
+}
+
+/** Like `locateCurrentTask`, in one view of the store. */
 export function locateTask(tx: ReadTx, ownNodeId: string, ref: string): LocatedTask | undefined {
   const task = findTask(tx, ref)
   if (!task) {

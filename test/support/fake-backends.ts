@@ -558,7 +558,7 @@ export function fakeDeps(): FakeDeps {
     system: new FakeSystem(),
     events: new FakeEvents(),
     remote: {
-      locateTask: () => undefined,
+      locateTask: () => Promise.resolve(undefined),
       connectNode: () => Promise.reject(new Error('there are no other nodes')),
       connectPort: () => Promise.reject(new Error('these containers have no ports')),
     },

@@ -15,10 +15,10 @@ export interface LocatedTask {
 /** Needs of the endpoints that reach other nodes, and ports of containers. */
 export interface RemoteBackend {
   /**
-   * Undefined if this host has such a container, is no manager, or knows no such task. Asks no other node. Throws
+   * Undefined if this host has such a container, is no manager, or knows no such task. Needs no leader. Throws
    * `notFound` with the successor for the name of a task that was replaced and removed.
    */
-  locateTask(ref: string): LocatedTask | undefined
+  locateTask(ref: string): Promise<LocatedTask | undefined>
   /** A connection to the Engine API of a node, by its name or id. Throws within 3 s if there is none. */
   connectNode(ref: string, user: ApiUser): Promise<Duplex>
   /** A TCP connection to a port on the loopback address of a container of this host. */

@@ -44,9 +44,9 @@ class TaskRequests {
 
   constructor(private readonly deps: Deps) {}
 
-  serveContainer(route: Route, exchange: Exchange): Promise<void> | void {
+  async serveContainer(route: Route, exchange: Exchange): Promise<void> {
     const ref = exchange.param('id')
-    const located = exchange.isFromManager ? undefined : this.deps.remote.locateTask(ref)
+    const located = exchange.isFromManager ? undefined : await this.deps.remote.locateTask(ref)
     if (!located) return route.handle(exchange)
     // `docker inspect TASK` asks for a container first, and prints the task only after a 404. Scripts rely on that.
     // `docker exec TASK` begins with the same request, so only a client that adds `task=1` gets the container.

@@ -8,7 +8,7 @@ import { conflict, errnoOf, messageOf, StatusError, unavailable } from '#base/er
 import type { Engine } from '#engine/containers/engine.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
-import { connectNode, locateTask } from '#node/remote-nodes.js'
+import { connectNode, locateCurrentTask } from '#node/remote-nodes.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 import type { TunnelServices } from '#wire/tunnel/tunnel-server.js'
 import type { DaemonConfig } from '../config.js'
@@ -26,10 +26,10 @@ export function tunnelServices(config: DaemonConfig, server: ApiServer | undefin
 
 export function remoteBackend(swarm: SwarmNode, engine: Engine, clock: Clock): RemoteBackend {
   return {
-    locateTask(ref) {
+    async locateTask(ref) {
       const { manager, identity } = swarm.membership ?? {}
       if (!manager || !identity || engine.context.store.findIfThere(ref)) return undefined
-      return locateTask(manager.store.view(), identity.nodeId, ref)
+      return locateCurrentTask(manager, identity.nodeId, ref, clock)
     },
 
     async connectNode(ref, user) {

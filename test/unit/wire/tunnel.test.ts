@@ -195,7 +195,7 @@ describe('a tunnel from a manager to a node', () => {
       const deps = fakeDeps()
       const remote: RemoteBackend = {
         ...deps.remote,
-        locateTask: () => ({ task: task('t1') as Task, container, isLocal: false, describe: () => '' }),
+        locateTask: async () => ({ task: task('t1') as Task, container, isLocal: false, describe: () => '' }),
         connectNode: (_ref, user) => open(user),
       }
       front = new ApiServer({ ...options, routes: apiRoutes({ ...deps, remote }) })
