@@ -68,6 +68,8 @@ export interface SessionIdentity {
 const firstHeartbeatMs = 5_000
 /** How long a manager may take to start the session. */
 const beginTimeoutMs = 15_000
+/** Long enough for an election, and for an attempt with a manager whose host is dead. */
+const reconnectGraceMs = 15_000
 const assignmentRetryMs = 500
 const reportTimeoutMs = 5_000
 /** Long enough for an election. A daemon that reaches no manager stops later by this time. */
@@ -88,6 +90,8 @@ export class Session {
   /** Kept after its session has ended, to show the managers that this daemon was in the swarm before. */
   private sessionId = ''
   private current: SessionState = { connected: false, error: 'not connected to a manager yet' }
+  /** When the last session ended, in monotonic milliseconds. Undefined once the managers refuse this node. */
+  private lostAtMs: number | undefined
   private readonly next: NextAttempt
   /** The current session, or the attempt to begin one. */
   private attempt: { address: string | undefined; restart: AbortController } | undefined
@@ -107,6 +111,16 @@ export class Session {
 
   get state(): SessionState {
     return this.current
+  }
+
+  /**
+   * Whether there is a session, or the next one is not overdue yet. Sessions also end in a healthy swarm: with each
+   * election, and when their manager is demoted or restarted.
+   */
+  get isActive(): boolean {
+    if (this.current.connected) return true
+    if (this.lostAtMs === undefined) return false
+    return this.deps.clock.monotonicMs() - this.lostAtMs < reconnectGraceMs + this.next.pace.spreadMs
   }
 
   /** Starts a new session, because this node's description has changed. */
@@ -144,7 +158,7 @@ export class Session {
     } catch (thrown) {
       if (attempt !== this.attempt) return
       log.warn(`leaving manager ${attempt.address}: its host answers no probes`, { err: thrown })
-      this.current = { connected: false, error: `the host of manager ${attempt.address} answers no probes` }
+      this.recordFailure(new StatusError('unavailable', `the host of manager ${attempt.address} answers no probes`))
       connections.check(attempt.address)
       this.refresh()
     }
@@ -249,7 +263,7 @@ export class Session {
           }
           if (kindOf(thrown) === 'conflict' && this.deps.onCopy) return this.deps.onCopy(messageOf(thrown))
           const failed = { address, thrown, hadBegun: this.current.connected, tookMs: clock.monotonicMs() - startMs }
-          this.current = { connected: false, error: messageOf(thrown) }
+          this.recordFailure(thrown)
           log.warn(`session with manager ${address ?? '(none)'} ended`, { err: thrown })
           await this.next.waitAfter(failed, signal).catch(() => undefined)
         }
@@ -260,6 +274,13 @@ export class Session {
       this.over = true
       for (const wake of [...this.waiting]) wake()
     }
+  }
+
+  private recordFailure(thrown: unknown): void {
+    // `forbidden` says nothing about this node: the leader also answers so to a demoted manager that forwards a call.
+    if (kindOf(thrown) === 'unauthorized') this.lostAtMs = undefined
+    else if (this.current.connected) this.lostAtMs = this.deps.clock.monotonicMs()
+    this.current = { connected: false, error: messageOf(thrown) }
   }
 
   /** One session with one manager. Rejects with its first failure. */

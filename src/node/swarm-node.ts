@@ -87,6 +87,8 @@ export class SwarmNode implements AsyncDisposable {
   private failure = ''
   /** In monotonic milliseconds. */
   private startedMs = -Infinity
+  /** Set while the membership begins anew, during which this node seems to be in no swarm. */
+  private isRestarting = false
   /** The parameters to take part once the clock is right, if its time is why this node cannot. */
   private waitingForClock: SwarmState | undefined
   private readonly clockWatch: Disposable
@@ -149,9 +151,11 @@ export class SwarmNode implements AsyncDisposable {
 
   /**
    * Resolves when the node's state says something: at once, except for a worker that has just started and has no session
-   * yet. dockerd serves nothing until then, so scripts ask right after a restart.
+   * yet. dockerd serves nothing until then, so scripts ask right after a restart. A change of address counts as a start.
    */
   async waitUntilSettled(): Promise<void> {
+    const { clock } = this.deps
+    while (this.isRestarting && clock.monotonicMs() < this.startedMs + firstSessionWaitMs) await delay(clock, 20)
     if (!this.current?.manager) await this.waitForSession(this.startedMs + firstSessionWaitMs)
   }
 
@@ -431,12 +435,23 @@ export class SwarmNode implements AsyncDisposable {
   private async restartMembership(changed?: SwarmState): Promise<void> {
     if (!this.current) return
     const { state } = this.current
+    using _restart = this.markRestart()
     await this.stopParts()
     try {
       if (changed) await this.files.save(changed)
     } finally {
       await this.resume(changed ?? state)
     }
+  }
+
+  /** Makes `waitUntilSettled` wait until the result is disposed, and then for the first session. */
+  private markRestart(): Disposable {
+    const mark = (isRestarting: boolean): void => {
+      this.isRestarting = isRestarting
+      this.startedMs = this.deps.clock.monotonicMs()
+    }
+    mark(true)
+    return { [Symbol.dispose]: () => mark(false) }
   }
 
   private onClockSet(byMs: number): void {
@@ -540,6 +555,7 @@ export class SwarmNode implements AsyncDisposable {
       managers: [{ nodeId: identity.nodeId, address: addresses.advertiseAddress, weight: 1 }],
     }
     const { clock, rng, ids, log } = this.deps
+    using _restart = this.markRestart()
     await this.stopParts()
     let goesOnAs = known
     // This may be the first TLS connection of the process, if something kept the node from taking part.

@@ -82,12 +82,13 @@ function localInfo(node: SwarmNode): SwarmInfo {
   }
   const { identity, state, managers, manager, managerFailure, session } = membership
   const connection = session.state
+  const isActive = session.isActive || manager !== undefined
   return {
     NodeID: identity.nodeId,
     NodeAddr: splitAddress(state.advertiseAddress, defaults.remoteApiPort).host,
-    LocalNodeState: connection.connected || manager ? 'active' : 'pending',
+    LocalNodeState: isActive ? 'active' : 'pending',
     ControlAvailable: manager !== undefined,
-    Error: managerFailure !== '' || connection.connected || manager ? managerFailure : connection.error,
+    Error: managerFailure !== '' || isActive || connection.connected ? managerFailure : connection.error,
     RemoteManagers: managers.known.map(({ nodeId, address }) => ({ NodeID: nodeId, Addr: address })),
   }
 }
