@@ -1,6 +1,7 @@
 import { StatusError, conflict, invalid, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
 import { untilFilterMs } from '#base/moment.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { bridgeWarnings } from '#model/bridge-warnings.js'
 import type { Network } from '#model/engine-api/network.js'
 import { readIpFamilyOption } from '#model/ip-family-options.js'
 import { isPluginDriver, nodeLocalDrivers, predefinedLabel } from '#model/network.js'
@@ -133,7 +134,8 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     // Its containers could not reach this host's own networks. The managers know the networks of the other hosts.
     if (!nodeLocalDrivers.includes(spec.driver.name))
       await networks.checkSubnets((spec.ipam?.configs ?? []).flatMap(({ subnet }) => subnet || []))
-    return { Id: (await control.createNetwork(spec)).id, Warning: '' }
+    const warnings = bridgeWarnings({ ...spec, driver: spec.driver.name, options: spec.driver.options })
+    return { Id: (await control.createNetwork(spec)).id, Warning: warnings.join('; ') }
   }
 
   /** In a swarm, plugins with a global scope have their networks on all nodes, without a request for that. */

@@ -1,5 +1,6 @@
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { ApiDeps } from '../backends.js'
+import { hostPortWarnings } from './host-port-warnings.js'
 import type { ImageIntent } from './image-backend.js'
 import { withIsolationOf } from './isolation.js'
 import { withKeptDigest } from './kept-digest.js'
@@ -25,6 +26,11 @@ export async function completeSpec(
   const { spec, warnings } = await deps.serviceImages.fix(kept.spec, stored, intent)
   return {
     spec,
-    warnings: [...kept.warnings, ...warnings, ...(await volumeOptionWarnings(deps, kept.spec, stored?.spec))],
+    warnings: [
+      ...kept.warnings,
+      ...warnings,
+      ...(await volumeOptionWarnings(deps, kept.spec, stored?.spec)),
+      ...(await hostPortWarnings(deps, spec)),
+    ],
   }
 }

@@ -97,7 +97,7 @@ export class Resources {
     const { name = key, ipam } = network
     const what = `Network ${name}`
     report.show(what, 'Creating')
-    const { Id: id = '' } = await context.api.networks.create({
+    const { Id: id = '', Warning: warning } = await context.api.networks.create({
       Name: name,
       Labels: {
         ...network.labels,
@@ -125,6 +125,7 @@ export class Resources {
       }),
     })
     report.show(what, 'Created')
+    if (warning) context.stderr.write(`WARNING: ${warning}\n`)
     return id
   }
 

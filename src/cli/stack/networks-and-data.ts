@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import { invalid, messageOf } from '#base/errors.js'
 import type { NetworkCreate } from '#client/networks.js'
 import type { DataObject, Network } from '#compose/specification.js'
+import { bridgeOptionPrefix } from '#model/bridge-warnings.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
 import { isAddress } from '#model/address-text.js'
 import { containsAddress, parseSubnet } from '#model/subnet.js'
@@ -53,13 +54,10 @@ function isWithin(subnet: string | undefined, address: string): boolean {
   return subnet !== undefined && containsAddress(parseSubnet(subnet), address)
 }
 
-/** Options of Docker's bridges on a single host. */
-const bridgePrefix = 'com.docker.network.bridge.'
-
 /** The options of a `bridge` network that have no effect in a stack, whose networks connect all nodes, with the reasons. */
 export function bridgeOptions(name: string, network: Network | null): [option: string, reason: string][] {
   if (network?.driver !== 'bridge' || externalName(network, name) !== undefined) return []
-  const options = Object.keys(network.driver_opts ?? {}).filter((key) => key.startsWith(bridgePrefix))
+  const options = Object.keys(network.driver_opts ?? {}).filter((key) => key.startsWith(bridgeOptionPrefix))
   return [
     ['networks.driver: bridge', 'a bridge connects the containers of one host: the stack gets an overlay network'],
     ...options.map((key): [string, string] => [`networks.driver_opts.${key}`, '']),
@@ -74,7 +72,7 @@ function ownNetwork(
 ): NetworkCreate {
   const { ipam, driver, driver_opts: given = {} } = network
   const isLocal = driver === undefined || driver === 'bridge' || driver === 'default'
-  const options = Object.entries(given).filter(([key]) => driver !== 'bridge' || !key.startsWith(bridgePrefix))
+  const options = Object.entries(given).filter(([key]) => driver !== 'bridge' || !key.startsWith(bridgeOptionPrefix))
   const config = ipam?.config?.map((pool) => {
     const kept = fixed.filter(([, address]) => isWithin(pool.subnet, address))
     return defined({

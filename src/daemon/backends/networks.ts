@@ -4,10 +4,10 @@ import type { Network as NetworkJson } from '#model/engine-api/network.js'
 import type { NetworkCreateBody, NetworksBackend } from '#api/networks/backend.js'
 import type { ClusterView } from './cluster-view.js'
 import type { Engine } from '#engine/containers/engine.js'
-import { gatewayWarning } from '#engine/network/drivers/bridge/bridge-options.js'
 import type { NetworkController } from '#engine/network/controller.js'
 import { checkOnHost } from '#engine/network/host-subnets.js'
 import type { Network, NetworkDetails, NetworkSpec, Subnet } from '#engine/network/types.js'
+import { bridgeWarnings } from '#model/bridge-warnings.js'
 import { ipv4First } from '#model/subnet.js'
 
 /** This host's networks in the format of the Engine API. */
@@ -32,7 +32,7 @@ export function networksBackend(networks: NetworkController, engine: Engine, vie
     create: async (body) => {
       const created = await networks.createNetwork(specOf(body))
       engine.events.publish('network', 'create', created.id, { name: created.name, type: created.driver })
-      return { Id: created.id, Warning: created.driver === 'bridge' ? gatewayWarning(created.options) : '' }
+      return { Id: created.id, Warning: bridgeWarnings(created).join('; ') }
     },
     remove: async (ref) => {
       const { id, name, driver } = networks.inspect(ref)

@@ -19,6 +19,7 @@ import type { MetricsText } from '../metrics/server.js'
 import type { CgroupMode } from '#engine/runtime/cgroup/mode.js'
 import type { CgroupSupport } from '#engine/runtime/cgroup/support.js'
 import { usableLogDrivers } from '#engine/log-drivers/options.js'
+import { bridgeWarnings } from '#model/bridge-warnings.js'
 import { commit, version } from '#sys/version.js'
 import { machineName } from '#sys/machine-name.js'
 import { credentialsOf } from '#registry/credentials.js'
@@ -158,6 +159,10 @@ function systemInfo(
       ...tools.warnings,
       ...(isRootless ? missingLimits(tools.cgroupMode, limits) : []),
       ...remoteApiWarnings(config),
+      ...parts.networks
+        .list()
+        .flatMap(bridgeWarnings)
+        .map((warning) => `WARNING: ${warning}`),
       ...(areSchedulesHeld() ? [`WARNING: ${scheduleHoldText}: ${scheduleHoldRemedy}`] : []),
       ...cdi.problems.map(({ path, reason }) => `CDI: Error associated with spec file ${path}: ${reason}`),
     ],

@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { invalid } from '#base/errors.js'
+import { bridgeWarnings, publishesPorts } from '#model/bridge-warnings.js'
 import type { ContainerCreateResponse, HostConfig } from '#model/engine-api/container.js'
 import type { CreateRequest } from '#model/engine-api/create.js'
 import { vulnerabilityLimitLabel } from '#model/engine-api/image-scan.js'
@@ -89,6 +90,8 @@ export async function createContainer(
     checkEndpoint(network, endpoint, subnetsOf(context, network))
   if (wantsInit(context, hostConfig)) initProgramPath(context.settings.initPath)
 
+  const publishedOn = publishesPorts(hostConfig) ? Object.keys(networks).flatMap((ref) => findNetwork(ref) ?? []) : []
+
   // Most containers are started right after their creation.
   context.moveWarmer.expectMove()
   const id = context.ids.hexId()
@@ -159,7 +162,10 @@ export async function createContainer(
   }
   context.events.publish('container', 'create', id, context.store.find(id).eventAttributes())
   const unasked = options.platform === undefined ? image.platform : undefined
-  return { Id: id, Warnings: [...discarded, ...createWarnings(hostConfig, unasked)] }
+  return {
+    Id: id,
+    Warnings: [...discarded, ...createWarnings(hostConfig, unasked), ...publishedOn.flatMap(bridgeWarnings)],
+  }
 }
 
 function inheritedMounts(context: EngineContext, hostConfig: HostConfig): MountRecord[] {

@@ -169,7 +169,8 @@ export const run = composeVerb({
       AttachStderr: attached,
       HostConfig: { ...request.HostConfig, AutoRemove: flags.rm },
     }
-    const { Id: id = '' } = await api.containers.create(body, { name: ownName })
+    const { Id: id = '', Warnings: warnings } = await api.containers.create(body, { name: ownName })
+    for (const warning of warnings ?? []) context.stderr.write(`WARNING: ${warning}\n`)
     await copyData(api, id, service, project)
     // A short command ends before its hooks do, so their failure must not replace its exit code.
     const postStart = (): Promise<void> =>

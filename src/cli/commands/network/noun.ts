@@ -1,6 +1,8 @@
+import { bridgeWarnings, publishesPorts } from '#model/bridge-warnings.js'
 import type { Network } from '#model/engine-api/network.js'
 import { flag } from '#base/flags.js'
 import { noun, verb } from '../../command.js'
+import type { Context } from '../../context.js'
 import { forEachArgument, inspectEach } from '../../each.js'
 import {
   filterValues,
@@ -112,8 +114,19 @@ const connect = verb({
       ...(flags['driver-opt'].length > 0 && { DriverOpts: pairsOf(flags['driver-opt'], 'driver option') }),
       ...(flags['gw-priority'] !== undefined && { GwPriority: flags['gw-priority'] }),
     })
+    // The container is connected, even if this host cannot inspect the network.
+    const warnings = await connectWarnings(context, network, container).catch(() => [])
+    for (const warning of warnings) context.stderr.write(`WARNING: ${warning}\n`)
   },
 })
+
+/** The daemon's answer to a connect has no body that could carry warnings. */
+async function connectWarnings({ api }: Context, network: string, container: string): Promise<string[]> {
+  const { Name = network, Driver = '', Internal = false, Options } = await api.networks.inspect(network)
+  const warnings = bridgeWarnings({ name: Name, driver: Driver, internal: Internal, options: Options ?? {} })
+  if (warnings.length === 0) return []
+  return publishesPorts((await api.containers.inspect(container)).HostConfig ?? {}) ? warnings : []
+}
 
 const disconnect = verb({
   name: 'disconnect',

@@ -97,14 +97,6 @@ export function checkGatewayModes({ options = {}, internal = false }: Pick<Netwo
   }
 }
 
-/** The warning for a gateway mode that works as `nat` does here. Empty for others. */
-export function gatewayWarning(options: Readonly<Record<string, string>>): string {
-  const mode = families.map((family) => options[gatewayModeOf(family)] ?? '').find((one) => one === 'routed')
-  return mode === undefined
-    ? ''
-    : `gateway mode '${mode}' works as 'nat' here: other hosts reach the containers by published ports alone`
-}
-
 function readSourceIp(options: Readonly<Record<string, string>>, family: Family): string[] {
   const name = bridgeOption[`sourceIp${family}`]
   const address = options[name] || undefined

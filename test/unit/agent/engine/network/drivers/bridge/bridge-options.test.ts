@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { checkGatewayModes, gatewayWarning, readBridgeOptions } from '#engine/network/drivers/bridge/bridge-options.js'
+import { checkGatewayModes, readBridgeOptions } from '#engine/network/drivers/bridge/bridge-options.js'
 
 const id = '0123456789abcdef'.repeat(4)
 const prefix = 'com.docker.network.bridge.'
@@ -54,12 +54,6 @@ describe('bridge options', () => {
     check('isolated', true)
     assert.throws(() => check('isolated', false), { kind: 'invalid', message: /only be used for an internal network/ })
     assert.throws(() => check('island', true), { kind: 'invalid', message: /unknown gateway mode island/ })
-  })
-
-  it('warn about gateway modes that work like another one', () => {
-    const warning = (mode: string): string => gatewayWarning({ [`${prefix}gateway_mode_ipv6`]: mode })
-    assert.match(warning('routed'), /'routed' works as 'nat' here/)
-    assert.deepEqual(['nat', 'nat-unprotected', 'isolated'].map(warning), ['', '', ''])
   })
 
   const bad: [string, string][] = [

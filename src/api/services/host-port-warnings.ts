@@ -1,0 +1,16 @@
+import { bridgeWarnings } from '#model/bridge-warnings.js'
+import type { ServiceSpec } from '#model/service.js'
+import type { ApiDeps } from '../backends.js'
+
+/** The `bridgeWarnings` of a service that publishes ports in host mode. Ports of the routing mesh use no such bridge. */
+export async function hostPortWarnings({ swarm }: Pick<ApiDeps, 'swarm'>, spec: ServiceSpec): Promise<string[]> {
+  if (!spec.endpoint?.ports.some(({ publishMode }) => publishMode === 'host')) return []
+  const targets = new Set([...spec.task.networks, ...spec.networks].map(({ target }) => target))
+  // The managers report a missing network themselves, and a plan may be about to create it.
+  const found = await Promise.allSettled([...targets].map((target) => swarm.control().getNetwork(target)))
+  return found.flatMap((network) => {
+    if (network.status === 'rejected') return []
+    const { name, driver, internal } = network.value.spec
+    return bridgeWarnings({ name, internal, driver: driver.name, options: driver.options })
+  })
+}
