@@ -275,7 +275,7 @@ export async function openHostParts(
     conmonProgram: tools.conmon,
     appArmor: tools.appArmor,
     logPlugins: plugins,
-    onSupervisor: (pid) => void unitGroup.release(pid),
+    onProcess: (pid) => unitGroup.release(pid),
   })
   scope.use(engine)
   opened.engine = engine

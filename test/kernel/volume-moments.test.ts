@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, statfsSync, writeFileSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { nullLogger } from '#base/log.js'
 import type { Engine } from '#engine/containers/engine.js'
@@ -249,6 +250,22 @@ describe('a moment of volumes', function () {
       const flags = ['--import', 'tsx', '--input-type=module', '-e', script]
       await once(spawn(process.execPath, [...flags, JSON.stringify(switchOf('db'))], { stdio: 'inherit' }), 'exit')
       await eventually('it is thawed', () => !isFrozen('db'))
+    })
+
+    it("lets the process that thaws leave the daemon's cgroup before it freezes", async () => {
+      await run('db', ['data:/data'])
+      const { onProcess } = engine.context
+      const seen: { isGuard: boolean; wasFrozen: boolean }[] = []
+      engine.context.onProcess = async (pid) => {
+        const command = await readFile(`/proc/${pid}/cmdline`, 'utf8')
+        seen.push({ isGuard: command.includes('skep-thaw'), wasFrozen: isFrozen('db') })
+      }
+      try {
+        await using _moment = await openMoments().capture('data', never)
+      } finally {
+        engine.context.onProcess = onProcess
+      }
+      assert.deepEqual(seen, [{ isGuard: true, wasFrozen: false }])
     })
 
     it('thaws and removes copies at the next start', async () => {

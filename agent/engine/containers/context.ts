@@ -124,6 +124,8 @@ export interface EngineContext {
   network: NetworkProvider
   runtimes: OciRuntimes
   conmon: Conmon
+  /** Called with each process that has to outlive the engine. Never rejects. */
+  onProcess: (pid: number) => Promise<void>
   startNamespaces: StartNamespaces
   seccomp: SeccompCache
   appArmor: AppArmor

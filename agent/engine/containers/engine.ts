@@ -91,8 +91,8 @@ export interface EngineOptions
   runtimes: readonly RuntimeChoice[]
   /** The path of conmon. */
   conmonProgram: string
-  /** Called with the process id of each container's supervisor, which outlives the engine. */
-  onSupervisor?: (pid: number) => void
+  /** Called with the supervisors of containers and other processes that have to outlive the engine. */
+  onProcess?: EngineContext['onProcess']
   /** By default, containers have no AppArmor profile. */
   appArmor?: AppArmor
   /** The events of this host. By default, the engine has its own. */
@@ -131,7 +131,7 @@ export class Engine implements AsyncDisposable {
       cgroupMode,
       runtimes: choices,
       conmonProgram,
-      onSupervisor,
+      onProcess = () => Promise.resolve(),
       appArmor = AppArmor.none,
       events,
       files = userFilesHere,
@@ -162,7 +162,8 @@ export class Engine implements AsyncDisposable {
       stats: statsSampler(() => context, shared.clock),
       observer: { onAction: () => undefined, onNetworkAction: () => undefined, onHealthCheck: () => undefined },
       logs: new ContainerLogs({ paths, clock: shared.clock, rng: shared.rng, log, plugins: logPlugins }),
-      conmon: new Conmon(conmonProgram, paths.socketDir, onSupervisor),
+      conmon: new Conmon(conmonProgram, paths.socketDir, (pid) => void onProcess(pid)),
+      onProcess,
       startNamespaces: new StartNamespaces(
         [conmonProgram, runtimes.byDefault.program, ...paths.ofEveryStart],
         shared.clock,

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { must } from '#base/assert.js'
 
 /** Writing `value` to `file` thaws a cgroup. */
 export interface ThawSwitch {
@@ -14,7 +15,7 @@ const script = `trap '' HUP INT TERM; read -r _ && exit; while [ $# -gt 0 ]; do 
  * Starts a process that thaws cgroups if this process dies before it disposes of the result. Containers outlive the
  * daemon, and must not stay frozen until it is back.
  */
-export async function startThawGuard(switches: readonly ThawSwitch[]): Promise<Disposable> {
+export async function startThawGuard(switches: readonly ThawSwitch[]): Promise<Disposable & { pid: number }> {
   const args = switches.flatMap(({ file, value }) => [file, value])
   const child = spawn('/bin/sh', ['-c', script, 'skep-thaw', ...args], {
     stdio: ['pipe', 'ignore', 'ignore'],
@@ -24,5 +25,5 @@ export async function startThawGuard(switches: readonly ThawSwitch[]): Promise<D
   })
   await once(child, 'spawn')
   child.stdin.on('error', () => undefined)
-  return { [Symbol.dispose]: () => void child.stdin.end('\n') }
+  return { pid: must(child.pid, 'it has started'), [Symbol.dispose]: () => void child.stdin.end('\n') }
 }

@@ -21,7 +21,9 @@ export async function whileAllFrozen<T>(
   const { cgroups, clock } = context
   const running = containers.filter(({ status }) => status === ContainerStatus.running)
   if (running.length === 0) return work()
-  using _guard = await startThawGuard(running.map((one) => cgroups.thawSwitch(cgroupPath(context, one))))
+  using guard = await startThawGuard(running.map((one) => cgroups.thawSwitch(cgroupPath(context, one))))
+  // In the daemon's cgroup, "systemctl kill" and systemd-oomd would kill the guard too.
+  await context.onProcess(guard.pid)
   const setFrozen = async (isFrozen: boolean): Promise<void> => {
     // All changes have to end first, or a late freeze could follow the thaw.
     const results = await Promise.allSettled(
