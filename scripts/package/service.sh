@@ -99,6 +99,8 @@ clean_network() {
     ip $family rule delete priority 89 fwmark 0x5000000/0x5000000 2>/dev/null || true
     ip $family rule delete priority 90 fwmark 0x1000000/0x1000000 2>/dev/null || true
   done
+  # The way from the HTTP proxy to tasks.
+  for priority in 88 89; do ip -4 rule delete priority $priority table $((0x8000000)) 2>/dev/null || true; done
   # Without the rules, the host would be a router.
   for family in $forwarded; do stop_forwarding "$family"; done
   for table in $(nft list tables inet | awk '$3 ~ /^skep(-|$)/ { print $3 }'); do nft delete table inet "$table"; done

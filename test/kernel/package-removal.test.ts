@@ -41,6 +41,14 @@ describe('removing the package', () => {
     assert.equal(forwarding(), '0')
   })
 
+  it("takes the routing rules of the HTTP proxy away, and leaves the administrator's", () => {
+    shell('ip rule add priority 88 from 198.51.100.1 table 7')
+    const before = shell('ip rule')
+    shell('ip rule add priority 88 uidrange 5-5 table 134217728; ip rule add priority 89 from 10.1.0.2 table 134217728')
+    cleanNetwork()
+    assert.equal(shell('ip rule'), before)
+  })
+
   it('keeps forwarding on while another program needs it, and says so', async () => {
     await start()
     shell('iptables-nft -t nat -A POSTROUTING -s 198.51.100.0/24 -j MASQUERADE')
