@@ -7,7 +7,7 @@ import { eventually } from '../support/eventually.js'
 import type { MeasuredEngine } from './measured-engine.js'
 
 /** Paths that dockerd and containerd use whatever folders they are given. */
-const foldersOutside = ['/run/containerd', '/run/docker', '/etc/docker']
+const foldersOutside = ['/run/containerd', '/run/docker', '/etc/docker', '/opt/containerd']
 
 /**
  * The dockerd on the PATH with its own containerd, on a host of the lab, whose clean-up includes its processes,
