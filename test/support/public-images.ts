@@ -12,7 +12,6 @@ import { registryProgram } from './registry-process.js'
 const publicImages: Record<string, (name: string) => ImageRecipe | Promise<ImageRecipe>> = {
   busybox: publicBusybox,
   'busybox:1.36': publicBusybox,
-  'busybox:1.37': publicBusybox,
   'nginx:alpine': publicNginx,
   'nginx:stable-alpine': publicNginx,
   'postgres:17': publicPostgres,
@@ -25,7 +24,7 @@ function publicBusybox(name: string): ImageRecipe {
 
 function publicRedis(name: string): ImageRecipe {
   const files = filesWithLibraries(['/usr/bin/redis-server', '/usr/bin/redis-cli'])
-  return { name, command: ['redis-server'], workingDir: '/data', volumes: ['/data'], files }
+  return { name, command: ['redis-server', '--protected-mode', 'no'], workingDir: '/data', volumes: ['/data'], files }
 }
 
 async function publicNginx(name: string): Promise<ImageRecipe> {
