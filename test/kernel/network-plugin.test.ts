@@ -29,7 +29,9 @@ const hastyClock: Clock = {
   nowMs: () => systemClock.nowMs(),
   monotonicMs: () => systemClock.monotonicMs(),
   setTimer: (delayMs, callback) =>
-    delayMs === answerTimeoutMs ? answerClock.setTimer(delayMs, callback) : systemClock.setTimer(delayMs / 20, callback),
+    delayMs === answerTimeoutMs
+      ? answerClock.setTimer(delayMs, callback)
+      : systemClock.setTimer(delayMs / 20, callback),
 }
 
 const tool = (netns: string, ...command: string[]): string =>

@@ -20,7 +20,11 @@ describe('starts on a host with many containers', function () {
 
   /** Starts a container that stays. Returns its id, and the ids of its process and of its supervisor. */
   async function started(HostConfig: HostConfig): Promise<{ id: string; pid: number; supervisor: number }> {
-    const { Id: id = '' } = await host.engine.create(undefined, { Image: 'busybox', Cmd: ['sleep', '1000'], HostConfig })
+    const { Id: id = '' } = await host.engine.create(undefined, {
+      Image: 'busybox',
+      Cmd: ['sleep', '1000'],
+      HostConfig,
+    })
     await host.engine.start(id)
     const { process, conmon } = host.engine.find(id).record.state
     return { id, pid: must(process, 'it runs').pid, supervisor: must(conmon, 'it is supervised').pid }
