@@ -1,6 +1,6 @@
 #!/bin/bash
 # Makes the disk of the suite's host from Debian's packages: Debian 13 with systemd, AppArmor, ufw, firewalld and
-# Docker, and what the package skep depends on, because a guest reaches no mirror. About 10 minutes.
+# Docker, and the programs that skep needs, because a guest reaches no mirror. About 10 minutes.
 #   test/host/disk.sh FOLDER       writes FOLDER/{disk.img,vmlinuz,initrd,key}
 # Needs mmdebstrap, e2fsprogs and ssh-keygen.
 set -euo pipefail
@@ -11,9 +11,9 @@ tree=$folder/tree
 packages=(
   # A server as a hoster's image has it.
   linux-image-amd64 initramfs-tools zstd systemd systemd-sysv dbus udev kmod openssh-server systemd-resolved
-  libnss-resolve systemd-timesyncd iproute2 iputils-ping curl procps less sudo
-  # Dependencies of the package skep.
-  crun conmon nftables libnftables1 apparmor
+  libnss-resolve systemd-timesyncd iputils-ping curl less sudo
+  # What the package skep depends on and recommends.
+  $(node "$here/../../scripts/host-programs.mjs" debian) apparmor
   # Firewalls that administrators use, and the other engine.
   iptables ufw firewalld docker.io
   # A small root for test images.

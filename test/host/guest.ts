@@ -23,6 +23,11 @@ const sshOptions = [
 /** An emulated processor is 20 to 500 times slower than a real one, by what else the computer does. */
 const guestTimeoutMs = 60 * 60_000
 
+/** `eventually` at the pace of a guest, for which each question is much work. */
+export function waitFor<T>(what: string, check: () => Promise<T | undefined | false>): Promise<T> {
+  return eventually(what, check, { timeoutMs: guestTimeoutMs / 3, everyMs: 2_000 })
+}
+
 /** Writes the files of a folder to a disk of all guests. The guests mount it at /mnt when they start. */
 export async function writeFilesDisk(folder: string): Promise<void> {
   rmSync(filesDisk, { force: true })
@@ -36,8 +41,17 @@ export class Guest {
   private tunnel: ChildProcess | undefined
   private readonly login: readonly string[]
 
-  constructor(private readonly number: 1 | 2 = 1) {
+  constructor(readonly number: 1 | 2) {
     this.login = ['-i', join(diskFolder, 'key'), '-p', String(2200 + number), ...sshOptions, 'root@127.0.0.1']
+  }
+
+  get name(): string {
+    return `skep${this.number}`
+  }
+
+  /** Its address on the wire to the other guest. */
+  get address(): string {
+    return `192.168.77.${this.number}`
   }
 
   /** Port 8080 of the guest as a client outside of it reaches it. */
@@ -80,6 +94,18 @@ export class Guest {
     return this.monitor(`savevm ${state}`)
   }
 
+  /** Halts the processor. Machines that talk to each other are all halted before one is saved. */
+  halt(): Promise<void> {
+    return this.monitor('stop')
+  }
+
+  /** Shuts the machine down in good order. */
+  async shutDown(): Promise<void> {
+    // The connection may end before the command does.
+    await this.run('systemctl poweroff')
+    await this.off()
+  }
+
   /** Starts the machine as it was when this state was saved. */
   async restore(state: string): Promise<void> {
     await this.kill()
@@ -96,8 +122,7 @@ export class Guest {
     rmSync(this.path('qcow2'), { force: true })
   }
 
-  /** Waits until the machine is off, after `poweroff` in it. */
-  async off(): Promise<void> {
+  private async off(): Promise<void> {
     await eventually('the guest is off', () => !this.isRunning, { timeoutMs: guestTimeoutMs, everyMs: 500 })
     this.tunnel?.kill()
     this.tunnel = undefined
@@ -136,6 +161,11 @@ export class Guest {
     return (await execOk(skep, words, { env })).trim()
   }
 
+  /** A field of a container, such as `.State.Pid`. */
+  inspect(container: string, field: string): Promise<string> {
+    return this.skep('inspect', '-f', `{{${field}}}`, container)
+  }
+
   /** Runs a command of QEMU's monitor. */
   private async monitor(command: string): Promise<void> {
     const socket = connect(this.path('monitor'))
@@ -165,7 +195,7 @@ export class Guest {
 
   private machineOptions(): string[] {
     const kernel = [
-      ...['root=/dev/vda', 'rw', 'console=ttyS0', 'systemd.hostname=skep1'],
+      ...['root=/dev/vda', 'rw', 'console=ttyS0', `systemd.hostname=${this.name}`],
       // Many servers have an interface of this name.
       'net.ifnames=0',
       // Turn off features that cost an emulated processor much time.

@@ -1,0 +1,44 @@
+import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { execOk } from '#sys/exec.js'
+import { readIfPresent } from '#sys/files.js'
+import { busyboxArchive } from '../support/busybox-image.js'
+import { diskFolder, writeFilesDisk, type Guest } from './guest.js'
+
+const root = join(import.meta.dirname, '../..')
+const files = join(diskFolder, 'files')
+export const imagesArchive = join(files, 'images.tar')
+
+/** Makes the disk with Debian, unless there is one from the same scripts and packages. The guest has to be off. */
+export async function ensureSystemDisk(guest: Guest): Promise<void> {
+  const describe = `find disk.sh files -type f -exec sha256sum {} + | sort && node ../../scripts/host-programs.mjs debian`
+  const recipe = await execOk('sh', ['-c', describe], { cwd: import.meta.dirname })
+  const recipeFile = join(diskFolder, 'recipe')
+  if (readIfPresent(recipeFile) === recipe) return
+  rmSync(recipeFile, { force: true })
+  guest.removeDisk()
+  await execOk('bash', [join(import.meta.dirname, 'disk.sh'), diskFolder])
+  writeFileSync(recipeFile, recipe)
+}
+
+/**
+ * The project's package, the same with a lower version, and an image, on a disk for the guests, which reach no network.
+ */
+export async function makeFilesDisk(): Promise<void> {
+  const env = { ...process.env, SKEP_DEB_COMPRESSION: 'none' }
+  await execOk(process.execPath, [join(root, 'scripts/package.mjs'), 'amd64'], { env })
+  const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
+  const current = join(root, `dist/packages/skep_${version}_amd64.deb`)
+  rmSync(files, { recursive: true, force: true })
+  mkdirSync(files)
+  copyFileSync(current, join(files, 'skep.deb'))
+  const older = join(diskFolder, 'older')
+  rmSync(older, { recursive: true, force: true })
+  await execOk('dpkg-deb', ['--raw-extract', current, older])
+  const control = readFileSync(join(older, 'DEBIAN/control'), 'utf8')
+  writeFileSync(join(older, 'DEBIAN/control'), control.replace(/^Version: /m, 'Version: 0.0.0~'))
+  await execOk('dpkg-deb', ['--root-owner-group', '-Znone', '--build', older, join(files, 'older.deb')])
+  rmSync(older, { recursive: true })
+  writeFileSync(imagesArchive, await busyboxArchive([{ name: 'busybox:latest', command: ['sh'] }]))
+  await writeFilesDisk(files)
+}
