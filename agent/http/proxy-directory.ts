@@ -10,6 +10,8 @@ const tmpfsType = 0x01021994
 /** MS_NOSYMFOLLOW of mount(2), which kernels before 5.10 ignore. The proxy cannot lead the daemon to other sockets. */
 const noSymlinks = 256
 
+export const proxyDirectoryOf = (execRoot: string): string => join(execRoot, 'http')
+
 /**
  * Mounts a tmpfs for the proxy's files, so that keys never reach a disk. The proxy can read the files, which get its
  * group, but write only in `run`. Can be repeated. Throws `internal`.

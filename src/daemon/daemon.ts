@@ -22,6 +22,7 @@ import { EnginePaths } from '#engine/containers/paths.js'
 import { UnitGroup } from '#engine/runtime/cgroup/unit-group.js'
 import { VolumeMoments } from '#engine/volume/volume-moments.js'
 import { OrderedRestores } from '#agent/backups/ordered-restores.js'
+import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { markSuperseded } from '#agent/moves/superseded.js'
 import { ClusterNetworkCalls } from '#agent/network/plugin-calls.js'
 import { remoteApiWarnings, openServedAddresses } from './api-sockets/served-addresses.js'
@@ -166,7 +167,9 @@ export async function startDaemon(
     const backups = await openBackups({ parts, moments, swarm, config, engineId: id, ids, clock })
     let withHost = false
     // After the swarm's parts have ended, which would replace stopped containers.
-    scope.defer(() => (withHost ? parts.engine.stopWithHost() : undefined))
+    scope.defer(() =>
+      withHost ? stopProxyWithHost({ execRoot, clock, log }, () => parts.engine.stopWithHost()) : undefined,
+    )
     scope.use(swarm)
     await swarm.start()
     scope.defer(() => (withHost ? undefined : announceShutdown(swarm, agent, log)))

@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { existsSync } from 'node:fs'
 import { idSource } from '#base/id.js'
 import { Scope } from '#base/scope.js'
+import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import type { ContainerRecord } from '#engine/containers/container-record.js'
 import { EnginePaths } from '#engine/containers/paths.js'
 import { StateDb } from '#engine/containers/state-db.js'
@@ -32,19 +33,21 @@ export async function stopContainersWithoutDaemon(config: DaemonConfig, log: Adj
     scope.use(await lockFolder({ path: execRoot, role: 'exec', flag: 'exec-root', mode: 0o711 }, clock, log))
     // The managers need not wait for tasks that are about to stop.
     await endStandIn(execRoot, clock)
-    if (!(await anyRuns(database))) return
-    const { cgroupParent } = new EnginePaths(execRoot, dataRoot)
-    const parts = await openHostParts(scope, {
-      config,
-      tools: await checkHost(hostCheckOptions(config)),
-      unitGroup: UnitGroup.open(`${cgroupParent}/supervisors`, log),
-      clock,
-      rng: systemRng,
-      ids: idSource(systemRng),
-      log,
+    await stopProxyWithHost({ execRoot, clock, log }, async () => {
+      if (!(await anyRuns(database))) return
+      const { cgroupParent } = new EnginePaths(execRoot, dataRoot)
+      const parts = await openHostParts(scope, {
+        config,
+        tools: await checkHost(hostCheckOptions(config)),
+        unitGroup: UnitGroup.open(`${cgroupParent}/supervisors`, log),
+        clock,
+        rng: systemRng,
+        ids: idSource(systemRng),
+        log,
+      })
+      log.info('stopping containers that run without skepd', { withinSeconds: parts.engine.longestStopSeconds() })
+      await parts.engine.stopWithHost()
     })
-    log.info('stopping containers that run without skepd', { withinSeconds: parts.engine.longestStopSeconds() })
-    await parts.engine.stopWithHost()
   } finally {
     await scope[Symbol.asyncDispose]()
   }

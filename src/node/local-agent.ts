@@ -25,6 +25,7 @@ import { TemporaryError } from '#agent/executor/controller.js'
 import { RoutedPorts } from '#agent/network/routed-ports.js'
 import { readIdleMs } from '#agent/network/task-idleness.js'
 import { NodeProxy } from '#agent/http/node-proxy.js'
+import { proxyDirectoryOf } from '#agent/http/proxy-directory.js'
 import { HostPeers } from '#wire/peer/peers.js'
 import type { ManagerConnection } from '#wire/transport.js'
 import { keepPublishing, LogPublisher } from '#agent/logs/log-publisher.js'
@@ -129,7 +130,7 @@ export class LocalAgent implements AgentSide, Disposable {
     })
     this.proxy = new NodeProxy({
       wake,
-      directory: join(deps.config['exec-root'], 'http'),
+      directory: proxyDirectoryOf(deps.config['exec-root']),
       tables: deps.parts.networkTables,
       environment: process.env,
       onProcess: (pid) => deps.parts.unitGroup.release(pid),

@@ -68,9 +68,9 @@ describe('a swarm whose hosts reboot', function () {
     await onBoth(async (guest) => {
       await waitForRoute(guest)
       await waitForBothTasks(`at the published port of ${guest.name}`, () => fetchPublished(guest))
-      const shutdown = await guest.output('journalctl -b -1 _PID=1')
+      const shutdown = await guest.output('journalctl -b -1 -o cat _PID=1 | grep skep')
       assert.match(shutdown, /Stopped skepd\.service/)
-      assert.doesNotMatch(shutdown, /skep.*(timed out|Failed with)|Failed unmounting.*skep/)
+      assert.doesNotMatch(shutdown, /timed out|Failed/)
     })
   })
 })

@@ -14,7 +14,9 @@ import { join } from 'node:path'
 import { AccessLog, accessLogFile } from '#agent/http/access-log.js'
 import { RequestMeter } from '#agent/http/request-meter.js'
 import { ProxyProcess } from '#agent/http/proxy-process.js'
+import { stopProxyWithHost } from '#agent/http/proxy-shutdown.js'
 import { proxyUid } from '#agent/http/proxy-user.js'
+import { nullLogger } from '#base/log.js'
 import { bindMount } from '#engine/kernel/mount.js'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket, PortSocket } from '#engine/kernel/socket.js'
@@ -85,6 +87,15 @@ describe('the process of the HTTP proxy', function () {
     while (accessLog.isFull) meter.readLog()
     assert.match((await accessLog.readPage({})).Warnings.join(), /dropped because the log was full/)
     await proxy.remove()
+  })
+
+  it('closes its ports before the containers stop with the host, and leaves no process or mount', async () => {
+    await load(open(), answering('one'))
+    assert.equal(await answer(), 'one')
+    await stopProxyWithHost({ execRoot: host.execRoot, clock: systemClock, log: nullLogger }, async () => {
+      await eventually('the port is closed', async () => (await answer().catch(() => undefined)) === undefined)
+    })
+    assert.deepEqual([pids(), existsSync(directory)], [[], false])
   })
 
   it('serves port 80 without root, from files in memory that it cannot change', async () => {
