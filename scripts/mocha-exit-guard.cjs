@@ -1,5 +1,5 @@
 // Ends a mocha process that does not end after its last test, with a message, because it would delay everything that
-// follows. `npx mocha` loads it through .mocharc.json, and for run-suites.mjs the reporter calls it.
+// follows. `npx mocha` loads it through .mocharc.json, and the workers of test/runner call it.
 const { createHook } = require('node:async_hooks')
 const { writeSync } = require('node:fs')
 
@@ -9,10 +9,8 @@ const endMsDefault = 60_000
 const watchedMs = 3_000
 const stacksMax = 5
 
-/**
- * Call this after the last test. If the process does not end in time, calls `onLeft` with a message and exits with 1.
- */
-function endInTime({ name = 'mocha', endMs = endMsDefault, onLeft = () => undefined } = {}) {
+/** Call this after the last test. If the process does not end in time, says why and exits with 1. */
+function endInTime({ endMs = endMsDefault } = {}) {
   // This timer itself must not keep the process running.
   setTimeout(() => {
     const kept = counted(process.getActiveResourcesInfo())
@@ -26,8 +24,7 @@ function endInTime({ name = 'mocha', endMs = endMsDefault, onLeft = () => undefi
         ...handles.map((handle) => `  ${handle}`),
         ...stacks.map(([stack, times]) => `  begun ${times} times within ${watchedMs / 1000} s: ${stack}`),
       ]
-      writeSync(2, `\n${[`${name}: ${line}`, ...more].join('\n')}\n`)
-      onLeft(line)
+      writeSync(2, `\n${[`mocha: ${line}`, ...more].join('\n')}\n`)
       end()
     }, watchedMs)
   }, endMs).unref()
@@ -90,4 +87,4 @@ function counted(names) {
   return [...counts].map(([name, count]) => `${count} ${name}`).join(', ')
 }
 
-module.exports = { endInTime, end, mochaGlobalTeardown: () => endInTime() }
+module.exports = { endInTime, mochaGlobalTeardown: () => endInTime() }

@@ -4,7 +4,7 @@
 #   scripts/setup.sh            what skepd itself needs, the npm packages, the build
 #   scripts/setup.sh --demo     also what the demo needs
 #   scripts/setup.sh --test     also what the tests need
-#   scripts/setup.sh --long     also what the long tests need: Chromium
+#   scripts/setup.sh --long     also what the long tests need: Chromium and Docker's engine
 #   scripts/setup.sh --host     also what the tests on Debian hosts need: QEMU and mmdebstrap
 #   scripts/setup.sh --bench    also what the benchmarks need: iperf3, wrk, Chromium and, where micromamba exists, Traefik
 #   scripts/setup.sh --peer     also Debian's Docker engine, for benchmarks that compare with it
@@ -29,7 +29,7 @@ for arg in "$@"; do
   case "$arg" in
     --demo) with_demo=1 ;;
     --test) with_demo=1; with_test=1 ;;
-    --long) with_demo=1; with_test=1; with_long=1 ;;
+    --long) with_demo=1; with_test=1; with_long=1; with_peer=1 ;;
     --host) with_demo=1; with_host=1 ;;
     --bench) with_demo=1; with_test=1; with_bench=1 ;;
     --peer) with_peer=1 ;;
@@ -90,6 +90,12 @@ if [ $with_test = 1 ]; then
   need attr getfattr
   need acl setfacl
   need pebble pebble "$PWD/.cache/pebble/bin/pebble"
+fi
+# These would change a machine at its next boot, so only a CI gets them. Elsewhere their three tests are skipped.
+if [ $with_test = 1 ] && [ "${CI:-}" = true ]; then
+  need firewalld /usr/sbin/firewalld
+  need apparmor apparmor_parser
+  need systemd systemd-analyze
 fi
 if [ $with_long = 1 ] || [ $with_bench = 1 ]; then need chromium chromium; fi
 if [ $with_long = 1 ]; then

@@ -56,6 +56,7 @@ async function measureReplacement(lab: Lab, lost: LabHost): Promise<number> {
   lost.cutOff()
   await eventually('the replica runs again', async () => (await listRunning()).some((id) => !before.includes(id)), {
     timeoutMs: 60_000,
+    everyMs: 25,
   })
   const tookMs = performance.now() - startMs
   lost.heal()

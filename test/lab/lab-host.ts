@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import { pathWithDocker } from '../support/docker-client.js'
+import { stretchByLoad } from '../support/eventually.js'
 import { programsFolder } from './lab-paths.js'
 import { LabDaemon } from './lab-daemon.js'
 import type { Underlay } from './underlay.js'
@@ -103,7 +104,7 @@ export class LabHost {
       const child = this.spawn(program, args, {
         env,
         stdio: ['pipe', 'pipe', 'pipe'],
-        timeout: options.timeoutMs ?? 60_000,
+        timeout: options.timeoutMs ?? stretchByLoad(60_000),
         killSignal: 'SIGKILL',
       })
       const texts = { stdout: '', stderr: '' }
@@ -148,7 +149,7 @@ export class LabHost {
   /** Sends an HTTP request to a TCP port from this host. Rejects without an answer within `timeoutMs`. */
   http(
     url: string,
-    { method = 'GET', timeoutMs = 3_000 }: { method?: string; timeoutMs?: number } = {},
+    { method = 'GET', timeoutMs = stretchByLoad(3_000) }: { method?: string; timeoutMs?: number } = {},
   ): Promise<HttpAnswer> {
     const { hostname, port, pathname, search, host } = new URL(url)
     const address = hostname.replace(/^\[(.*)\]$/, '$1')
@@ -168,7 +169,7 @@ export class LabHost {
   }
 
   /** Sends a request to the daemon's Engine API, and returns the answer whatever its status is. */
-  api(method: string, path: string, body?: unknown, timeoutMs = 30_000): Promise<HttpAnswer> {
+  api(method: string, path: string, body?: unknown, timeoutMs = stretchByLoad(30_000)): Promise<HttpAnswer> {
     return exchange(
       { method, path, socketPath: this.socketPath, timeout: timeoutMs, headers: { host: 'skep', connection: 'close' } },
       `${this.name}: ${method} ${path}`,

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { spawnSync } from 'node:child_process'
@@ -142,8 +142,7 @@ export class Lab implements AsyncDisposable {
   static async sweep(): Promise<string[]> {
     const dead = Lab.names().filter((name) => {
       const pid = Number(namePattern.exec(name)?.[1])
-      const owner = join(labsFolder(), name, 'owner')
-      const text = existsSync(owner) ? readFileSync(owner, 'utf8') : ''
+      const text = readOwner(name)
       // A lab that is being created has no recorded owner yet.
       if (text === '') return startTicksOf(pid) === undefined
       return text !== 'kept' && !isAlive(pid, text)
@@ -221,6 +220,15 @@ function machineState(): MachineState {
       .map((link) => link.name)
       .filter((name) => /^(skv|skep|br-|vx)/.test(name)),
     tables: tables.split('\n').filter((line) => line.includes('skep')),
+  }
+}
+
+/** Empty while another process creates or removes the lab. */
+function readOwner(name: string): string {
+  try {
+    return readFileSync(join(labsFolder(), name, 'owner'), 'utf8')
+  } catch {
+    return ''
   }
 }
 

@@ -1,0 +1,1 @@
+export function downloadNode(cache: string, version: string, arch: string): string

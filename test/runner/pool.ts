@@ -1,0 +1,123 @@
+import { availableParallelism } from 'node:os'
+import { join } from 'node:path'
+import { skipPrefix } from '../support/skip.js'
+import { noCounts, type Result } from './result.js'
+import { runsAlone, type Job, type Suite } from './suites.js'
+import { Worker } from './worker.js'
+
+export interface PoolOptions {
+  /** How many jobs run at once. */
+  size: number
+  /** For the output of the workers. */
+  logFolder: string
+  /** A job that takes longer is aborted, and fails. */
+  jobMaxMs: number
+  graceMs: number
+  /** Aborts the running jobs, and leaves out the others. */
+  stop: AbortSignal
+  /** Whether there is time left to start this job. */
+  hasTimeFor(job: Job): boolean
+  findNode(version: string | undefined): string
+  onResult(result: Result, output: string): void
+}
+
+const oneJobMaxMs = 6 * 3_600_000
+const suiteOf = (job: Job): Suite | undefined => ('suite' in job ? job.suite : undefined)
+const computes = (job: Job): boolean => !('suite' in job) || job.suite.computes === true
+const emptyResult = (name: string): Result => ({ ...noCounts, name, wallSeconds: 0, skipReasons: [] })
+
+/** Runs jobs side by side, in processes that are used again for the next job of the same suite. */
+export class Pool {
+  readonly running = new Map<Job, Worker>()
+  private idle: { suite: Suite | undefined; worker: Worker }[] = []
+  private readonly endings: Promise<void>[] = []
+  private workerCount = 0
+
+  constructor(private readonly options: PoolOptions) {}
+
+  /** Starts the jobs in their order. Those that need the machine to themselves come first, so that time never lacks for them. */
+  async run(jobs: Job[]): Promise<void> {
+    await this.runQueue(jobs.filter(runsAlone), 1)
+    await this.runQueue(
+      jobs.filter((job) => !runsAlone(job)),
+      this.options.size,
+    )
+  }
+
+  /** Ends all its workers, because a process can load a test file only once. */
+  private async runQueue(queue: Job[], size: number): Promise<void> {
+    const active = new Set<Promise<unknown>>()
+    while (queue.length > 0 || active.size > 0) {
+      const job = active.size < size ? this.takeNext(queue) : undefined
+      if (!job) await Promise.race(active)
+      else if (this.options.stop.aborted || !this.options.hasTimeFor(job))
+        this.options.onResult({ ...emptyResult(job.name), isLeftOut: true }, '')
+      else {
+        const done: Promise<unknown> = this.runJob(job).then(() => active.delete(done))
+        active.add(done)
+      }
+      const needless = this.idle.filter(({ suite }) => !queue.some((next) => suiteOf(next) === suite))
+      this.idle = this.idle.filter((one) => !needless.includes(one))
+      for (const { worker } of needless) this.retire(worker)
+    }
+    await Promise.all(this.endings)
+  }
+
+  /** One job that computes always runs, to use the CPU time that the others leave while they wait. */
+  private takeNext(queue: Job[]): Job | undefined {
+    const computing = [...this.running.keys()].filter(computes).length
+    const index =
+      computing === 0 && queue.some(computes)
+        ? queue.findIndex(computes)
+        : queue.findIndex((job) => computing < availableParallelism() || !computes(job))
+    return index < 0 ? undefined : queue.splice(index, 1)[0]
+  }
+
+  private async runJob(job: Job): Promise<void> {
+    const { stop, jobMaxMs, onResult } = this.options
+    const suite = suiteOf(job)
+    let worker: Worker
+    try {
+      worker = this.takeWorker(suite)
+    } catch (thrown) {
+      return onResult({ ...emptyResult(job.name), failures: [`cannot be started: ${String(thrown)}`] }, '')
+    }
+    this.running.set(job, worker)
+    const started = performance.now()
+    const limitMs = suite?.isOneJob ? oneJobMaxMs : jobMaxMs
+    const limit = new AbortController()
+    const timer = setTimeout(() => limit.abort(`not over after ${limitMs / 1000} s, in: ${worker.current}`), limitMs)
+    const counts = await worker.run(job, AbortSignal.any([stop, limit.signal]))
+    clearTimeout(timer)
+    this.running.delete(job)
+
+    const output = worker.takeOutput()
+    const failures = limit.signal.aborted ? [...counts.failures, String(limit.signal.reason)] : counts.failures
+    const skipReasons = [...new Set(output.match(new RegExp(`(?<=^${skipPrefix}).*`, 'gm')))]
+    const wallSeconds = (performance.now() - started) / 1000
+    onResult({ ...counts, name: job.name, failures, wallSeconds, skipReasons, isLeftOut: stop.aborted }, output)
+    // What a failed test leaves in its process must not fail the next file.
+    if (failures.length > 0) this.retire(worker)
+    else this.idle.push({ suite, worker })
+  }
+
+  private takeWorker(suite: Suite | undefined): Worker {
+    const free = this.idle.findLast((one) => one.suite === suite)
+    this.idle = this.idle.filter((one) => one !== free)
+    if (free) return free.worker
+    const { logFolder, graceMs, findNode } = this.options
+    const logPath = join(logFolder, `${suite?.name ?? 'checks'}-${process.pid}-${++this.workerCount}.log`)
+    return new Worker({ node: findNode(suite?.nodeVersion), env: suite?.env, logPath, graceMs })
+  }
+
+  private retire(worker: Worker): void {
+    const { history } = worker
+    const name = `the process of ${history.at(-1)}${history.length > 1 ? ` and ${history.length - 1} files before it` : ''}`
+    this.endings.push(
+      worker.end().then((failure) => {
+        if (failure !== undefined)
+          this.options.onResult({ ...emptyResult(name), failures: [failure] }, history.join('\n'))
+      }),
+    )
+  }
+}

@@ -1,0 +1,46 @@
+import { formatCounts, type Result } from './result.js'
+import type { Job } from './suites.js'
+import { expectedSeconds } from './times.js'
+import type { Worker } from './worker.js'
+
+/** After this time without a result, the running tests are listed. */
+const silenceMaxMs = 30_000
+
+/** Prints a line for each job that ends, with the share of the expected work that is done. */
+export class Progress {
+  private readonly ended = new Set<string>()
+  private readonly timer: NodeJS.Timeout
+
+  constructor(
+    private readonly jobs: Job[],
+    running: () => Map<Job, Worker>,
+  ) {
+    this.timer = setInterval(() => {
+      for (const [{ name }, { current }] of running()) this.print('running', `${name}: ${current}`)
+    }, silenceMaxMs)
+  }
+
+  /** The job's output is printed only if it has failed, or is the only job. */
+  show(result: Result, output: string): void {
+    const { name, failures, isLeftOut, wallSeconds, cpuSeconds } = result
+    this.ended.add(name)
+    if (isLeftOut && failures.length === 0) return
+    if (failures.length > 0 || this.jobs.length === 1) console.log(output)
+    const state = failures.length > 0 ? 'FAILED' : result.passed === 0 && result.skipped > 0 ? 'skipped' : 'ok'
+    const counts = formatCounts([result]).replaceAll(/, 0 \w+/g, '')
+    this.print(state, `${name}: ${counts} (${wallSeconds.toFixed(1)} s, CPU ${cpuSeconds.toFixed(1)} s)`)
+    this.timer.refresh()
+  }
+
+  end(): void {
+    clearInterval(this.timer)
+  }
+
+  private print(state: string, text: string): void {
+    const sum = (jobs: Job[]): number => jobs.reduce((total, job) => total + expectedSeconds(job), 0)
+    const percent = Math.floor(100 * (sum(this.jobs.filter(({ name }) => this.ended.has(name))) / sum(this.jobs)))
+    const seconds = Math.floor(process.uptime())
+    const time = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`
+    console.log(`${time.padStart(5)} ${String(percent).padStart(3)}% ${state.padEnd(7)} ${text}`)
+  }
+}

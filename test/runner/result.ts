@@ -1,0 +1,43 @@
+export interface Counts {
+  passed: number
+  skipped: number
+  /** The title and the reason of each failure. */
+  failures: string[]
+  /** Includes the programs that the job started and waited for, such as daemons, but no containers. */
+  cpuSeconds: number
+}
+
+export interface Result extends Counts {
+  name: string
+  wallSeconds: number
+  /** Why tests were skipped. */
+  skipReasons: string[]
+  /** The time of the run was over before the job had started or ended. */
+  isLeftOut?: boolean
+}
+
+export const noCounts: Counts = { passed: 0, skipped: 0, failures: [], cpuSeconds: 0 }
+
+export function formatCounts(results: Counts[]): string {
+  const sum = (count: (one: Counts) => number): number => results.reduce((total, one) => total + count(one), 0)
+  const [passed, failed, skipped] = [
+    sum((one) => one.passed),
+    sum((one) => one.failures.length),
+    sum((one) => one.skipped),
+  ]
+  return `${passed} passed, ${failed} failed, ${skipped} skipped`
+}
+
+/** Repeats all that needs attention, because a CI may show only the end of the output. The last line has the counts. */
+export function formatSummary(results: Result[]): string {
+  const section = (title: string, list: (result: Result) => string[]): string => {
+    const lines = results.flatMap(list).map((line) => `  ${line}\n`)
+    return lines.length === 0 ? '' : `\n${title}:\n${lines.join('')}`
+  }
+  return [
+    section('skipped', ({ name, skipReasons }) => skipReasons.map((reason) => `${name}: ${reason}`)),
+    section('not run, or not to the end, for lack of time', ({ name, isLeftOut }) => (isLeftOut ? [name] : [])),
+    section('failed', ({ name, failures }) => failures.map((failure) => `${name}: ${failure}`)),
+    `\n${formatCounts(results)}`,
+  ].join('')
+}

@@ -1,0 +1,107 @@
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { delimiter, join, relative, resolve } from 'node:path'
+
+export const root = resolve(import.meta.dirname, '../..')
+
+/** Test files that run with the same settings. Only files of one suite share a process. */
+export interface Suite {
+  name: string
+  /** Files and directories, relative to the root. */
+  paths: string[]
+  /** For tests that set no timeout themselves. */
+  timeoutMs: number
+  /** Its files compute and hardly wait, so more of them at once than there are CPUs gain nothing. */
+  computes?: boolean
+  /** The time that is assumed for a file without a record. */
+  usualSeconds: number
+  /** The version of Node.js, if it is not the runner's. */
+  nodeVersion?: string
+  env?: NodeJS.ProcessEnv
+  /** All its files are one job, which runs alone and may take hours. */
+  isOneJob?: boolean
+}
+
+/** A program that counts as one test. */
+export interface CheckJob {
+  name: string
+  command: string[]
+}
+
+export interface TestJob {
+  name: string
+  suite: Suite
+  files: string[]
+  /** Whether only the tests with `aloneMark` run, or only the others. Undefined for all. */
+  marked?: boolean
+}
+
+export type Job = CheckJob | TestJob
+
+/** In the title of a test or group that needs the CPUs to itself. */
+export const aloneMark = '@alone'
+
+export const runsAlone = (job: Job): boolean => 'suite' in job && (job.marked === true || job.suite.isOneJob === true)
+
+/** Prefers the current docker client that `setup.sh` installs. The other suites use the machine's, which is often older. */
+const withCurrentDocker = { PATH: [join(root, '.cache/docker-29/bin'), process.env['PATH']].join(delimiter) }
+
+const suites: Suite[] = [
+  { name: 'unit', paths: ['test/unit'], timeoutMs: 20_000, usualSeconds: 0.3, computes: true },
+  // These rely on internals of Node.js, so they also run with its newest line that has long-term support.
+  {
+    name: 'newest-node',
+    paths: ['test/unit/api', 'test/unit/client', 'test/unit/sys/v8-flags.test.ts'],
+    timeoutMs: 20_000,
+    usualSeconds: 0.2,
+    computes: true,
+    nodeVersion: '26.15.1',
+  },
+  { name: 'sim', paths: ['test/sim'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
+  { name: 'conformance', paths: ['test/conformance'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
+  { name: 'kernel', paths: ['test/kernel'], timeoutMs: 60_000, usualSeconds: 1 },
+  { name: 'e2e', paths: ['test/e2e'], timeoutMs: 180_000, usualSeconds: 60, env: withCurrentDocker },
+  { name: 'long', paths: ['test/long'], timeoutMs: 600_000, usualSeconds: 120, env: withCurrentDocker },
+  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, isOneJob: true },
+]
+
+const checks: CheckJob[] = [
+  { name: 'types', command: ['npm', 'run', '--silent', 'typecheck'] },
+  { name: 'lint', command: ['node_modules/.bin/oxlint'] },
+  { name: 'format', command: ['node_modules/.bin/biome', 'format', '.'] },
+  { name: 'generated', command: [process.execPath, '--import', 'tsx', 'scripts/gen-proto.mjs', '--check'] },
+]
+
+export const knownNames = [...checks, ...suites].map(({ name }) => name)
+export const defaultNames = knownNames.filter((name) => name !== 'long' && name !== 'host')
+
+/** The jobs of a check, a suite, a test file or a directory. Empty if there is no such thing. */
+export function listJobs(wanted: string): Job[] {
+  const check = checks.find(({ name }) => name === wanted)
+  if (check) return [check]
+  const named = suites.find(({ name }) => name === wanted)
+  const files = (named?.paths ?? [relative(root, resolve(wanted))]).flatMap(listTestFiles)
+  if (named?.isOneJob) return [{ name: named.name, suite: named, files }]
+  return files.flatMap((file) => listJobsOfFile(file, named ?? findSuite(file)))
+}
+
+const otherFiles: Suite = { name: 'other', paths: [], timeoutMs: 60_000, usualSeconds: 1 }
+
+const findSuite = (file: string): Suite =>
+  suites.find(({ paths }) => paths.some((path) => file.startsWith(`${path}/`))) ?? otherFiles
+
+function listJobsOfFile(file: string, suite: Suite): TestJob[] {
+  const job = { name: suite.nodeVersion ? `${file} (${suite.name})` : file, suite, files: [file] }
+  if (!readFileSync(resolve(root, file), 'utf8').includes(aloneMark)) return [job]
+  return [
+    { ...job, marked: false },
+    { ...job, name: `${job.name} ${aloneMark}`, marked: true },
+  ]
+}
+
+function listTestFiles(path: string): string[] {
+  const stats = statSync(resolve(root, path), { throwIfNoEntry: false })
+  if (!stats?.isDirectory()) return stats && path.endsWith('.test.ts') ? [path] : []
+  return readdirSync(resolve(root, path))
+    .sort()
+    .flatMap((name) => listTestFiles(join(path, name)))
+}

@@ -1,0 +1,57 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Result } from './result.js'
+import type { Job } from './suites.js'
+
+/** A line has a job's wall time and CPU time in seconds, and its name. */
+const recordPath = join(import.meta.dirname, 'times.txt')
+/** Shorter jobs are left out of the record. */
+const recordedMinSeconds = 2
+/** A file that takes more is too heavy for `quick`. */
+const lightMaxSeconds = { wall: 8, cpu: 3 }
+
+type Times = Pick<Result, 'name' | 'wallSeconds' | 'cpuSeconds'>
+
+const recorded = new Map<string, Times>(
+  [...readFileSync(recordPath, 'utf8').matchAll(/^ *([\d.]+) +([\d.]+) +(.+)$/gm)].map(([, wall, cpu, name = '']) => [
+    name,
+    { name, wallSeconds: Number(wall), cpuSeconds: Number(cpu) },
+  ]),
+)
+
+export function expectedSeconds(job: Job): number {
+  return recorded.get(job.name)?.wallSeconds ?? ('suite' in job ? job.suite.usualSeconds : 1)
+}
+
+export function isLight(job: Job): boolean {
+  const times = recorded.get(job.name)
+  return !times || (times.wallSeconds <= lightMaxSeconds.wall && times.cpuSeconds <= lightMaxSeconds.cpu)
+}
+
+export const longestFirst = <T extends Job>(jobs: T[]): T[] =>
+  jobs.toSorted((a, b) => expectedSeconds(b) - expectedSeconds(a))
+
+/** How many times longer than recorded these jobs took. At least 1. */
+export function measureSlowdown(results: Times[]): number {
+  let [taken, expected] = [0, 0]
+  for (const { name, wallSeconds } of results) {
+    const times = recorded.get(name)
+    if (!times) continue
+    taken += wallSeconds
+    expected += times.wallSeconds
+  }
+  return taken > expected ? taken / expected : 1
+}
+
+export function formatTimes(times: Times[]): string {
+  const column = (seconds: number): string => seconds.toFixed(1).padStart(6)
+  const lines = times.map((one) => `${column(one.wallSeconds)} ${column(one.cpuSeconds)} ${one.name}\n`)
+  return `  wall    CPU seconds of\n${lines.join('')}`
+}
+
+/** Replaces the recorded times of these jobs, and drops those of jobs that no longer exist. */
+export function recordTimes(results: Times[], existing: Job[]): void {
+  const newest = new Map([...recorded, ...results.map((result) => [result.name, result] as const)])
+  const kept = existing.flatMap(({ name }) => newest.get(name) ?? [])
+  writeFileSync(recordPath, formatTimes(kept.filter(({ wallSeconds }) => wallSeconds >= recordedMinSeconds)))
+}

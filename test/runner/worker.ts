@@ -1,0 +1,107 @@
+import { spawn, type ChildProcess } from 'node:child_process'
+import { closeSync, openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { noCounts, type Counts } from './result.js'
+import { root, type Job } from './suites.js'
+import type { Order, Report } from './worker-main.js'
+
+export interface WorkerOptions {
+  node: string
+  env: NodeJS.ProcessEnv | undefined
+  logPath: string
+  /** How long an aborted job may take for its current test and its clean-up, and a process to end after its last job. */
+  graceMs: number
+}
+
+/** A process says itself what keeps it alive, unless its event loop is blocked. This is the extra time for that. */
+const overdueMs = 30_000
+
+/** The runner's side of `worker-main.ts`. */
+export class Worker {
+  /** The test or hook that started last. */
+  current = ''
+  /** The names of the jobs that it has run. */
+  readonly history: string[] = []
+  private readonly child: ChildProcess
+  /** Resolves to the exit code or signal. */
+  private readonly ended: Promise<string>
+  private readBytes = 0
+  /** Whether `run` has already accounted for the end of the process. */
+  private endedInJob = false
+
+  constructor(private readonly options: WorkerOptions) {
+    const log = openSync(options.logPath, 'a')
+    // Linux shares CPU time among sessions first (sched(7), "autogroup"), and each daemon of a lab has its own. In one
+    // session, all tests together would get no more than one daemon.
+    this.child = spawn(options.node, ['--import', 'tsx', join(import.meta.dirname, 'worker-main.ts')], {
+      cwd: root,
+      env: { ...process.env, ...options.env },
+      stdio: ['ignore', log, log, 'ipc'],
+      detached: true,
+    })
+    closeSync(log)
+    this.ended = new Promise((resolve) => {
+      this.child.once('error', ({ message }) => resolve(message))
+      this.child.once('close', (code, signal) => resolve(signal ?? `exit code ${code}`))
+    })
+  }
+
+  /** Once `signal` aborts, the remaining tests are left out, and the process is killed unless the job ends in time. */
+  async run(job: Job, signal: AbortSignal): Promise<Counts> {
+    this.history.push(job.name)
+    this.current = 'its start'
+    let counts = noCounts
+    let killer: NodeJS.Timeout | undefined
+    const abort = (): void => {
+      this.send({ abort: true })
+      killer = setTimeout(() => this.kill(), this.options.graceMs)
+    }
+    signal.addEventListener('abort', abort)
+    const done = new Promise<undefined>((resolve) => {
+      this.child.on('message', (report: Report) => {
+        counts = report.counts
+        if (report.current === undefined) resolve(undefined)
+        else this.current = report.current
+      })
+    })
+    this.send({ run: job })
+    const how = await Promise.race([done, this.ended])
+    clearTimeout(killer)
+    signal.removeEventListener('abort', abort)
+    this.child.removeAllListeners('message')
+    this.endedInJob = how !== undefined
+    if (how === undefined || signal.aborted) return counts
+    return { ...counts, failures: [...counts.failures, `its process ended with ${how}, in: ${this.current}`] }
+  }
+
+  /** What the process has printed since the last call. */
+  takeOutput(): string {
+    const fresh = readFileSync(this.options.logPath).subarray(this.readBytes)
+    this.readBytes += fresh.length
+    return fresh.toString()
+  }
+
+  /** Lets the process end by itself. Returns a failure if a test has left something that keeps it alive, or throws. */
+  async end(): Promise<string | undefined> {
+    if (this.endedInJob) return undefined
+    this.send({ endWithinMs: this.options.graceMs })
+    const killer = setTimeout(() => this.kill(), this.options.graceMs + overdueMs)
+    const how = await this.ended
+    clearTimeout(killer)
+    return how === 'exit code 0' ? undefined : `ended with ${how}\n${this.takeOutput().slice(0, 3000)}`
+  }
+
+  /** Kills the process with the programs that it has started. */
+  kill(): void {
+    try {
+      if (this.child.pid !== undefined) process.kill(-this.child.pid, 'SIGKILL')
+    } catch {
+      // They have ended already.
+    }
+  }
+
+  private send(order: Order): void {
+    // If the process has died, `ended` says so.
+    this.child.send(order, () => undefined)
+  }
+}

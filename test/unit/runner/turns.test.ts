@@ -1,0 +1,30 @@
+import { strict as assert } from 'node:assert'
+import { listJobs } from '#test/runner/suites.js'
+import { expectedSeconds, longestFirst } from '#test/runner/times.js'
+import { orderByTurn } from '#test/runner/turns.js'
+
+describe('the order of the long tests', () => {
+  const jobs = listJobs('long')
+  const order = (commit: string, paths: string[]): string[] =>
+    orderByTurn(jobs, { commit, paths }, 0).map(({ name }) => name)
+
+  for (const [path, test] of [
+    ['test/long/plugins.test.ts', 'plugins'],
+    ['manager/orchestrator/update/canary.ts', 'canary'],
+    ['manager/volumes/move-loop.ts', 'volume-moves'],
+    ['docs/tutorial.md', 'tutorial'],
+  ] as const)
+    it(`begins with ${test} after a change of ${path}`, () => {
+      assert.equal(order('a', [path])[0], `test/long/${test}.test.ts`)
+    })
+
+  it('gives every file a turn over some commits, if only half of them fit', () => {
+    const halves = Array.from({ length: 30 }, (_, commit) => order(String(commit), []).slice(0, jobs.length / 2))
+    assert.equal(new Set(halves.flat()).size, jobs.length)
+  })
+
+  it('is longest first if all fit', () => {
+    const ordered = orderByTurn(jobs, { commit: 'a', paths: ['README.md'] }, Infinity)
+    assert.deepEqual(ordered.map(expectedSeconds), longestFirst(jobs).map(expectedSeconds))
+  })
+})
