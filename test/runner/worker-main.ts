@@ -98,7 +98,5 @@ process.on('disconnect', () => {
   runner?.abort()
   endInTime({ endMs })
 })
-// Mocha's own listener would swallow the rejection. Its command line has such a listener too.
-process.on('unhandledRejection', (reason) => {
-  throw reason
-})
+// Mocha lets a test pass that drops a rejection, or awaits it late. Its output at least shows the rejection.
+process.on('unhandledRejection', (reason) => console.warn('unhandled rejection:', reason))

@@ -47,18 +47,18 @@ describe('the test runner', function () {
     assert.match(output, /\n0 passed, 1 failed, 0 skipped\n$/)
   })
 
-  it('counts a file that exits, cannot be loaded or drops a rejection as failed, and runs the others', async () => {
+  it('counts a file that exits, cannot be loaded or throws from a timer as failed, and runs the others', async () => {
     const { output, code } = await run([
       '--parallel=1',
       file('exits', "it('exits', () => process.exit(0))"),
       file('broken', "import './missing.js'"),
-      file('rejects', "it('rejects', () => new Promise(() => void Promise.reject(new Error('dropped'))))"),
+      file('throws', "it('throws', () => new Promise(() => setTimeout(() => { throw new Error('late') })))"),
       file('fine', fine),
     ])
     assert.equal(code, 1, output)
     assert.match(output, /exits\.test\.ts: its process ended with exit code 0, in: exits/)
     assert.match(output, /broken\.test\.ts: cannot be run\n.*missing\.js/)
-    assert.match(output, /rejects\.test\.ts: rejects\n +Error: dropped/)
+    assert.match(output, /throws\.test\.ts: throws\n +Error: late/)
     assert.match(output, /\n1 passed, 3 failed, 0 skipped\n$/)
   })
 

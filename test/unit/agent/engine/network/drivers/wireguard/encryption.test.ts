@@ -141,7 +141,8 @@ describe('the encryption of a node', () => {
     members = []
   })
   afterEach(() => {
-    for (const { encryption } of members) encryption[Symbol.dispose]()
+    // Keys that are still on their way must not reach a node that has ended.
+    for (const { encryption } of members.splice(0)) encryption[Symbol.dispose]()
     rmSync(folder, { recursive: true })
   })
 
