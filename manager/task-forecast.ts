@@ -52,12 +52,12 @@ export function forecastTasks(
     for (const name of followedBy(service))
       if (followed.has(name)) followers.set(name, (followers.get(name) ?? []).concat(service))
   }
-  // A rollback ends like an update, also if it replaces no task.
+  // A rollback ends like an update, also if it replaces no task. Jobs have no rollout that could end.
   const isNewRollback = ({ id, spec, specVersion, updateStatus }: Service): boolean =>
     updateStatus?.state === UpdateState.rollbackStarted &&
     (followers.get(spec.name) ?? []).some(({ startOrder }) => startOrder?.followed[id] !== specVersion)
   const updated = [...found.values()]
-    .filter(({ service, replaced }) => replaced.length > 0 || isNewRollback(service))
+    .filter(({ service, replaced }) => replaced.length > 0 || (!isJob(service) && isNewRollback(service)))
     .map(({ service }) => service)
   // The loop also visits the services that it adds.
   for (const { spec: dependency } of updated) {

@@ -61,6 +61,9 @@ const emptyRollback: typeof story extends fc.Arbitrary<infer T> ? T : never = {
   ],
 }
 
+/** The rollback of a job restarts nothing. */
+const jobRollback: typeof emptyRollback = { ...emptyRollback, kinds: ['replicated-job', 'replicated', 'replicated'] }
+
 function stackFile(kinds: readonly string[], all: readonly Settings[], content: string): string {
   const services = all.flatMap((one, at) => {
     if (!one.isPresent) return []
@@ -170,6 +173,6 @@ describe('a random plan', () => {
         assert.deepEqual(effectsBetween(before, slotsOf(manager)), effects(expected), `${line}\n${stdout}`)
       }
     })
-    await fc.assert(holds, { numRuns: 60, examples: [[emptyRollback]] })
+    await fc.assert(holds, { numRuns: 60, examples: [[emptyRollback], [jobRollback]] })
   })
 })
