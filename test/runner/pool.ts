@@ -96,7 +96,7 @@ export class Pool {
     const skipReasons = [...new Set(output.match(new RegExp(`(?<=^${skipPrefix}).*`, 'gm')))]
     const wallSeconds = (performance.now() - started) / 1000
     onResult({ ...counts, name: job.name, failures, wallSeconds, skipReasons, isLeftOut: stop.aborted }, output)
-    // What a failed test leaves in its process must not fail the next file.
+    // A failed test may leave state in its process that would fail the next file.
     if (failures.length > 0) this.retire(worker)
     else this.idle.push({ suite, worker })
   }

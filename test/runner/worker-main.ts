@@ -22,7 +22,7 @@ const { endInTime } = createRequire(import.meta.url)('../../scripts/mocha-exit-g
 const timeoutFactor = 4
 let runner: Mocha.Runner | undefined
 
-/** Of this process and its ended children: fields 14 to 17 of proc_pid_stat(5), in hundredths of a second. */
+/** CPU time with that of ended children: fields 14 to 17 of proc_pid_stat(5), in hundredths of a second. */
 function readCpuSeconds(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8').split(') ').at(-1)?.split(' ') ?? []
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks), 0) / 100

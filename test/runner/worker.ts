@@ -74,7 +74,7 @@ export class Worker {
     return { ...counts, failures: [...counts.failures, `its process ended with ${how}, in: ${this.current}`] }
   }
 
-  /** What the process has printed since the last call. */
+  /** Returns the output of the process since the last call. */
   takeOutput(): string {
     const fresh = readFileSync(this.options.logPath).subarray(this.readBytes)
     this.readBytes += fresh.length
