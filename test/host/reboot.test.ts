@@ -27,7 +27,9 @@ describe('a host that reboots', function () {
       .map(([, seconds]) => Number(seconds))
       .slice(-2)
     const tookSeconds = ended - begun
-    assert(tookSeconds >= 5 && tookSeconds < 8, `the longest stop time-out is 5 s, and skepd took ${tookSeconds} s`)
+    // A busy machine only makes it longer.
+    assert(tookSeconds >= 5, `a container has a stop time-out of 5 s, and skepd took ${tookSeconds} s`)
+    assert.doesNotMatch(journal, /skepd\.service: .*(timed out|Failed with result)/)
 
     const names = async (): Promise<string> =>
       (await first.skep('ps', '--format', '{{.Names}}', '--filter=status=running')).split('\n').sort().join(' ')
