@@ -142,6 +142,9 @@ function tree(arch) {
     cpSync(join(work, 'man', page), target)
     run('gzip', ['-9nf', target])
   }
+  // The remedies of `doctor` name pages of the manual.
+  for (const name of ['README.md', 'docs'])
+    cpSync(join(root, name), at(`/usr/share/doc/skep/${name}`), { recursive: true })
   cpSync(join(root, 'LICENSE'), at('/usr/share/doc/skep/copyright'))
   cpSync(join(dirname(dirname(program)), 'LICENSE'), at('/usr/share/doc/skep/copyright.nodejs'))
   return folder
