@@ -97,9 +97,9 @@ describe('a moment of volumes', function () {
 
       it('shows two volumes of a writer as they were together', async () => {
         await run('writer', ['first:/first', 'second:/second', 'read:/read:ro'], { Cmd: writer })
-        await eventually('it writes', () => existsSync(join(volumes.folder('second'), 'count')))
         let earlier = 0
         for (let round = 0; round < 2; round++) {
+          await eventually('it writes', () => readFileSync(join(volumes.folder('second'), 'count')).length > earlier)
           await using moment = await openMoments().capture('second', never)
           assert.deepEqual([moment.method, moment.volumes.map(({ name }) => name)], [method, ['second', 'first']])
           const [second = 0, first = 0] = moment.volumes.map((one) => readFileSync(join(one.folder, 'count')).length)

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import type { Digest } from '#engine/image/descriptor.js'
 import { parseReference } from '#model/image-reference.js'
 import type { ImageTrust, Proof } from '#engine/image/trust/image-trust.js'
@@ -8,7 +9,7 @@ import { TestRegistryClient } from './registry-client.js'
 /** Where the signing tools wrote their signatures. Signatures in cosign's old format name it. */
 export const signedAt = '127.0.0.1:5077'
 
-export const signatureFile = (name: string): string => new URL(`../data/signatures/${name}`, import.meta.url).pathname
+export const signatureFile = (name: string): string => join(import.meta.dirname, '../data/signatures', name)
 
 /**
  * Adds the image `team/web:1`, which always has the same digest, to a registry, with what a signing tool stored beside
