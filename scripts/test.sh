@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # `npm test`: installs missing programs and runs the tests. `npm test -- --help` lists the suites and options.
 set -uo pipefail
+export INIT_CWD=${INIT_CWD:-$PWD}
 cd "$(dirname "$0")/.."
 needs=(--test)
 case " $* " in *[\ /]long[\ /]*) needs+=(--long) ;; esac

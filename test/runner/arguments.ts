@@ -39,6 +39,7 @@ export function readArguments(args: string[]): Arguments {
       process.exit(0)
     }
     const jobs = (positionals.length > 0 ? positionals : defaultNames).flatMap(findJobs)
+    checkRoot(jobs)
     return {
       jobs: [...new Map(jobs.map((job) => [job.name, job])).values()],
       parallel: readCount('--parallel', values.parallel),
@@ -60,6 +61,12 @@ function findJobs(name: string): Job[] {
   const jobs = listJobs(name)
   if (jobs.length === 0) throw new Error(`'${name}' is no suite, test file or directory with tests`)
   return jobs
+}
+
+function checkRoot(jobs: Job[]): void {
+  const names = new Set(jobs.flatMap((job) => ('suite' in job && job.suite.needsRoot ? job.suite.name : [])))
+  if (names.size > 0 && process.getuid?.() !== 0)
+    throw new Error(`The tests of ${[...names].join(' and ')} need root: run this as root, or run "npm test -- quick"`)
 }
 
 function readCount(flag: string, text: string | undefined): number | undefined {

@@ -1,5 +1,4 @@
 // `npm test` after its set-up. See docs/internals/testing.md.
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, totalmem } from 'node:os'
 import { join, relative } from 'node:path'
 import { downloadNode } from '../../scripts/download-node.mjs'
@@ -7,8 +6,9 @@ import { readArguments } from './arguments.js'
 import { Pool } from './pool.js'
 import { Progress } from './progress.js'
 import { formatSummary, type Result } from './result.js'
+import { clearResults, readResults, resultsFolder, writeResults } from './results-folder.js'
 import { knownNames, listJobs, root } from './suites.js'
-import { expectedSeconds, formatTimes, longestFirst, measureSlowdown, recordTimes } from './times.js'
+import { expectedSeconds, longestFirst, measureSlowdown, recordTimes } from './times.js'
 import { orderByTurn, readChange } from './turns.js'
 
 const { jobs, parallel, withinSeconds, continues, records } = readArguments(process.argv.slice(2))
@@ -16,18 +16,16 @@ const { jobs, parallel, withinSeconds, continues, records } = readArguments(proc
 const size = parallel ?? Math.min(2 * availableParallelism(), 8, Math.ceil(totalmem() / 2 ** 30 / 1.5))
 const [jobMaxMs = 0, graceMs = 0] = (process.env['SKEP_SUITE_LIMITS_MS'] ?? '2700000,60000').split(',').map(Number)
 
-const folder = process.env['SKEP_SUITE_RESULTS'] ?? join(root, '.cache/results')
-const resultsPath = join(folder, 'results.json')
-if (!continues) rmSync(folder, { recursive: true, force: true })
-mkdirSync(folder, { recursive: true })
-const results = existsSync(resultsPath) ? (JSON.parse(readFileSync(resultsPath, 'utf8')) as Result[]) : []
-const listPassed = (): Result[] => results.filter(({ failures, isLeftOut }) => failures.length === 0 && !isLeftOut)
+const results = continues ? readResults() : []
+clearResults({ keepsLogs: continues })
+const listPassed = (): Result[] =>
+  results.filter((one) => one.passed > 0 && one.failures.length === 0 && !one.isLeftOut)
 
 const stop = new AbortController()
 const progress = new Progress(jobs, () => pool.running)
 const pool: Pool = new Pool({
   size,
-  logFolder: folder,
+  logFolder: resultsFolder,
   jobMaxMs,
   graceMs,
   stop: stop.signal,
@@ -49,10 +47,12 @@ function interrupt(): void {
   interruptedAtMs ??= performance.now()
   stop.abort()
 }
-process.on('SIGINT', interrupt).on('SIGTERM', interrupt)
+process.on('SIGINT', interrupt).on('SIGTERM', interrupt).on('SIGHUP', interrupt)
+// Nobody reads the output any more, as after `npm test | head`.
+process.stdout.on('error', () => interruptedAtMs ?? interrupt())
 
 console.log(
-  `Running ${jobs.length} files and checks, up to ${size} at once. Output and times: ${relative('.', folder)}`,
+  `Running ${jobs.length} files and checks, up to ${size} at once. Output and times: ${relative('.', resultsFolder)}`,
 )
 if (withinSeconds === undefined) await pool.run(longestFirst(jobs))
 else {
@@ -65,12 +65,11 @@ progress.end()
 const hasFailed = results.some(({ failures }) => failures.length > 0)
 // A killed process leaves its labs behind.
 if ((hasFailed || stop.signal.aborted) && process.getuid?.() === 0) await (await import('../lab/lab.js')).Lab.sweep()
-writeFileSync(resultsPath, JSON.stringify(results))
-writeFileSync(join(folder, 'times.txt'), formatTimes(results.toSorted((a, b) => b.wallSeconds - a.wallSeconds)))
+writeResults(results)
 if (records) recordTimes(listPassed(), knownNames.flatMap(listJobs))
 if (interruptedAtMs === undefined) {
   console.log(formatSummary(results))
-  process.exitCode = hasFailed ? 1 : 0
+  process.exitCode = hasFailed || results.every(({ isLeftOut }) => isLeftOut) ? 1 : 0
 } else {
   const ended = results.filter(({ isLeftOut, failures }) => !isLeftOut || failures.length > 0)
   console.log(`${formatSummary(ended)}, then interrupted`)

@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { skipPrefix } from '../support/skip.js'
-import { noCounts, type Result } from './result.js'
+import { emptyResult, type Result } from './result.js'
 import { runsAlone, type Job, type Suite } from './suites.js'
 import { Worker } from './worker.js'
 
@@ -24,7 +24,6 @@ export interface PoolOptions {
 const oneJobMaxMs = 6 * 3_600_000
 const suiteOf = (job: Job): Suite | undefined => ('suite' in job ? job.suite : undefined)
 const computes = (job: Job): boolean => !('suite' in job) || job.suite.computes === true
-const emptyResult = (name: string): Result => ({ ...noCounts, name, wallSeconds: 0, skipReasons: [] })
 
 /** Runs jobs side by side, in processes that are used again for the next job of the same suite. */
 export class Pool {

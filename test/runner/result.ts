@@ -17,6 +17,7 @@ export interface Result extends Counts {
 }
 
 export const noCounts: Counts = { passed: 0, skipped: 0, failures: [], cpuSeconds: 0 }
+export const emptyResult = (name: string): Result => ({ ...noCounts, name, wallSeconds: 0, skipReasons: [] })
 
 export function formatCounts(results: Counts[]): string {
   const sum = (count: (one: Counts) => number): number => results.reduce((total, one) => total + count(one), 0)

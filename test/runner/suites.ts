@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { delimiter, join, relative, resolve } from 'node:path'
 
 export const root = resolve(import.meta.dirname, '../..')
@@ -12,6 +12,7 @@ export interface Suite {
   timeoutMs: number
   /** Its files compute and hardly wait, so more of them at once than there are CPUs gain nothing. */
   computes?: boolean
+  needsRoot?: boolean
   /** The time that is assumed for a file without a record. */
   usualSeconds: number
   /** The version of Node.js, if it is not the runner's. */
@@ -58,10 +59,17 @@ const suites: Suite[] = [
   },
   { name: 'sim', paths: ['test/sim'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
   { name: 'conformance', paths: ['test/conformance'], timeoutMs: 60_000, usualSeconds: 1, computes: true },
-  { name: 'kernel', paths: ['test/kernel'], timeoutMs: 60_000, usualSeconds: 1 },
-  { name: 'e2e', paths: ['test/e2e'], timeoutMs: 180_000, usualSeconds: 60, env: withCurrentDocker },
-  { name: 'long', paths: ['test/long'], timeoutMs: 600_000, usualSeconds: 120, env: withCurrentDocker },
-  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, isOneJob: true },
+  { name: 'kernel', paths: ['test/kernel'], timeoutMs: 60_000, usualSeconds: 1, needsRoot: true },
+  { name: 'e2e', paths: ['test/e2e'], timeoutMs: 180_000, usualSeconds: 60, needsRoot: true, env: withCurrentDocker },
+  {
+    name: 'long',
+    paths: ['test/long'],
+    timeoutMs: 600_000,
+    usualSeconds: 120,
+    needsRoot: true,
+    env: withCurrentDocker,
+  },
+  { name: 'host', paths: ['test/host'], timeoutMs: 60_000, usualSeconds: 1800, needsRoot: true, isOneJob: true },
 ]
 
 const checks: CheckJob[] = [
@@ -79,9 +87,15 @@ export function listJobs(wanted: string): Job[] {
   const check = checks.find(({ name }) => name === wanted)
   if (check) return [check]
   const named = suites.find(({ name }) => name === wanted)
-  const files = (named?.paths ?? [relative(root, resolve(wanted))]).flatMap(listTestFiles)
+  const files = (named?.paths ?? [findPath(wanted)]).flatMap(listTestFiles)
   if (named?.isOneJob) return [{ name: named.name, suite: named, files }]
   return files.flatMap((file) => listJobsOfFile(file, named ?? findSuite(file)))
+}
+
+/** npm runs scripts in the root, and tells them where it was called. A path may be meant from either. */
+function findPath(wanted: string): string {
+  const typed = resolve(process.env['INIT_CWD'] ?? '.', wanted)
+  return relative(root, existsSync(typed) ? typed : resolve(root, wanted))
 }
 
 const otherFiles: Suite = { name: 'other', paths: [], timeoutMs: 60_000, usualSeconds: 1 }
@@ -102,6 +116,7 @@ function listTestFiles(path: string): string[] {
   const stats = statSync(resolve(root, path), { throwIfNoEntry: false })
   if (!stats?.isDirectory()) return stats && path.endsWith('.test.ts') ? [path] : []
   return readdirSync(resolve(root, path))
+    .filter((name) => name !== 'node_modules' && !name.startsWith('.'))
     .sort()
     .flatMap((name) => listTestFiles(join(path, name)))
 }

@@ -1,7 +1,9 @@
 // A process of the pool. It runs one job after another, so that the source is loaded once and not for each file.
+import { AssertionError } from 'node:assert'
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { setImmediate } from 'node:timers/promises'
 import Mocha from 'mocha'
 import { noCounts, type Counts } from './result.js'
 import { aloneMark, type CheckJob, type Job, type TestJob } from './suites.js'
@@ -21,6 +23,9 @@ const { endInTime } = createRequire(import.meta.url)('../../scripts/mocha-exit-g
 /** A test's timeout is meant for a machine of its own. In the pool it shares the CPUs. */
 const timeoutFactor = 4
 let runner: Mocha.Runner | undefined
+let isAborted = false
+/** Assertions that have failed in a promise that nobody has awaited so far. */
+const lostAssertions = new Map<Promise<unknown>, AssertionError>()
 
 /** CPU time with that of ended children: fields 14 to 17 of proc_pid_stat(5), in hundredths of a second. */
 function readCpuSeconds(): number {
@@ -53,14 +58,16 @@ function runCheck({ command: [program = '', ...args] }: CheckJob, counts: Counts
 }
 
 async function runTests(job: TestJob, counts: Counts, report: (current: string) => void): Promise<void> {
-  const mocha = new Mocha({ timeout: job.suite.timeoutMs, forbidOnly: process.env['CI'] === 'true' })
+  const mocha = new Mocha({ timeout: job.suite.timeoutMs, forbidOnly: true })
   if (job.marked !== undefined) mocha.fgrep(aloneMark)
   if (job.marked === false) mocha.invert()
   for (const file of job.files) mocha.addFile(file)
   await mocha.loadFilesAsync()
+  if (mocha.suite.total() === 0) counts.failures.push('defines no test')
+  if (isAborted) return
   const stretched = new WeakSet<Mocha.Runnable>()
   const start = (step: Mocha.Runnable): void => {
-    if (!stretched.has(step)) step.timeout(step.timeout() * timeoutFactor)
+    if (!stretched.has(step)) stretchTimeout(step)
     stretched.add(step)
     report(step.fullTitle())
   }
@@ -75,6 +82,22 @@ async function runTests(job: TestJob, counts: Counts, report: (current: string) 
   })
   runner = undefined
   mocha.dispose()
+  await setImmediate()
+  for (const error of lostAssertions.values())
+    counts.failures.push(`an assertion failed in a promise that nobody awaits\n${describeError(error)}`)
+  lostAssertions.clear()
+}
+
+/** Also covers a timeout that the test sets while it runs. */
+function stretchTimeout(step: Mocha.Runnable): void {
+  const plain = step.timeout.bind(step)
+  Object.assign(step, { timeout: (ms?: number) => (ms === undefined ? plain() : plain(ms * timeoutFactor)) })
+  step.timeout(plain())
+}
+
+function abort(): void {
+  isAborted = true
+  runner?.abort()
 }
 
 function describeError(error: unknown): string {
@@ -87,7 +110,7 @@ function describeError(error: unknown): string {
 let endMs: number | undefined
 process.on('message', (order: Order) => {
   if ('run' in order) void runJob(order.run)
-  else if ('abort' in order) runner?.abort()
+  else if ('abort' in order) abort()
   else {
     endMs = order.endWithinMs
     process.disconnect()
@@ -95,8 +118,15 @@ process.on('message', (order: Order) => {
 })
 // This also happens if the runner is killed.
 process.on('disconnect', () => {
-  runner?.abort()
+  abort()
   endInTime({ endMs })
 })
-// Mocha lets a test pass that drops a rejection, or awaits it late. Its output at least shows the rejection.
-process.on('unhandledRejection', (reason) => console.warn('unhandled rejection:', reason))
+// Mocha lets a test pass that drops a rejection, or awaits it late. Here only a dropped assertion fails it.
+process.on('unhandledRejection', (reason, promise) => {
+  console.warn('unhandled rejection:', reason)
+  if (reason instanceof AssertionError) lostAssertions.set(promise, reason)
+})
+process.on('rejectionHandled', (promise) => lostAssertions.delete(promise))
+process.on('exit', () => {
+  if (lostAssertions.size > 0) process.exitCode = 1
+})

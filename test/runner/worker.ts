@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process'
-import { closeSync, openSync, readFileSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { noCounts, type Counts } from './result.js'
 import { root, type Job } from './suites.js'
@@ -15,6 +15,8 @@ export interface WorkerOptions {
 
 /** A process says itself what keeps it alive, unless its event loop is blocked. This is the extra time for that. */
 const overdueMs = 30_000
+/** Of a job's longer output, only the beginning and the end are read. */
+const outputMaxBytes = 2 ** 19
 
 /** The runner's side of `worker-main.ts`. */
 export class Worker {
@@ -25,21 +27,23 @@ export class Worker {
   private readonly child: ChildProcess
   /** Resolves to the exit code or signal. */
   private readonly ended: Promise<string>
+  private readonly log: number
   private readBytes = 0
   /** Whether `run` has already accounted for the end of the process. */
   private endedInJob = false
 
   constructor(private readonly options: WorkerOptions) {
-    const log = openSync(options.logPath, 'a')
+    this.log = openSync(options.logPath, 'a+')
     // Linux shares CPU time among sessions first (sched(7), "autogroup"), and each daemon of a lab has its own. In one
     // session, all tests together would get no more than one daemon.
     this.child = spawn(options.node, ['--import', 'tsx', join(import.meta.dirname, 'worker-main.ts')], {
       cwd: root,
       env: { ...process.env, ...options.env },
-      stdio: ['ignore', log, log, 'ipc'],
+      stdio: ['ignore', this.log, this.log, 'ipc'],
       detached: true,
     })
-    closeSync(log)
+    // What its tests have started must not outlive it.
+    this.child.once('exit', () => this.kill())
     this.ended = new Promise((resolve) => {
       this.child.once('error', ({ message }) => resolve(message))
       this.child.once('close', (code, signal) => resolve(signal ?? `exit code ${code}`))
@@ -54,7 +58,8 @@ export class Worker {
     let killer: NodeJS.Timeout | undefined
     const abort = (): void => {
       this.send({ abort: true })
-      killer = setTimeout(() => this.kill(), this.options.graceMs)
+      // A check has nothing to clean up.
+      killer = setTimeout(() => this.kill(), 'suite' in job ? this.options.graceMs : 0)
     }
     signal.addEventListener('abort', abort)
     const done = new Promise<undefined>((resolve) => {
@@ -76,19 +81,26 @@ export class Worker {
 
   /** Returns the output of the process since the last call. */
   takeOutput(): string {
-    const fresh = readFileSync(this.options.logPath).subarray(this.readBytes)
-    this.readBytes += fresh.length
-    return fresh.toString()
+    const [from, to] = [this.readBytes, fstatSync(this.log).size]
+    this.readBytes = to
+    const read = (position: number, bytes: number): string => {
+      const buffer = Buffer.alloc(bytes)
+      return buffer.toString('utf8', 0, readSync(this.log, buffer, { position }))
+    }
+    if (to - from <= outputMaxBytes) return read(from, Math.max(0, to - from))
+    const half = outputMaxBytes / 2
+    return `${read(from, half)}\n… the whole output is in ${this.options.logPath} …\n${read(to - half, half)}`
   }
 
   /** Lets the process end by itself. Returns a failure if a test has left something that keeps it alive, or throws. */
   async end(): Promise<string | undefined> {
-    if (this.endedInJob) return undefined
     this.send({ endWithinMs: this.options.graceMs })
     const killer = setTimeout(() => this.kill(), this.options.graceMs + overdueMs)
     const how = await this.ended
     clearTimeout(killer)
-    return how === 'exit code 0' ? undefined : `ended with ${how}\n${this.takeOutput().slice(0, 3000)}`
+    const output = this.takeOutput()
+    closeSync(this.log)
+    return this.endedInJob || how === 'exit code 0' ? undefined : `ended with ${how}\n${output.slice(0, 3000)}`
   }
 
   /** Kills the process with the programs that it has started. */

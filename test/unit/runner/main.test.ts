@@ -1,9 +1,12 @@
 import { strict as assert } from 'node:assert'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { exec } from '#sys/exec.js'
 import { aloneMark, root } from '#test/runner/suites.js'
+import { eventually } from '#test/support/eventually.js'
 
 describe('the test runner', function () {
   this.timeout(120_000)
@@ -19,17 +22,27 @@ describe('the test runner', function () {
     writeFileSync(path, text)
     return path
   }
+  const command = ['--import', 'tsx', join(root, 'test/runner/main.ts')]
+  const environment = (): NodeJS.ProcessEnv => ({ ...process.env, SKEP_SUITE_RESULTS: join(folder, 'results') })
   const run = async (
     args: string[],
     more: NodeJS.ProcessEnv = {},
   ): Promise<{ output: string; code: number | null }> => {
-    const env = { ...process.env, SKEP_SUITE_RESULTS: join(folder, 'results'), ...more }
-    const main = join(root, 'test/runner/main.ts')
-    const { stdout, stderr, code } = await exec(process.execPath, ['--import', 'tsx', main, ...args], { env })
+    const env = { ...environment(), ...more }
+    const { stdout, stderr, code } = await exec(process.execPath, [...command, ...args], { env })
     return { output: stdout + stderr, code }
   }
   const fine = "it('passes', () => undefined)"
   const hangs = "it('never ends', () => new Promise(() => undefined))"
+  /** Creates the file `own`, and waits for `other`. */
+  const meets = (own: string, other: string): string => `
+    import { existsSync, writeFileSync } from 'node:fs'
+    it('meets the other file', async () => {
+      writeFileSync('${folder}/${own}', '')
+      while (!existsSync('${folder}/${other}')) await new Promise((resolve) => setTimeout(resolve, 20))
+    })`
+  const waitForFile = (name: string): Promise<boolean> =>
+    eventually(`${name} exists`, () => existsSync(join(folder, name)), { timeoutMs: 60_000 })
 
   it('fails if a test leaves something that keeps its process alive, and says what', async () => {
     const loops = file('loops', "it('passes', () => { const again = () => setTimeout(again, 50); again() })")
@@ -62,6 +75,67 @@ describe('the test runner', function () {
     assert.match(output, /\n1 passed, 3 failed, 0 skipped\n$/)
   })
 
+  it('fails a file without tests, with `only` or with a dropped assertion, and after a run without results', async () => {
+    const rejects = "import assert from 'node:assert'\nconst check = async () => assert.fail('wrong')\n"
+    const { output } = await run(
+      [
+        '--parallel=1',
+        '--continue',
+        file('empty', "describe('nothing', () => undefined)"),
+        file('only', `it.only('alone', () => undefined)\n${fine}`),
+        file('drops', `${rejects}it('drops', () => void check())`),
+        file('late', `${rejects}let p; it('starts', () => void (p = check())); it('awaits', () => assert.rejects(p))`),
+      ],
+      { CI: '' },
+    )
+    assert.match(output, /the run before this one: has crashed/)
+    assert.match(output, /empty\.test\.ts: defines no test/)
+    assert.match(output, /only\.test\.ts: cannot be run\n.*only/)
+    assert.match(output, /drops\.test\.ts: an assertion failed .*\n.*wrong/)
+    assert.match(output, /\n3 passed, 4 failed, 0 skipped\n$/)
+  })
+
+  it('survives more output than a string holds, and ends the programs that a crashed test has started', async () => {
+    const floods = `
+      import { spawn } from 'node:child_process'
+      import { ftruncateSync } from 'node:fs'
+      it('floods', () => {
+        ftruncateSync(1, 2 ** 30)
+        console.log('started', spawn('sleep', ['600']).pid)
+        process.exit(3)
+      })`
+    const { output } = await run([file('floods', floods)])
+    assert.match(output.slice(-1000), /\n0 passed, 1 failed, 0 skipped\n$/)
+    const status = `/proc/${/started (\d+)/.exec(output)?.[1] ?? assert.fail('the end of the output is lost')}/status`
+    await eventually('it has ended', () => !existsSync(status) || readFileSync(status, 'utf8').includes('zombie'))
+  })
+
+  it('stretches a timeout, also if the test sets it itself', async () => {
+    const prints = "it('prints', function () { console.log(this.timeout(), this.timeout(1000).timeout()) })"
+    assert.match((await run([file('prints', prints)])).output, /^240000 4000$/m)
+  })
+
+  it('keeps the output of another run in the same checkout', async () => {
+    const first = run([file('a', meets('a', 'b'))])
+    await waitForFile('a')
+    const second = await run([file('b', meets('b', 'a'))])
+    assert.deepEqual([(await first).code, second.code], [0, 0])
+    assert.equal(readdirSync(join(folder, 'results')).filter((name) => name.endsWith('.log')).length, 2)
+  })
+
+  for (const cause of ['a closed terminal', 'a closed pipe'])
+    it(`cleans up and ends after ${cause}`, async () => {
+      const cleans = `after(() => writeFileSync('${folder}/clean', ''))`
+      const files = [file('a', `${meets('a', 'go')}\n${cleans}`), file('b', meets('b', 'go'))]
+      const child = spawn(process.execPath, [...command, '--parallel=1', ...files], { env: environment() })
+      await waitForFile('a')
+      if (cause === 'a closed pipe') child.stdout.destroy()
+      else child.kill('SIGHUP')
+      writeFileSync(join(folder, 'go'), '')
+      assert.deepEqual(await once(child, 'exit'), [130, null])
+      assert.ok(existsSync(join(folder, 'clean')))
+    })
+
   it('repeats at the end why and where each test failed, also those of the run that it continues', async () => {
     await run([file('wrong', "\nit('adds', () => { throw new Error('not 4\\n' + 'detail\\n'.repeat(1000)) })")])
     const { output, code } = await run(['--continue', file('fine', fine)])
@@ -74,14 +148,9 @@ describe('the test runner', function () {
   })
 
   it('runs files side by side, but a marked test by itself, and records their times', async () => {
-    const meets = (own: string, other: string): string => `
-      import { existsSync, writeFileSync } from 'node:fs'
-      it('meets the other file', async () => {
-        writeFileSync('${folder}/${own}', '')
-        while (!existsSync('${folder}/${other}')) await new Promise((resolve) => setTimeout(resolve, 20))
-      })
+    const text = (own: string, other: string): string => `${meets(own, other)}
       it('meets nobody ${aloneMark}', () => { if (existsSync('${folder}/${other}')) throw new Error('not alone') })`
-    const { output, code } = await run(['--parallel=2', file('a', meets('a', 'b')), file('b', meets('b', 'a'))])
+    const { output, code } = await run(['--parallel=2', file('a', text('a', 'b')), file('b', text('b', 'a'))])
     assert.equal(code, 0, output)
     assert.match(output, /\n4 passed, 0 failed, 0 skipped\n$/)
     assert.match(readFileSync(join(folder, 'results/times.txt'), 'utf8'), /^ +\d+\.\d +\d+\.\d \S+\/a\.test\.ts$/m)
@@ -89,17 +158,18 @@ describe('the test runner', function () {
 
   it('names the files for which the time did not suffice', async () => {
     const args = ['--parallel=1', '--within=4', file('a', hangs), file('b', hangs)]
-    const { output } = await run(args, { SKEP_SUITE_LIMITS_MS: '600000,500' })
+    const { output, code } = await run(args, { SKEP_SUITE_LIMITS_MS: '600000,500' })
+    assert.equal(code, 1, 'no file has run to its end')
     assert.match(output, /for lack of time:\n( +\S+\/[ab]\.test\.ts\n){2}\n0 passed, 0 failed, 0 skipped\n$/)
   })
 
-  it('names a missing program, and fails for it only in CI', async () => {
+  it('takes a path from where npm was called, names a missing program, and fails for it only in CI', async () => {
     const needs = file(
       'needs',
       `import { skipWithout } from '${root}/test/support/skip.js'
       it('needs', function () { skipWithout(this, 'frob', 'install it') })`,
     )
-    const [local, ci] = [await run([needs], { CI: '' }), await run([needs], { CI: 'true' })]
+    const [local, ci] = [await run([basename(needs)], { CI: '', INIT_CWD: folder }), await run([needs], { CI: 'true' })]
     assert.match(
       local.output,
       /skipped:\n.*needs\.test\.ts: frob is missing: install it\n\n0 passed, 0 failed, 1 skipped/,
