@@ -15,6 +15,8 @@ const { jobs, parallel, withinSeconds, continues, records } = readArguments(proc
 /** Most files with daemons wait for half of their time. More than eight labs exceed default limits of the kernel. */
 const size = parallel ?? Math.min(2 * availableParallelism(), 8, Math.ceil(totalmem() / 2 ** 30 / 1.5))
 const [jobMaxMs = 0, graceMs = 0] = (process.env['SKEP_SUITE_LIMITS_MS'] ?? '2700000,60000').split(',').map(Number)
+/** A file that has taken both this long and this many times its recorded time hangs: it does not merely lack time. */
+const [overdueMinSeconds, overdueFactor] = [600, 5]
 
 const results = continues ? readResults() : []
 clearResults({ keepsLogs: continues })
@@ -31,6 +33,8 @@ const pool: Pool = new Pool({
   stop: stop.signal,
   hasTimeFor: (job) =>
     process.uptime() + expectedSeconds(job) * measureSlowdown(listPassed()) < (withinSeconds ?? Infinity),
+  isOverdue: (job, seconds) =>
+    seconds > Math.max(overdueMinSeconds, overdueFactor * expectedSeconds(job) * measureSlowdown(listPassed())),
   findNode: (version) => (version ? downloadNode(join(root, '.cache'), version, process.arch) : process.execPath),
   onResult: (result, output) => {
     results.push(result)

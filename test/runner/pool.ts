@@ -17,6 +17,8 @@ export interface PoolOptions {
   stop: AbortSignal
   /** Whether there is time left to start this job. */
   hasTimeFor(job: Job): boolean
+  /** Whether a job that `stop` has aborted after this time should long have ended. It then fails. */
+  isOverdue(job: Job, seconds: number): boolean
   findNode(version: string | undefined): string
   onResult(result: Result, output: string): void
 }
@@ -85,15 +87,18 @@ export class Pool {
     const started = performance.now()
     const limitMs = suite?.isOneJob ? oneJobMaxMs : jobMaxMs
     const limit = new AbortController()
-    const timer = setTimeout(() => limit.abort(`not over after ${limitMs / 1000} s, in: ${worker.current}`), limitMs)
+    const reportHang = (seconds: number): void =>
+      limit.abort(`not over after ${Math.round(seconds)} s, in: ${worker.current}`)
+    const timer = setTimeout(() => reportHang(limitMs / 1000), limitMs)
     const counts = await worker.run(job, AbortSignal.any([stop, limit.signal]))
     clearTimeout(timer)
     this.running.delete(job)
 
     const output = worker.takeOutput()
+    const wallSeconds = (performance.now() - started) / 1000
+    if (stop.aborted && this.options.isOverdue(job, wallSeconds)) reportHang(wallSeconds)
     const failures = limit.signal.aborted ? [...counts.failures, String(limit.signal.reason)] : counts.failures
     const skipReasons = [...new Set(output.match(new RegExp(`(?<=^${skipPrefix}).*`, 'gm')))]
-    const wallSeconds = (performance.now() - started) / 1000
     onResult({ ...counts, name: job.name, failures, wallSeconds, skipReasons, isLeftOut: stop.aborted }, output)
     // A failed test may leave state in its process that would fail the next file.
     if (failures.length > 0) this.retire(worker)
