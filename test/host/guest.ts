@@ -101,9 +101,10 @@ export class Guest {
 
   /** Shuts the machine down in good order. */
   async shutDown(): Promise<void> {
+    const { pid } = this
     // The connection may end before the command does.
     await this.run('systemctl poweroff')
-    await this.off()
+    await this.off(pid)
   }
 
   /** Starts the machine as it was when this state was saved. */
@@ -122,8 +123,10 @@ export class Guest {
     rmSync(this.path('qcow2'), { force: true })
   }
 
-  private async off(): Promise<void> {
-    await eventually('the guest is off', () => !this.isRunning, { timeoutMs: guestTimeoutMs, everyMs: 500 })
+  /** A dying process loses its command line before its locks and ports, so this waits until it is wholly gone. */
+  private async off(pid: number | undefined): Promise<void> {
+    const isGone = (): boolean => pid === undefined || !existsSync(`/proc/${pid}`)
+    await eventually('the guest is off', isGone, { timeoutMs: guestTimeoutMs, everyMs: 100 })
     this.tunnel?.kill()
     this.tunnel = undefined
   }
@@ -132,7 +135,7 @@ export class Guest {
   async kill(): Promise<void> {
     const { pid } = this
     if (pid !== undefined) process.kill(pid, 'SIGKILL')
-    await this.off()
+    await this.off(pid)
   }
 
   get isRunning(): boolean {
