@@ -1,10 +1,12 @@
-import { formatCounts, type Result } from './result.js'
+import { formatCounts, type Counts, type Result } from './result.js'
 import type { Job } from './suites.js'
 import { expectedSeconds } from './times.js'
 import type { Worker } from './worker.js'
 
 /** After this time without a result, the running tests are listed. */
 const silenceMaxMs = 30_000
+
+const briefly = (counts: Counts): string => formatCounts([counts]).replaceAll(/, 0 \w+/g, '')
 
 /** Prints a line for each job that ends, with the share of the expected work that is done. */
 export class Progress {
@@ -16,7 +18,8 @@ export class Progress {
     running: () => Map<Job, Worker>,
   ) {
     this.timer = setInterval(() => {
-      for (const [{ name }, { current }] of running()) this.print('running', `${name}: ${current}`)
+      for (const [{ name }, { current, counts }] of running())
+        this.print('running', `${name}: ${briefly(counts)}, now: ${current}`)
     }, silenceMaxMs)
   }
 
@@ -27,8 +30,7 @@ export class Progress {
     if (isLeftOut && failures.length === 0) return
     if (failures.length > 0 || this.jobs.length === 1) console.log(output)
     const state = failures.length > 0 ? 'FAILED' : result.passed === 0 && result.skipped > 0 ? 'skipped' : 'ok'
-    const counts = formatCounts([result]).replaceAll(/, 0 \w+/g, '')
-    this.print(state, `${name}: ${counts} (${wallSeconds.toFixed(1)} s, CPU ${cpuSeconds.toFixed(1)} s)`)
+    this.print(state, `${name}: ${briefly(result)} (${wallSeconds.toFixed(1)} s, CPU ${cpuSeconds.toFixed(1)} s)`)
     this.timer.refresh()
   }
 

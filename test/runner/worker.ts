@@ -22,6 +22,8 @@ const outputMaxBytes = 2 ** 19
 export class Worker {
   /** The test or hook that started last. */
   current = ''
+  /** Of its present job, so far. */
+  counts = noCounts
   /** The names of the jobs that it has run. */
   readonly history: string[] = []
   private readonly child: ChildProcess
@@ -54,7 +56,7 @@ export class Worker {
   async run(job: Job, signal: AbortSignal): Promise<Counts> {
     this.history.push(job.name)
     this.current = 'its start'
-    let counts = noCounts
+    this.counts = noCounts
     let killer: NodeJS.Timeout | undefined
     const abort = (): void => {
       this.send({ abort: true })
@@ -64,7 +66,7 @@ export class Worker {
     signal.addEventListener('abort', abort)
     const done = new Promise<undefined>((resolve) => {
       this.child.on('message', (report: Report) => {
-        counts = report.counts
+        this.counts = report.counts
         if (report.current === undefined) resolve(undefined)
         else this.current = report.current
       })
@@ -75,6 +77,7 @@ export class Worker {
     signal.removeEventListener('abort', abort)
     this.child.removeAllListeners('message')
     this.endedInJob = how !== undefined
+    const { counts } = this
     if (how === undefined || signal.aborted) return counts
     return { ...counts, failures: [...counts.failures, `its process ended with ${how}, in: ${this.current}`] }
   }
