@@ -16,7 +16,7 @@
 #   npm run bench -- move                               a move of a volume, beside rsync itself
 #   npm run bench -- backup                             the pause for a backup on xfs, btrfs and ext4
 #   npm run bench -- --peer docker                      compared with the dockerd on the PATH, or else the distribution's
-#   npm run bench -- thousand scale --peer 0.1.0        compared with that release, built from the git history
+#   npm run bench -- thousand scale --peer 0.2.0        compared with that release, built from the git history
 #   npm run bench -- build pull --peer buildah          compared with buildah, if it is installed
 #   npm run bench -- writes --peer etcd                 replicated writes beside etcd's
 #   npm run bench -- run --peer podman                  compared with podman, if it is installed

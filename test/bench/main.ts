@@ -1,6 +1,6 @@
 /**
  * Runs benches and prints their figures as a table, then as one line of JSON. See `scripts/bench.sh`.
- *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd|0.1.0] [--compose PROGRAM] [--scale 0.2]
+ *     npm run bench -- [BENCH]... [--peer docker|buildah|podman|etcd|0.1.0|0.2.0] [--compose PROGRAM] [--scale 0.2]
  *       [--project FOLDER[:FILE]]... [--image ARCHIVE]... [--registry FOLDER] [--managers 3] [--nodes 100,1000]
  *       [--tasks 1000,10000] [--replicas 1000] [--networks] [--ports] [--without rest,update,drain,death]
  *       [--profiles FOLDER] [--silent-leader] [--daemon PATH] [--json FILE]
@@ -15,7 +15,7 @@ import { repositoryRoot } from '../lab/lab-paths.js'
 import { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
-import { isEarlierRelease } from '../support/earlier-release.js'
+import { earlierReleases, isEarlierRelease } from '../support/earlier-release.js'
 import { benchAnyNode } from './any-node.js'
 import { benchAutoscale } from './autoscale.js'
 import { benchBackup } from './backup.js'
@@ -151,7 +151,9 @@ async function main(): Promise<void> {
     throw new Error('etcd is a peer for one bench only: writes --peer etcd')
   const release = isEarlierRelease(values.peer) ? values.peer : undefined
   if (values.peer !== undefined && values.peer !== 'etcd' && release === undefined && !(values.peer in peers))
-    throw new Error(`there is no peer '${values.peer}' (known: ${Object.keys(peers).join(', ')}, etcd, 0.1.0)`)
+    throw new Error(
+      `there is no peer '${values.peer}' (known: ${[...Object.keys(peers), 'etcd', ...earlierReleases].join(', ')})`,
+    )
   const scale = Number(values.scale)
   if (!(scale > 0)) throw new Error(`--scale takes a number above 0, not '${values.scale}'`)
   const wanted = positionals.length > 0 ? positionals : Object.keys(all)

@@ -5,8 +5,9 @@ import { fileURLToPath } from 'node:url'
 import { execOk } from '#sys/exec.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const commits = { '0.1.0': 'cdadb80' } as const
+const commits = { '0.1.0': 'cdadb80', '0.2.0': '617226f' } as const
 export type EarlierRelease = keyof typeof commits
+export const earlierReleases = Object.keys(commits)
 
 export const isEarlierRelease = (name: string | undefined): name is EarlierRelease =>
   name !== undefined && Object.hasOwn(commits, name)
