@@ -9,11 +9,13 @@ export class LeaderTracker implements Leadership {
   private readonly listeners = new Set<() => void>()
   private node: RaftNode | undefined
   private ready = false
+  private currentTerm = 0
 
   /** Follows the Raft node from now on. Returns a function that stops it. */
   follow(node: RaftNode): () => void {
     this.node = node
-    return node.onLeadership(({ isLeader }) => {
+    return node.onLeadership(({ isLeader, term }) => {
+      this.currentTerm = term
       if (!isLeader) this.ready = false
       this.notifyListeners()
     })
@@ -30,6 +32,10 @@ export class LeaderTracker implements Leadership {
     const leader = this.node.leader()
     if (!leader || leader.raftId === this.node.raftId) return undefined
     return { self: false, nodeId: leader.nodeId, address: leader.address }
+  }
+
+  term(): number {
+    return this.currentTerm
   }
 
   onChange(listener: () => void): () => void {

@@ -118,6 +118,7 @@ export class Manager implements AsyncDisposable {
       probeHost: options.probeHost,
     })
     scope.use(services.usage)
+    scope.use(services.writes)
     const isRevoked = (nodeId: string): boolean => isBlacklisted(store.view().list('cluster')[0], nodeId)
     const askToDial = (nodeId: string, signal: AbortSignal): Promise<unknown> =>
       services.control.askNode(nodeId, tunnelQuestion, Buffer.from(identity.current().nodeId), signal)

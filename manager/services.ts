@@ -37,6 +37,7 @@ import { checkNodeMayManage } from './store/releases.js'
 import { assertManager } from './role-manager.js'
 import type { Store } from './store/store.js'
 import { ClusterUsage } from './usage/cluster-usage.js'
+import { WriteOnce } from './write-once.js'
 
 export interface ServiceDeps {
   identity: IdentitySource
@@ -67,6 +68,8 @@ export interface ManagerServices {
   health: Health
   /** The caller disposes of it. */
   usage: ClusterUsage
+  /** The caller disposes of it. */
+  writes: WriteOnce
 }
 
 /** Creates the services of a manager. Calls that only the leader can answer are forwarded to it. */
@@ -83,19 +86,15 @@ export function createServices(deps: ServiceDeps): ManagerServices {
     probeNode: deps.probeNode,
     probeHost: deps.probeHost,
   })
-  const controlDeps: ControlDeps = {
-    store,
+  const writes = new WriteOnce(deps)
+  const controlCalls = confirmReads(
+    controlService,
+    writes.guard(controlService, (guarded) =>
+      controlHandlers(createLeaderControl({ store: guarded, clock, ids, membership: raft }, dispatcher, logBroker)),
+    ),
+    () => raft.confirmRead(),
     clock,
-    ids,
-    membership: raft,
-    secrets: { mintJoinToken: createJoinToken, mintUnlockKey: createUnlockKey },
-    askNode: (nodeId, kind, body, signal) => dispatcher.ask(nodeId, kind, body, signal),
-    serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
-    mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
-    plan: (changes) => planChanges(controlDeps, changes),
-  }
-  const control = createControl(controlDeps)
-  const controlCalls = confirmReads(controlService, controlHandlers(control), () => raft.confirmRead(), clock)
+  )
   const caCalls = new Authority({ store, clock, ids }).handlers()
   const raftCalls = raftHandlers(
     () => raft.node,
@@ -134,13 +133,30 @@ export function createServices(deps: ServiceDeps): ManagerServices {
       ]),
       ...servedMethods(healthService, health.handlers),
     ],
-    control: withFeatureChecks(controlClient(leader.client(controlService, controlCalls, self)), store),
+    control: withFeatureChecks(controlClient(leader.client(controlService, controlCalls, self, writes)), store),
     ca: leader.client(caService, caCalls, self),
     dispatcher,
     logBroker,
     health,
     usage,
+    writes,
   }
+}
+
+function createLeaderControl(
+  deps: Pick<ControlDeps, 'store' | 'clock' | 'ids' | 'membership'>,
+  dispatcher: Dispatcher,
+  logBroker: LogBroker,
+): Control {
+  const controlDeps: ControlDeps = {
+    ...deps,
+    secrets: { mintJoinToken: createJoinToken, mintUnlockKey: createUnlockKey },
+    askNode: (nodeId, kind, body, signal) => dispatcher.ask(nodeId, kind, body, signal),
+    serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
+    mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
+    plan: (changes) => planChanges(controlDeps, changes),
+  }
+  return createControl(controlDeps)
 }
 
 const changesMembers = ({ path }: ServedMethod): boolean => /\/(Join|Leave)$/i.test(path)

@@ -13,6 +13,8 @@ export const idOf = (action: StoreAction): string => (action.action === 'remove'
 /** The writes of one transaction: the content of one entry of the Raft log. */
 export interface StoreChange {
   readonly actions: readonly StoreAction[]
+  /** See `Store.update`. */
+  readonly writeId?: string | undefined
   /** Only in snapshots. */
   readonly released?: readonly ReleasedAddress[]
 }

@@ -42,6 +42,7 @@ export class TransactionTooLargeError extends StatusError {
 /** A transaction that is being committed. */
 interface Pending {
   readonly data: Uint8Array
+  readonly writeId: string | undefined
   actions: readonly StoreAction[]
   /** The version of its objects until it is applied. */
   readonly version: number
@@ -91,7 +92,7 @@ export class MemoryStore implements Store, StoreMachine {
     return new View(this.applied, this.appliedIndex)
   }
 
-  async update<T>(decide: (tx: WriteTx) => T, bytesMax = transactionBytesMax): Promise<T> {
+  async update<T>(decide: (tx: WriteTx) => T, bytesMax = transactionBytesMax, writeId?: string): Promise<T> {
     // A decision within another would be lost, because the outer one started without it.
     assert(!this.deciding, 'a transaction was begun while another one decides: decide first, then begin the next')
     const head = this.pending.at(-1)?.state ?? this.applied
@@ -110,9 +111,9 @@ export class MemoryStore implements Store, StoreMachine {
       await this.pending.at(-1)?.outcome
       return result
     }
-    const data = this.encode(actions, head)
+    const data = this.encode(actions, head, writeId)
     if (data.length > bytesMax) throw new TransactionTooLargeError(data.length, bytesMax)
-    const pending: Pending = { data, actions, version: this.lastVersion, state, outcome: Promise.resolve() }
+    const pending: Pending = { data, writeId, actions, version: this.lastVersion, state, outcome: Promise.resolve() }
     this.pending.push(pending)
     pending.outcome = this.commit(pending)
     await pending.outcome
@@ -147,10 +148,12 @@ export class MemoryStore implements Store, StoreMachine {
     const own = this.pending[0]
     const before = this.applied
     let events: (StoreEvent | undefined)[]
+    let writeId: string | undefined
     if (own && sameBytes(own.data, data)) {
       // This transaction was decided here, so its state is known. Its objects get their version now, as on every other
       // manager.
       this.pending.shift()
+      writeId = own.writeId
       events = own.actions.map((action) => {
         stamp(action, index)
         return eventOf(index, action, before[action.table].rows.get(idOf(action)))
@@ -158,7 +161,9 @@ export class MemoryStore implements Store, StoreMachine {
       this.applied = own.state
     } else {
       const draft = new Draft(before)
-      events = this.codec.decode(data, before.task.rows).actions.map((action) => {
+      const change = this.codec.decode(data, before.task.rows)
+      writeId = change.writeId
+      events = change.actions.map((action) => {
         stamp(action, index)
         return eventOf(index, action, draft.perform(action))
       })
@@ -167,7 +172,7 @@ export class MemoryStore implements Store, StoreMachine {
     }
     this.appliedIndex = index
     for (const event of events) if (event) this.watchers.publish(event)
-    this.watchers.publish({ table: 'commit', action: 'commit', index })
+    this.watchers.publish({ table: 'commit', action: 'commit', index, ...(writeId !== undefined && { writeId }) })
   }
 
   snapshot(released?: readonly ReleasedAddress[]): Iterable<Uint8Array> {
@@ -183,12 +188,12 @@ export class MemoryStore implements Store, StoreMachine {
   }
 
   /** In the log, the version of every object is 0. */
-  private encode(actions: readonly StoreAction[], before: State): Uint8Array {
+  private encode(actions: readonly StoreAction[], before: State, writeId: string | undefined): Uint8Array {
     const provisional = this.lastVersion
     const mayShorten = usesRelease(new View(before, this.appliedIndex), taskProgressSince)
     for (const action of actions) stamp(action, 0)
     try {
-      return this.codec.encode({ actions }, mayShorten ? before.task.rows : undefined)
+      return this.codec.encode({ actions, writeId }, mayShorten ? before.task.rows : undefined)
     } finally {
       for (const action of actions) stamp(action, provisional)
     }

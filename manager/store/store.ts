@@ -85,7 +85,7 @@ export type StoreEvent =
         | { table: K; action: 'remove'; index: number; object: Tables[K]; old?: undefined }
     }[TableName]
   /** All changes of one transaction have been delivered: loops reconcile now. */
-  | { table: 'commit'; action: 'commit'; index: number; object?: undefined; old?: undefined }
+  | { table: 'commit'; action: 'commit'; index: number; writeId?: string; object?: undefined; old?: undefined }
   /** A snapshot replaced the whole store: start over from a new view. */
   | {
       table: 'restore'
@@ -105,9 +105,9 @@ export interface Store {
    * the result of `decide` once they are applied here. Without writes nothing is proposed, and it resolves once
    * everything that `decide` read is committed. If `decide` throws, nothing is proposed. Rejects with `unavailable` if
    * this manager does not lead, or stops leading before the commit is known. `bytesMax` replaces the usual limit of a
-   * transaction's size.
+   * transaction's size. `writeId` names the user's write that it belongs to, and reaches every manager's `commit` event.
    */
-  update<T>(decide: (tx: WriteTx) => T, bytesMax?: number): Promise<T>
+  update<T>(decide: (tx: WriteTx) => T, bytesMax?: number, writeId?: string): Promise<T>
   /** Gives everything else a turn. Long work on the store calls it between its parts, and shares the time with others. */
   nextTurn(): Promise<void>
   /** The applied state as `writeSnapshot` encodes it. Later changes are not visible in it. */

@@ -6,16 +6,20 @@ import { progressSince, withProgress } from './task-progress.js'
 
 /** Changes as the protobuf messages of `proto/objects.proto`, which the log and snapshots contain. */
 export const wireChangeCodec: ChangeCodec = {
-  encode: ({ actions, released = [] }, before) => {
+  encode: ({ actions, released = [], writeId }, before) => {
     let timeMs = 0
     for (const action of actions)
       if (action.action !== 'remove') timeMs = Math.max(timeMs, action.object.meta.updatedAtMs)
     const written = actions.map((action) => toWire(action, before))
-    return wire.storeChangeCodec.encode({ actions: written, timeMs, released: [...released] })
+    return wire.storeChangeCodec.encode({ actions: written, timeMs, released: [...released], writeId })
   },
   decode: (data, before) => {
-    const { actions, released } = wire.storeChangeCodec.decode(data)
-    return { actions: actions.map((action) => toAction(action, before)), ...(released.length > 0 && { released }) }
+    const { actions, released, writeId } = wire.storeChangeCodec.decode(data)
+    return {
+      actions: actions.map((action) => toAction(action, before)),
+      ...(released.length > 0 && { released }),
+      ...(writeId !== undefined && { writeId }),
+    }
   },
 }
 

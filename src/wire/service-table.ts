@@ -23,11 +23,6 @@ export interface Method<Request, Response, Kind extends CallKind> {
   /** Read-only, so a call with an unknown result can be repeated. */
   readonly readOnly?: boolean
   /**
-   * Repeating it does no harm: the second call is refused as `outOfSequence` (its base version is gone) or `conflict`
-   * (the name is taken).
-   */
-  readonly onceOnly?: boolean
-  /**
    * Every node calls it often or keeps it open, so its calls share a stream. Only for methods that workers may call:
    * unary ones whose handlers end soon without being cancelled (proto/batches.proto), and those with a stream of
    * responses (proto/multiplex.proto).
@@ -55,7 +50,7 @@ const declare =
     request: Codec<Request>,
     response: Codec<Response>,
     roles: readonly CallerRole[],
-    options: { readOnly?: boolean; onceOnly?: boolean; frequent?: boolean } = {},
+    options: { readOnly?: boolean; frequent?: boolean } = {},
   ): Method<Request, Response, Kind> => ({ kind, request, response, roles, ...options })
 
 export const unary = declare(CallKind.unary)
@@ -80,6 +75,23 @@ export interface CallContext {
   readonly signal: AbortSignal
   /** The node id of the manager that forwarded the call to the leader. */
   readonly forwardedBy: string | undefined
+  /** Present if a manager has chosen this one as the leader for the call. Managers of 0.2.0 send none. */
+  readonly attempt?: Attempt | undefined
+}
+
+/** One try to have the leader serve a unary call. */
+export interface Attempt {
+  /** The Raft term in which it was sent. It has no effect in any other. */
+  readonly term: number
+  /** The same in all attempts of a write that may be repeated. */
+  readonly write?: WriteId | undefined
+}
+
+/** What the leader recognises a repeated write by. */
+export interface WriteId {
+  readonly id: string
+  /** No attempt has made an entry of the Raft log up to this index. */
+  readonly afterIndex: number
 }
 
 /** The handlers of a server. They throw `StatusError`s, whose kind reaches the caller. */

@@ -3,6 +3,7 @@ import type { EncodedMessage } from './encoding/encoded-message.js'
 import {
   CallKind,
   methodPath,
+  type Attempt,
   type CallContext,
   type Caller,
   type CallOptions,
@@ -20,6 +21,7 @@ export interface OnBehalfOf {
 
 export interface TransportOptions extends CallOptions {
   onBehalfOf?: OnBehalfOf
+  attempt?: Attempt | undefined
   /** The call has one request and a stream of responses, and may share a stream with others. */
   multiplexed?: boolean
 }

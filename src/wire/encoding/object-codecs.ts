@@ -68,6 +68,8 @@ export interface StoreChange {
   actions: StoreAction[]
   /** The time of the leader's decision. */
   timeMs: number
+  /** The user's write that made it. */
+  writeId?: string | undefined
   /** Only in snapshots. */
   released: ReleasedAddress[]
 }

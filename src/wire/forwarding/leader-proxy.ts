@@ -1,11 +1,13 @@
 import { onAbort } from '#base/abort.js'
 import { Backoff } from '#base/backoff.js'
 import { delay, type Clock } from '#base/clock.js'
-import { kindOf, StatusError } from '#base/errors.js'
+import { messageOf, StatusError } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
 import { WakeQueue } from '#base/wake-queue.js'
 import { NotAppliedError } from '../grpc/error-status.js'
 import {
+  CallKind,
+  type Attempt,
   type CallContext,
   type Caller,
   type CallOptions,
@@ -28,7 +30,9 @@ import {
   type AnyMethod,
   type ServedMethod,
   type Transport,
+  type TransportOptions,
 } from '../transport.js'
+import { isLost, RepeatedWrite, type WriteRecord } from './repeated-write.js'
 
 /** The leader, as this manager knows it. */
 export type Leader = { self: true } | { self: false; nodeId: string; address: string }
@@ -37,6 +41,8 @@ export type Leader = { self: true } | { self: false; nodeId: string; address: st
 export interface Leadership {
   /** Undefined without a leader. `self` only once this manager is ready to serve as the leader. */
   current(): Leader | undefined
+  /** The Raft term of that leader. */
+  term(): number
   /** Calls `listener` after each change. Returns a function that stops it. */
   onChange(listener: () => void): () => void
 }
@@ -58,8 +64,8 @@ const defaultLeaderTimeoutMs = 10_000
 /**
  * Routes calls to the leader. Without a leader, or if it does not answer, a call waits and is retried for a limited
  * time, so a command right after a leader's death succeeds. A call is repeated only if it certainly had no effect, if
- * it is read-only, or if repeating it does no harm. A new leader serves only after it has applied everything before its
- * term, so such a call finds out there whether it had succeeded.
+ * it is read-only, or if the leader would recognise it (`RepeatedWrite`). An attempt of a unary call is bound to its
+ * term, because the network may deliver it long after its caller has given up.
  */
 export class LeaderRouter {
   /** A change of the leader concerns the streams of all nodes, and the managers have to hear each other meanwhile. */
@@ -73,12 +79,13 @@ export class LeaderRouter {
   serveOrForward<M>(table: ServiceTable<M>, handlers: Handlers<M>): ServedMethod[] {
     return servedMethods(table, handlers).map(({ path, method, handle, answer }) => {
       const routed: ServedMethod['handle'] = (requests, call) => {
-        if (call.forwardedBy !== undefined) return this.handleLocally(() => handle(requests, call), call)
-        return this.route(method, requests, call.signal, (leader, input, signal) => {
-          if (leader.self) return handle(input, { ...call, signal })
+        if (call.forwardedBy !== undefined || call.attempt)
+          return this.handleLocally(() => handle(requests, call), call)
+        return this.route(method, requests, call.signal, (leader, input, signal, attempt) => {
+          if (leader.self) return handle(input, { ...call, signal, attempt })
           return this.options.connections
             .to(leader.address)
-            .call(path, input, { signal, onBehalfOf: call, multiplexed: isMultiplexed(method) })
+            .call(path, input, { signal, attempt, onBehalfOf: call, multiplexed: isMultiplexed(method) })
         })
       }
       return { path, method, handle: routed, ...(answer && { answer: this.answerThroughLeader(path, answer, routed) }) }
@@ -103,8 +110,11 @@ export class LeaderRouter {
     }
   }
 
-  /** A client for this process. It calls the handlers directly if this manager leads, and the leader otherwise. */
-  client<M>(table: ServiceTable<M>, handlers: Handlers<M>, self: () => Caller): Client<M> {
+  /**
+   * A client for this process. It calls the handlers directly if this manager leads, and the leader otherwise. With
+   * `writes`, by which the handlers recognise a repetition, a write whose answer was lost is repeated.
+   */
+  client<M>(table: ServiceTable<M>, handlers: Handlers<M>, self: () => Caller, writes?: WriteRecord): Client<M> {
     const client: Record<string, unknown> = {}
     for (const [name, method] of methodsOf(table)) {
       const handler = handlers[name].bind(handlers) as AnyHandler
@@ -115,31 +125,35 @@ export class LeaderRouter {
           method,
           requests,
           options.signal,
-          (leader, stream, signal) => {
+          (leader, stream, signal, attempt) => {
             if (leader.self)
               return callHandler(method, handler, stream, {
                 caller: self(),
                 remoteAddress: '',
                 signal,
                 forwardedBy: undefined,
+                attempt,
               })
             return callRemote(clientOf(table, this.options.connections.to(leader.address))[name], method, stream, {
               ...options,
               signal,
+              attempt,
             })
           },
           options.timeoutMs,
+          writes && isWrite(method) ? new RepeatedWrite(name, writes) : undefined,
         )
       })
     }
     return client as Client<M>
   }
 
-  /** A call that another manager forwarded is not forwarded again. */
-  private handleLocally<T>(handle: () => T, call: CallContext): T {
-    if (this.options.leadership.current()?.self !== true) {
-      throw new NotAppliedError(`this manager does not lead (asked by ${String(call.forwardedBy)})`)
-    }
+  /** A call that another manager has sent to its leader is not forwarded again. */
+  private handleLocally<T>(handle: () => T, { attempt, forwardedBy, caller }: CallContext): T {
+    const { leadership } = this.options
+    if (leadership.current()?.self !== true)
+      throw new NotAppliedError(`this manager does not lead (asked by ${String(forwardedBy ?? caller?.nodeId)})`)
+    if (attempt) checkTerm(leadership, attempt)
     return handle()
   }
 
@@ -147,46 +161,49 @@ export class LeaderRouter {
     method: AnyMethod,
     requests: AsyncIterable<In>,
     outer: AbortSignal | undefined,
-    attempt: (leader: Leader, requests: AsyncIterable<In>, signal: AbortSignal) => AsyncIterable<Out>,
+    send: (leader: Leader, requests: AsyncIterable<In>, signal: AbortSignal, attempt?: Attempt) => AsyncIterable<Out>,
     timeoutMs?: number,
+    write?: RepeatedWrite,
   ): AsyncGenerator<Out> {
     const { leadership, clock, rng, leaderTimeoutMs = defaultLeaderTimeoutMs } = this.options
     const untilMs = clock.monotonicMs() + Math.min(leaderTimeoutMs, timeoutMs ?? Infinity)
     const backoff = new Backoff(rng, 50, 500)
     const again = takesMany(method) ? undefined : await only(requests)
     let last = 'the swarm does not have a leader'
-    let unknown: Error | undefined
     for (;;) {
       outer?.throwIfAborted()
       const leader = leadership.current()
       if (leader) {
         const term = new LeaderTerm(leadership, leader, outer, this.wakeQueue)
+        const attempt = method.kind === CallKind.unary ? { term: leadership.term(), write: write?.nextId() } : undefined
         let begun = false
         try {
-          for await (const response of attempt(leader, again === undefined ? requests : once(again), term.signal)) {
+          for await (const response of send(
+            leader,
+            again === undefined ? requests : once(again),
+            term.signal,
+            attempt,
+          )) {
             begun = true
             yield response
           }
           return
         } catch (thrown) {
           outer?.throwIfAborted()
-          const failure = term.over && !(thrown instanceof NotAppliedError) ? leaderChanged(method) : thrown
-          const lost = kindOf(failure) === 'unavailable' && !(failure instanceof NotAppliedError)
-          if (lost && method.onceOnly) unknown = toError(failure)
-          // An earlier attempt may have succeeded and caused this refusal.
-          else if (unknown && (kindOf(failure) === 'outOfSequence' || kindOf(failure) === 'conflict')) throw unknown
+          const failure = term.over && !(thrown instanceof NotAppliedError) ? leaderChanged() : thrown
+          write?.throwUnlessRepeatable(failure)
           const repeatable =
-            failure instanceof NotAppliedError || (lost && (method.readOnly === true || method.onceOnly === true))
+            write !== undefined || failure instanceof NotAppliedError || (isLost(failure) && method.readOnly === true)
           // A partly read stream of requests cannot be sent again.
           if (begun || !repeatable || (again === undefined && !(thrown instanceof NotAppliedError && leader.self)))
             throw failure
-          last = toError(failure).message
+          last = messageOf(failure)
         } finally {
           term.end()
         }
       }
       const leftMs = untilMs - clock.monotonicMs()
-      if (leftMs <= 0) throw unknown ?? noLeader(last)
+      if (leftMs <= 0) throw write?.unknownOutcome ?? noLeader(last)
       await this.changeOrDelay(Math.min(leftMs, backoff.nextMs()), outer)
     }
   }
@@ -221,7 +238,7 @@ class LeaderTerm {
       // After a moment without a leader, it may be the same one again.
       if (!now || sameLeader(now, leader) || this.over || this.signal.aborted) return
       this.over = true
-      wakeQueue.add(() => this.controller.abort(new StatusError('unavailable', 'the leader changed')))
+      wakeQueue.add(() => this.controller.abort(leaderChanged()))
     })
   }
 
@@ -239,14 +256,15 @@ function sameLeader(a: Leader, b: Leader): boolean {
   return a.self || b.self ? a.self === b.self : a.nodeId === b.nodeId && a.address === b.address
 }
 
-function leaderChanged(method: AnyMethod): StatusError {
-  const unknown = method.readOnly
-    ? ''
-    : ': the outcome of this call is not known, look at the current state before trying again'
-  return new StatusError('unavailable', `the leader changed${unknown}`)
+/** Throws `NotAppliedError` unless this manager leads in the term of the attempt. */
+export function checkTerm(leadership: Leadership, { term }: Attempt): void {
+  if (leadership.current()?.self !== true || leadership.term() !== term)
+    throw new NotAppliedError(`this manager does not lead in term ${term}, in which the call was sent`)
 }
 
-const toError = (thrown: unknown): Error => (thrown instanceof Error ? thrown : new Error(String(thrown)))
+export const isWrite = ({ kind, readOnly }: AnyMethod): boolean => kind === CallKind.unary && readOnly !== true
+
+const leaderChanged = (): StatusError => new StatusError('unavailable', 'the leader changed')
 
 function noLeader(last: string): StatusError {
   return new NotAppliedError(
@@ -268,7 +286,7 @@ async function* callRemote(
   invoke: unknown,
   method: AnyMethod,
   requests: AsyncIterable<unknown>,
-  options: CallOptions,
+  options: TransportOptions,
 ): AsyncGenerator<unknown> {
   const call = invoke as (input: unknown, options: CallOptions) => Promise<unknown> | AsyncIterable<unknown>
   yield* results(method, call(takesMany(method) ? requests : await only(requests), options))

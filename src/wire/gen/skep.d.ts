@@ -16318,6 +16318,9 @@ export namespace skep {
             /** StoreChange released. */
             released: skep.v1.ReleasedAddress.$Properties[];
 
+            /** StoreChange writeId. */
+            writeId?: (string|null);
+
             /**
              * Creates a new StoreChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -16359,6 +16362,9 @@ export namespace skep {
                 /** StoreChange released */
                 released?: (skep.v1.ReleasedAddress.$Properties[]|null);
 
+                /** StoreChange writeId */
+                writeId?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -16368,6 +16374,7 @@ export namespace skep {
               actions?: skep.v1.StoreAction.$Shape[]|null;
               timeMs?: number|null;
               released?: skep.v1.ReleasedAddress.$Shape[]|null;
+              writeId?: string|null;
               $unknowns?: Uint8Array[];
             };
         }

@@ -24796,6 +24796,15 @@ export const skep = $root.skep = (() => {
             StoreChange.prototype.actions = $util.emptyArray;
             StoreChange.prototype.timeMs = 0;
             StoreChange.prototype.released = $util.emptyArray;
+            StoreChange.prototype.writeId = null;
+
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            $Object.defineProperty(StoreChange.prototype, "_writeId", {
+                get: $util.oneOfGetter($oneOfFields = ["writeId"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             StoreChange.create = function(properties) {
                 return new StoreChange(properties);
@@ -24816,6 +24825,8 @@ export const skep = $root.skep = (() => {
                 if (message.released != null && message.released.length)
                     for (let i = 0; i < message.released.length; ++i)
                         $root.skep.v1.ReleasedAddress.encode(message.released[i], writer.uint32(26).fork(), _depth + 1).ldelim();
+                if (message.writeId != null)
+                    writer.uint32(34).string(message.writeId);
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24872,6 +24883,13 @@ export const skep = $root.skep = (() => {
                             if (!(message.released && message.released.length))
                                 message.released = [];
                             message.released.push($root.skep.v1.ReleasedAddress.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.writeId = reader.stringVerify();
+                            message._writeId = "writeId";
                             continue;
                         }
                     }

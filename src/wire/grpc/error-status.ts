@@ -13,6 +13,13 @@ export class NotAppliedError extends StatusError {
   }
 }
 
+/** `unavailable`, and the leader's last word on a call: repeating it cannot change the outcome. */
+export class FinalAnswerError extends StatusError {
+  constructor(message: string) {
+    super('unavailable', message)
+  }
+}
+
 /** The host answers that no process listens at the address. A manager that is only slow or frozen never causes this. */
 export class ConnectionRefusedError extends NotAppliedError {}
 
@@ -30,6 +37,7 @@ export class NotAManagerError extends StatusError {
 
 const kindKey = 'skep-error-kind'
 const notDoneKey = 'skep-not-done'
+const finalKey = 'skep-final'
 const notAManagerKey = 'skep-not-a-manager'
 
 /** The gRPC error for anything thrown. The kind is sent besides the code, which is less precise. */
@@ -38,6 +46,7 @@ export function toStatus(thrown: unknown): Error & { code: Status; details: stri
   const metadata = new Metadata()
   metadata.set(kindKey, kind)
   if (thrown instanceof NotAppliedError) metadata.set(notDoneKey, '1')
+  if (thrown instanceof FinalAnswerError) metadata.set(finalKey, '1')
   if (thrown instanceof NotAManagerError) metadata.set(notAManagerKey, '1')
   const details = messageOf(thrown).slice(0, grpcMessageLengthMax)
   return Object.assign(new Error(details), { code: grpcStatusCodes[kind], details, metadata })
@@ -71,6 +80,7 @@ export function fromStatus(thrown: unknown, address: string): StatusError {
   const said = thrown.metadata?.get(kindKey)[0]
   if (typeof said === 'string' && said in grpcStatusCodes) {
     if (thrown.metadata.get(notDoneKey).length > 0) return new NotAppliedError(details)
+    if (thrown.metadata.get(finalKey).length > 0) return new FinalAnswerError(details)
     if (thrown.metadata.get(notAManagerKey).length > 0) return NotAManagerError.fromMessage(details)
     return new StatusError(said as ErrorKind, details)
   }

@@ -18,7 +18,7 @@ import { messageBytesMax } from '../encoding/codec.js'
 import { DirectClient } from '../direct/direct-client.js'
 import { asBuffer, frameContent, type EncodedMessage } from '../encoding/encoded-message.js'
 import { abortError, fromStatus, NotAppliedError } from './error-status.js'
-import { writeForwarded } from '../forwarding/forwarded.js'
+import { writeAttempt, writeForwarded } from '../forwarding/forwarded.js'
 import { healthService } from '../services/health-service.js'
 import { MultiplexClient } from '../multiplex/multiplex-client.js'
 import { carryPath } from '../multiplex/multiplex-messages.js'
@@ -124,10 +124,11 @@ export class GrpcConnection implements Transport, Disposable {
     requests: AsyncIterable<EncodedMessage>,
     options: TransportOptions,
   ): AsyncGenerator<Uint8Array> {
-    const { signal, timeoutMs, onBehalfOf } = options
+    const { signal, timeoutMs, onBehalfOf, attempt } = options
     if (signal?.aborted) throw abortError(signal)
     const metadata = new Metadata()
     if (onBehalfOf) writeForwarded(metadata, onBehalfOf)
+    if (attempt) writeAttempt(metadata, attempt)
     const { channel } = this
     const stream: Stream = channel.makeBidiStreamRequest(path, frameContent, asBuffer, metadata, {})
     const sent = new SentWatch(channel)

@@ -53,7 +53,6 @@ export interface ListPart<T> {
 
 const managers: readonly CallerRole[] = ['manager']
 const readOnly = { readOnly: true }
-const onceOnly = { onceOnly: true }
 const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const remove = unary(refCodec, emptyCodec, managers)
@@ -65,22 +64,20 @@ export const controlService = service('Control', {
     codec<{ version: number; spec: ClusterSpec; rotate: TokenRotation }>(skep.v1.UpdateClusterRequest),
     clusterCodec,
     managers,
-    onceOnly,
   ),
 
   listNodes: serverStream(emptyCodec, codec<ListPart<Node>>(skep.v1.NodesPart), managers, readOnly),
   getNode: get(nodeCodec),
-  updateNode: unary(codec<UpdateRequest<NodeSpec>>(skep.v1.UpdateNodeRequest), nodeCodec, managers, onceOnly),
+  updateNode: unary(codec<UpdateRequest<NodeSpec>>(skep.v1.UpdateNodeRequest), nodeCodec, managers),
   removeNode: unary(codec<{ ref: string; force: boolean }>(skep.v1.RemoveNodeRequest), emptyCodec, managers),
 
   listServices: serverStream(emptyCodec, codec<ListPart<Service>>(skep.v1.ServicesPart), managers, readOnly),
   getService: get(serviceCodec),
-  createService: unary(codec<{ spec: ServiceSpec }>(skep.v1.CreateServiceRequest), serviceCodec, managers, onceOnly),
+  createService: unary(codec<{ spec: ServiceSpec }>(skep.v1.CreateServiceRequest), serviceCodec, managers),
   updateService: unary(
     codec<UpdateRequest<ServiceSpec> & { rollback: boolean }>(skep.v1.UpdateServiceRequest),
     serviceCodec,
     managers,
-    onceOnly,
   ),
   runService: unary(refCodec, serviceCodec, managers),
   promoteService: remove,
@@ -117,7 +114,7 @@ export const controlService = service('Control', {
     readOnly,
   ),
 
-  moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers, onceOnly),
+  moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers),
   listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
   rebalance: unary(emptyCodec, emptyCodec, managers),
@@ -131,40 +128,30 @@ export const controlService = service('Control', {
     managers,
     readOnly,
   ),
-  promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers, onceOnly),
+  promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
-  createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers, onceOnly),
+  createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers),
   removeNetwork: remove,
 
   listSecrets: serverStream(emptyCodec, codec<ListPart<Secret>>(skep.v1.SecretsPart), managers, readOnly),
   getSecret: get(secretCodec),
-  createSecret: unary(codec<{ spec: SecretSpec }>(skep.v1.CreateSecretRequest), secretCodec, managers, onceOnly),
-  updateSecret: unary(
-    codec<UpdateFileRequest<SecretSpec>>(skep.v1.UpdateSecretRequest),
-    secretCodec,
-    managers,
-    onceOnly,
-  ),
+  createSecret: unary(codec<{ spec: SecretSpec }>(skep.v1.CreateSecretRequest), secretCodec, managers),
+  updateSecret: unary(codec<UpdateFileRequest<SecretSpec>>(skep.v1.UpdateSecretRequest), secretCodec, managers),
   removeSecret: remove,
 
   listConfigs: serverStream(emptyCodec, codec<ListPart<Config>>(skep.v1.ConfigsPart), managers, readOnly),
   getConfig: get(configCodec),
-  createConfig: unary(codec<{ spec: ConfigSpec }>(skep.v1.CreateConfigRequest), configCodec, managers, onceOnly),
-  updateConfig: unary(
-    codec<UpdateFileRequest<ConfigSpec>>(skep.v1.UpdateConfigRequest),
-    configCodec,
-    managers,
-    onceOnly,
-  ),
+  createConfig: unary(codec<{ spec: ConfigSpec }>(skep.v1.CreateConfigRequest), configCodec, managers),
+  updateConfig: unary(codec<UpdateFileRequest<ConfigSpec>>(skep.v1.UpdateConfigRequest), configCodec, managers),
   removeConfig: remove,
 
   listVolumes: serverStream(emptyCodec, codec<ListPart<Volume>>(skep.v1.VolumesPart), managers, readOnly),
   getVolume: get(volumeCodec),
-  createVolume: unary(codec<{ spec: VolumeSpec }>(skep.v1.CreateVolumeRequest), volumeCodec, managers, onceOnly),
-  updateVolume: unary(codec<UpdateRequest<VolumeSpec>>(skep.v1.UpdateVolumeRequest), volumeCodec, managers, onceOnly),
+  createVolume: unary(codec<{ spec: VolumeSpec }>(skep.v1.CreateVolumeRequest), volumeCodec, managers),
+  updateVolume: unary(codec<UpdateRequest<VolumeSpec>>(skep.v1.UpdateVolumeRequest), volumeCodec, managers),
   removeVolume: unary(codec<{ ref: string; force: boolean }>(skep.v1.RemoveVolumeRequest), emptyCodec, managers),
 
   watch: serverStream(emptyCodec, codec<{ events: ClusterEvent[] }>(skep.v1.ClusterEventBatch), managers),

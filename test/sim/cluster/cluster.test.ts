@@ -2,6 +2,7 @@ import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
 import { promotesAfterStop, restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
 import { live, shortLife, shortSeeds } from './life.js'
+import { arrivesAfterRefusal, arrivesInLaterTerm, arrivesInSameTerm, repeatsAfterRemoval } from './repeated-writes.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
 import { allocatesAtNewLeader } from './reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from './slow-stops.js'
@@ -58,6 +59,14 @@ describe('a simulated swarm', () => {
   it('promotes a copy by itself only after the node that is cut off has stopped its task', promotesAfterStop)
 
   it('shows an acknowledged change on every manager, or fails on a leader that was replaced', readsAtReplacedLeader)
+
+  it('ignores a write that arrives when its leader leads again', arrivesInLaterTerm)
+
+  it('ignores a write that arrives after its repetition was refused', arrivesAfterRefusal)
+
+  it('ignores a write that arrives after its repetition at the same leader', arrivesInSameTerm)
+
+  it('does not repeat a write that somebody has undone meanwhile', repeatsAfterRemoval)
 
   it('starts a task that follows a label only after the old one has stopped', followsLabel)
 

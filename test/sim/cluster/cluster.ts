@@ -11,6 +11,7 @@ import { CanaryStaysSmall, CanaryTrials } from './canaries.js'
 import { CommittedState } from './committed-state.js'
 import { EventLog } from './event-log.js'
 import { hostResources, SimHost, type HostWorld } from './host.js'
+import { TakesEffectOnce } from './late-calls.js'
 import { updateAt } from './leader-update.js'
 import { OneWriter } from './one-writer.js'
 import { PromotionsAreSafe } from './promotions.js'
@@ -43,6 +44,7 @@ export class SimCluster {
   readonly wire: SimWire
   readonly sleep: SleepsWhenIdle
   readonly trials = new CanaryTrials(this)
+  readonly requests = new TakesEffectOnce((what) => this.violate(what))
   readonly hosts: SimHost[] = []
   readonly log: EventLog
   readonly containers: RunningContainers
@@ -94,6 +96,7 @@ export class SimCluster {
         for (const check of [oneWriter, staysWithVolume, writes, promotions, taskMoves, this.sleep, runsOnce, canaries])
           check.observe(event, view)
         this.elastic.observe(event)
+        this.requests.observe(event)
       },
     })
     this.world = {

@@ -77,6 +77,7 @@ export async function live(
     if (sleeps) await createSleeper(cluster)
     if (balance) await createBalancedService(cluster)
     if (canaries) await cluster.trials.begin()
+    cluster.wire.latePercent = 20
     for (let turn = 0; turn < turns; turn++) {
       if (rng.below(100) < 55) for (let i = rng.below(3); i >= 0; i--) users.act()
       else trouble(cluster)
@@ -92,6 +93,7 @@ export async function live(
     }
     // Long enough for nodes that are cut off to act alone, and for the managers to give up waiting for them.
     if (isUsual && rng.below(6) === 0) await cluster.run(60_000)
+    cluster.wire.latePercent = 0
     await settle(cluster, users, settleMs)
     return { digest: cluster.log.digest(), events: cluster.log.count, virtualMs: cluster.clock.nowMs() }
   } finally {

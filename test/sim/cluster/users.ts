@@ -202,7 +202,7 @@ export class Users {
   }
 
   private async create(control: Control, spec: ServiceSpec): Promise<void> {
-    const service = await control.createService(await this.complete(control, spec))
+    const service = await this.cluster.requests.createService(control, await this.complete(control, spec))
     this.created.set(service.id, spec.name)
     this.acknowledge(service)
   }

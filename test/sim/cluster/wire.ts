@@ -6,7 +6,7 @@ import type { Connections, Listener, ManagerNetwork } from '#manager/manager-net
 import type { EncodedMessage } from '#wire/encoding/encoded-message.js'
 import { ConnectionRefusedError, fromStatus, NotAppliedError, toStatus } from '#wire/grpc/error-status.js'
 import type { CallContext } from '#wire/service-table.js'
-import type { ServedMethod, TransportOptions } from '#wire/transport.js'
+import { only, type ServedMethod, type TransportOptions } from '#wire/transport.js'
 import type { SimClock } from '../sim-clock.js'
 import { Inbox } from './inbox.js'
 import { whenAwake, type Process } from './process.js'
@@ -30,6 +30,8 @@ const keepaliveMs = 16_000
 const connectMs = 5_000
 const retryMs = 250
 
+const bytesOf = (message: EncodedMessage): Uint8Array =>
+  message instanceof Uint8Array ? message : Buffer.concat(message)
 const hostOf = (address: string): string => address.slice(0, address.lastIndexOf(':'))
 
 /**
@@ -39,6 +41,14 @@ const hostOf = (address: string): string => address.slice(0, address.lastIndexOf
 export class SimWire {
   /** The longest usual delay, and the percentage of messages that have to be sent again. */
   weather = { delayMs: 3, lossPercent: 0 }
+  /** The percentage of users' writes between managers whose connection breaks, and which arrive all the same. */
+  latePercent = 0
+  /** When such a write arrives, and when its sender sees the break. */
+  pickLateTimes = (): { arrivalMs: number; breakMs: number } => ({
+    arrivalMs: this.rng.below(2) === 0 ? 1 : this.rng.below(60_000),
+    breakMs: this.rng.below(5_000),
+  })
+  private readonly lateArrivals = new Set<() => void>()
   private readonly servers = new Map<string, Server>()
   private readonly calls = new Set<OpenCall>()
   /** Directions without a connection: "from>to" by host, with the moment when that began. */
@@ -90,6 +100,7 @@ export class SimWire {
     const held = [...this.held]
     this.held.clear()
     for (const lane of held) lane.release()
+    for (const arrive of [...this.lateArrivals]) arrive()
   }
 
   /** Breaks all calls between two hosts. */
@@ -124,7 +135,7 @@ export class SimWire {
     address: string,
     path: string,
     requests: AsyncIterable<EncodedMessage>,
-    { signal, timeoutMs, onBehalfOf }: TransportOptions,
+    { signal, timeoutMs, onBehalfOf, attempt }: TransportOptions,
   ): AsyncGenerator<Uint8Array> {
     if (signal?.aborted) throw reasonOf(signal)
     const server = await this.reach(client, address, signal)
@@ -137,6 +148,23 @@ export class SimWire {
       asked.break(new StatusError('cancelled', 'the caller went away'))
       gone.abort(new StatusError('cancelled', 'the caller went away'))
     }
+    const context: CallContext = {
+      caller: onBehalfOf ? onBehalfOf.caller : client.caller,
+      remoteAddress: onBehalfOf?.remoteAddress ?? client.host,
+      signal: gone.signal,
+      forwardedBy: onBehalfOf ? client.caller.nodeId : undefined,
+      attempt,
+    }
+    if (attempt?.write && this.latePercent > 0 && this.rng.below(100) < this.latePercent) {
+      asked.push(bytesOf(await only(requests)))
+      asked.end()
+      return await this.arriveLate(
+        client,
+        server,
+        signal,
+        () => void this.serve(server, path, asked, context, down, answers, address),
+      )
+    }
     const open: OpenCall = {
       client,
       server: server.process,
@@ -147,19 +175,13 @@ export class SimWire {
       },
     }
     this.calls.add(open)
-    const context: CallContext = {
-      caller: onBehalfOf ? onBehalfOf.caller : client.caller,
-      remoteAddress: onBehalfOf?.remoteAddress ?? client.host,
-      signal: gone.signal,
-      forwardedBy: onBehalfOf ? client.caller.nodeId : undefined,
-    }
     up.carry(() => void this.serve(server, path, asked, context, down, answers, address).finally(leave))
     let over = false
     const send = async (): Promise<void> => {
       try {
         for await (const message of requests) {
           if (over) return
-          const bytes = message instanceof Uint8Array ? message : Buffer.concat(message)
+          const bytes = bytesOf(message)
           up.carry(() => asked.push(bytes))
         }
         up.carry(() => asked.end())
@@ -188,6 +210,24 @@ export class SimWire {
           leave()
         })
     }
+  }
+
+  /** The sender gives up, and its packets are still under way. They arrive at the latest when the network heals. */
+  private async arriveLate(
+    client: Process,
+    server: Server,
+    signal: AbortSignal | undefined,
+    serve: () => void,
+  ): Promise<never> {
+    const { arrivalMs, breakMs } = this.pickLateTimes()
+    const arrive = (): void => {
+      if (this.lateArrivals.delete(arrive)) whenAwake(this.clock, server.process, serve)
+    }
+    this.lateArrivals.add(arrive)
+    this.clock.setTimer(arrivalMs, arrive)
+    await delay(this.clock, breakMs, signal).catch(() => undefined)
+    await new Promise<void>((resolve) => whenAwake(this.clock, client, resolve))
+    throw unavailable(`connection to ${server.process.host} was lost`)
   }
 
   private async serve(

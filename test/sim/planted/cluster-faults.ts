@@ -26,6 +26,8 @@ import { GenericPool } from '#manager/scheduler/generic.js'
 import { NodeInfo } from '#manager/scheduler/node-info.js'
 import { Transaction } from '#manager/store/transaction.js'
 import { VolumeHomes } from '#manager/store/volume-homes.js'
+import { LeaderTracker } from '#manager/leader-tracker.js'
+import { WriteOnce } from '#manager/write-once.js'
 import { RaftNode } from '#manager/raft/node.js'
 import { AddressRange } from '#model/address-range.js'
 import { isEarlierVersion } from '#model/file-version.js'
@@ -39,6 +41,7 @@ import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
+import { arrivesAfterRefusal, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
 import { allocatesAtNewLeader } from '../cluster/reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from '../cluster/slow-stops.js'
@@ -357,6 +360,16 @@ export const clusterFaults: readonly PlantedFault[] = [
     name: 'a node without a manager ignores the limit of restarts',
     plant: () => replaceMethod(LocalRestarts.prototype, 'hasAttemptLeft', () => () => true),
     check: restartsWithoutManager,
+  },
+  {
+    name: 'a leader does not recognise a repeated write',
+    plant: () => replaceMethod(WriteOnce.prototype, 'admit', nothing),
+    check: repeatsAfterRemoval,
+  },
+  {
+    name: 'a leader serves a write that was sent in an earlier term',
+    plant: () => replaceMethod(LeaderTracker.prototype, 'term', () => () => 1),
+    check: arrivesAfterRefusal,
   },
   {
     name: 'a promoted node does not become a manager',

@@ -16,7 +16,7 @@ describe('reads from a leader', () => {
   function controlWith(barrier: () => Promise<unknown>, clock: ManualClock): Control {
     const served = { listNodes: async () => [known], getNode: async () => known, removeNode: async () => undefined }
     const handlers = confirmReads(controlService, controlHandlers(served as never), barrier, clock)
-    const leadership = { current: () => ({ self: true }) as const, onChange: () => () => undefined }
+    const leadership = { current: () => ({ self: true }) as const, term: () => 1, onChange: () => () => undefined }
     const connections = { to: () => assert.fail('this manager leads') }
     const router = new LeaderRouter({ leadership, connections, clock, rng: seededRng(1), leaderTimeoutMs: 5_000 })
     return controlClient(

@@ -172,7 +172,7 @@ describe('calls in batches', () => {
   it('reach the leader through another manager in the name of their node, also after an election', async () => {
     const routerOf = async (nodeId: string, current: () => Leader | undefined): Promise<ServedMethod[]> => {
       const { pool } = await client('', nodeId, 'manager')
-      const leadership = { current, onChange: () => () => undefined }
+      const leadership = { current, term: () => 1, onChange: () => () => undefined }
       return new LeaderRouter({ leadership, connections: pool, clock: systemClock, rng: seededRng(1) }).serveOrForward(
         table,
         handlers,

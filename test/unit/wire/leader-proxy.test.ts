@@ -8,7 +8,7 @@ import type { Control } from '#model/control.js'
 import { systemClock } from '#sys/system-clock.js'
 import { controlClient } from '#wire/services/control-client.js'
 import { controlHandlers, controlService } from '#wire/services/control-service.js'
-import { NotAppliedError } from '#wire/grpc/error-status.js'
+import { FinalAnswerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { GrpcServer } from '#wire/grpc/grpc-server.js'
 import { LeaderRouter, type Leader, type Leadership } from '#wire/forwarding/leader-proxy.js'
@@ -22,7 +22,9 @@ import { testCluster, type TestCluster } from './test-cluster.js'
 class FakeLeadership implements Leadership {
   private readonly listeners = new Set<() => void>()
   private leader: Leader | undefined
+  currentTerm = 1
   current = () => this.leader
+  term = () => this.currentTerm
   onChange(listener: () => void): () => void {
     this.listeners.add(listener)
     return () => this.listeners.delete(listener)
@@ -49,7 +51,7 @@ describe('calls to the leader', () => {
   })
   afterEach(() => scope[Symbol.asyncDispose]())
 
-  /** A manager with its own `Control`. Only the leader's must be used. */
+  /** A manager with its own `Control`. Only the leader's must be used. Its swarm also has managers of 0.2.0. */
   async function manager(nodeId: string, control: Partial<Control>, leaderTimeoutMs = 60_000) {
     const identity = await cluster.identity(nodeId, 'manager')
     const leadership = new FakeLeadership()
@@ -70,7 +72,11 @@ describe('calls to the leader', () => {
     )
     const leader = (): Leader => ({ self: false, nodeId, address: `127.0.0.1:${server.port}` })
     const own = controlClient(
-      router.client(controlService, handlers, () => ({ nodeId, role: 'manager', clusterId: cluster.clusterId })),
+      router.client(controlService, handlers, () => ({ nodeId, role: 'manager', clusterId: cluster.clusterId }), {
+        newId: () => 'write',
+        appliedIndex: () => 7,
+        isKeptByAll: () => false,
+      }),
     )
     const over = (pool: ConnectionPool) => controlClient(clientOf(controlService, pool.to(`127.0.0.1:${server.port}`)))
     return { leadership, router, server, leader, own, over, connections }
@@ -157,7 +163,7 @@ describe('calls to the leader', () => {
     })
   })
 
-  it('are repeated after a change of leader if they only read, and otherwise report an unknown outcome', async () => {
+  it('are repeated beside managers of 0.2.0 if they only read, and otherwise report an unknown outcome', async () => {
     let arrived = 0
     const never = async () => {
       arrived++
@@ -193,11 +199,14 @@ describe('calls to the leader', () => {
     const follower = await manager('m2', {})
     leading.leadership.set({ self: true })
     follower.leadership.set(leading.leader())
-    await assert.rejects(follower.own.removeService('web'), { kind: 'unavailable', message: 'leadership was lost' })
+    await assert.rejects(follower.own.removeService('web'), {
+      kind: 'unavailable',
+      message: /^leadership was lost: the outcome of this call is not known/,
+    })
     assert.equal(attempts, 1)
   })
 
-  it('are repeated after a change of leader if they cannot take effect twice', async () => {
+  it('are repeated beside managers of 0.2.0 if a name or version guards them', async () => {
     let arrived = 0
     const never = async () => {
       arrived++
@@ -235,6 +244,39 @@ describe('calls to the leader', () => {
     await refused
     // Without an earlier attempt, the outcome is known, and the refusal is reported.
     await assert.rejects(own.updateService('web', 1, service?.spec as never, false), { kind: 'outOfSequence' })
+  })
+
+  it('are refused in any term but the one in which they were sent', async () => {
+    const removals: string[] = []
+    const leading = await manager('m1', { removeService: async (ref) => void removals.push(ref) })
+    const follower = await manager('m2', {}, 200)
+    leading.leadership.set({ self: true })
+    leading.leadership.currentTerm = 3
+    follower.leadership.set(leading.leader())
+    // The second is forwarded for another node.
+    for (const control of [follower.own, follower.over(leading.connections)])
+      await assert.rejects(control.removeService('web'), /does not lead in term 1/)
+    assert.deepEqual(removals, [])
+    follower.leadership.currentTerm = 3
+    await follower.own.removeService('web')
+    assert.deepEqual(removals, ['web'])
+  })
+
+  it("reach the leader with the id of their write, and end with the leader's final answer", async () => {
+    const attempts: unknown[] = []
+    const [leading, follower] = [await manager('m1', {}), await manager('m2', {})]
+    const createNetwork = async (_request: object, call: CallContext): Promise<never> => {
+      attempts.push(call.attempt)
+      throw new FinalAnswerError('no node answers')
+    }
+    const table = { name: 'skep.v1.Other', methods: { createNetwork: controlService.methods.createNetwork } }
+    leading.server.serve(leading.router.serveOrForward(table, { createNetwork }))
+    leading.leadership.set({ self: true })
+    follower.leadership.set(leading.leader())
+    const record = { newId: () => 'write', appliedIndex: () => 7, isKeptByAll: () => true }
+    const client = follower.router.client(table, { createNetwork }, () => assert.fail('it does not lead'), record)
+    await assert.rejects(client.createNetwork({ spec: network?.spec as never }), { message: 'no node answers' })
+    assert.deepEqual(attempts, [{ term: 1, write: { id: 'write', afterIndex: 7 } }])
   })
 
   it("carry a worker's streams through a follower, with the identity of the worker", async () => {

@@ -212,7 +212,7 @@ describe('multiplexed streams', () => {
   it('reach the leader through another manager in the name of their node, and end with it', async () => {
     const routerOf = async (nodeId: string, leader: Leader): Promise<ServedMethod[]> => {
       const { pool } = await client('', nodeId, 'manager')
-      const leadership = { current: () => leader, onChange: () => () => undefined }
+      const leadership = { current: () => leader, term: () => 1, onChange: () => () => undefined }
       const router = new LeaderRouter({ leadership, connections: pool, clock: systemClock, rng: seededRng(1) })
       return router.serveOrForward(table, handlers)
     }
