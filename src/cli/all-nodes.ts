@@ -56,7 +56,7 @@ export async function listMembers({ api, globals }: Context, ownId?: string): Pr
     .sort((a, b) => naturalOrder(a.name, b.name))
 }
 
-/** Limits the nodes that are asked at once. By default, sshd drops logins when more than 10 are under way. */
+/** Limits the nodes that are asked at once. One SSH login carries no more requests at a time. */
 export function limitRequests({ host }: Context): Semaphore {
   return new Semaphore(host.startsWith('ssh://') ? 8 : 64)
 }

@@ -2,7 +2,7 @@ import { constants } from 'node:os'
 import type { EngineApi } from '#client/engine.js'
 import { systemClock } from '#sys/system-clock.js'
 import type { Context } from './context.js'
-import { dialSsh, endpointOf, type Endpoint, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
+import { endpointOf, type Endpoint, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 import { loadCommand } from './command-loaders.js'
 import { createEngineApi } from './engine-api.js'
 import { runProgram, type Program } from './program.js'
@@ -66,7 +66,7 @@ function contextOf(flags: GlobalFlagValues, signals: Signals): Context {
   return {
     // Looked up on first use, because help, completion and contexts need no daemon.
     get api() {
-      return (api ??= createEngineApi(getEndpoint(), flags.node, dialSsh))
+      return (api ??= createEngineApi(getEndpoint(), flags.node))
     },
     get host() {
       return getEndpoint().host

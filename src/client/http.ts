@@ -18,7 +18,7 @@ export interface ClientTls {
 }
 
 /** Connects to a daemon over SSH. */
-export type SshDialer = (host: SshHost) => Duplex
+export type SshDialer = (host: SshHost) => Promise<Duplex>
 
 /** The options of a request. At most one of `body` and `stream`. */
 export interface CallOptions {
@@ -132,7 +132,7 @@ export class HttpClient {
     return socket
   }
 
-  private ssh(host: SshHost): Duplex {
+  private async ssh(host: SshHost): Promise<Duplex> {
     if (this.dialSsh) return this.dialSsh(host)
     throw new StatusError('unsupported', `${hostText(host)}: this client cannot connect over SSH`)
   }
@@ -151,11 +151,11 @@ export class HttpClient {
       agent: false,
       ...(options.signal && { signal: options.signal }),
     }
-    const { dialNode } = this
-    if (dialNode) {
+    const { host } = this
+    if (this.dialNode || host.kind === 'ssh') {
       const { agent: _none, ...call } = common
       const createConnection: RequestOptions['createConnection'] = (_options, done) => {
-        dialNode().then(
+        this.connection().then(
           (connection) => done(null, connection),
           (thrown: Error) => (done as (failure: Error) => void)(thrown),
         )
@@ -164,11 +164,6 @@ export class HttpClient {
       return httpRequest({ ...call, host: 'localhost', createConnection })
     }
     // TLS without a server name. Otherwise Node.js looks it up, which takes longer than the call.
-    const { host } = this
-    if (host.kind === 'ssh') {
-      const { agent: _none, ...call } = common
-      return httpRequest({ ...call, host: 'localhost', createConnection: () => this.ssh(host) })
-    }
     const local = { ...common, socketPath: host.kind === 'unix' ? host.path : '', host: 'localhost', servername: '' }
     if (host.kind === 'unix') return httpRequest(local)
     const remote = { ...common, host: host.hostname, port: host.port }

@@ -1,7 +1,8 @@
 import type { Readable } from 'node:stream'
 import { internal, invalid, StatusError } from '#base/errors.js'
 import { encodeAuth, registryAuthOf } from '#client/config/credentials/store.js'
-import { dialSsh, endpointOf, type Endpoint } from '#client/config/contexts/endpoint.js'
+import { endpointOf, type Endpoint } from '#client/config/contexts/endpoint.js'
+import { createSharedSshDialer } from '#client/config/contexts/shared-ssh.js'
 import { withLatestTag, namedReference } from '#model/image-reference.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
@@ -19,6 +20,9 @@ import type {
   TransferOptions,
   WithId,
 } from './api.js'
+
+/** A program may outlive the correction of a key. */
+const dialSsh = createSharedSshDialer({ retriesRefusal: true })
 
 /**
  * Gives the API of a daemon. Its first call connects. Throws for an invalid address, an unknown context, or

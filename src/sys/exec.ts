@@ -1,4 +1,4 @@
-import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process'
+import { spawn, spawnSync, type ChildProcessWithoutNullStreams } from 'node:child_process'
 import { once } from 'node:events'
 import { Duplex } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
@@ -123,12 +123,23 @@ export async function* filterThrough(
 
 const filterErrorCharactersMax = 1000
 
+export interface ProgramConnectionOptions {
+  env?: NodeJS.ProcessEnv | undefined
+  onFirstOutput?: () => void
+  /** Called if the program fails, unlike the listeners for `error`, which also hear why a user has destroyed it. */
+  onFailure?: (failure: Error) => void
+}
+
 /**
  * Uses a program's standard input and output as a connection (`ssh`). Ending the connection ends its input, and
  * destroying it kills the program. If the program fails, the connection is destroyed with an error that contains its
  * standard error.
  */
-export function programConnection(program: string, args: readonly string[], env = process.env): Duplex {
+export function programConnection(
+  program: string,
+  args: readonly string[],
+  { env, onFirstOutput, onFailure }: ProgramConnectionOptions = {},
+): Duplex {
   const child = spawn(program, args, { env, stdio: ['pipe', 'pipe', 'pipe'] })
   const { stdin, stdout, stderr } = child
   let said = ''
@@ -146,12 +157,17 @@ export function programConnection(program: string, args: readonly string[], env 
   stdout.on('data', (chunk: Buffer) => {
     if (!connection.push(chunk)) stdout.pause()
   })
+  if (onFirstOutput) stdout.once('data', onFirstOutput)
   stdin.on('error', () => undefined)
-  child.once('error', (cause) => connection.destroy(startFailure(program, cause)))
+  const fail = (failure: Error): void => {
+    onFailure?.(failure)
+    connection.destroy(failure)
+  }
+  child.once('error', (cause) => fail(startFailure(program, cause)))
   child.once('close', (code, signal) => {
     if (code === 0 || connection.destroyed) connection.push(null)
     else
-      connection.destroy(
+      fail(
         new Error(`${program} ended with ${signal ?? `exit code ${String(code)}`}${said.trim() && `: ${said.trim()}`}`),
       )
   })
@@ -195,4 +211,9 @@ export function startDetached(program: string, args: readonly string[], env: Nod
   spawn(program, args, { env, stdio: 'ignore', detached: true })
     .on('error', () => undefined)
     .unref()
+}
+
+/** Runs a program from a listener for `exit`, which cannot await. It gets two seconds, and its result is not reported. */
+export function runBeforeExit(program: string, args: readonly string[], env: NodeJS.ProcessEnv | undefined): void {
+  spawnSync(program, args, { env, stdio: 'ignore', timeout: 2_000 })
 }

@@ -121,7 +121,7 @@ async function callProvider(
   const connection = programConnection(
     program,
     ['compose', `--project-name=${project.name}`, command, ...given, name],
-    environment,
+    { env: environment },
   )
   try {
     for await (const line of createInterface({ input: connection })) {

@@ -5,7 +5,7 @@ import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import { hostText, parseHost, type SshHost } from '#client/host.js'
 import type { Output } from '#client/streams.js'
-import { sshWords } from '#client/config/contexts/endpoint.js'
+import { sshWords } from '#client/config/contexts/shared-ssh.js'
 import { programConnection } from '#sys/exec.js'
 import { serviceSpec as serviceSchema } from '#model/service.js'
 import { StatusError, type ErrorKind } from '#base/errors.js'
@@ -47,7 +47,7 @@ describe('the typed client', () => {
 
   it('works over SSH, for hijacked connections too, and reports the error of ssh', async () => {
     const commands: string[] = []
-    const dialSsh = (host: SshHost) => {
+    const dialSsh = async (host: SshHost) => {
       commands.push(sshWords(host).join(' '))
       return connect(daemon.host.slice('unix://'.length))
     }
@@ -66,14 +66,17 @@ describe('the typed client', () => {
     assert.equal(hostText(parseHost('ssh://[::1]', false)), 'ssh://[::1]')
 
     const failing = new EngineApi(
-      new Client({ host: 'ssh://far', dialSsh: () => programConnection('sh', ['-c', 'echo no route >&2; exit 255']) }),
+      new Client({
+        host: 'ssh://far',
+        dialSsh: async () => programConnection('sh', ['-c', 'echo no route >&2; exit 255']),
+      }),
     )
     await assert.rejects(
       failing.system.version(),
       refused('unavailable', /^error during connect to ssh:\/\/far: sh ended with exit code 255: no route$/),
     )
     const missing = new EngineApi(
-      new Client({ host: 'ssh://far', dialSsh: () => programConnection('/nowhere/ssh', []) }),
+      new Client({ host: 'ssh://far', dialSsh: async () => programConnection('/nowhere/ssh', []) }),
     )
     await assert.rejects(missing.system.version(), refused('unavailable', /cannot run \/nowhere\/ssh/))
   })

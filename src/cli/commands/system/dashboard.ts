@@ -2,10 +2,8 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import { endpointOf, type GlobalFlagValues } from '#client/config/contexts/endpoint.js'
-import { createSharedSshDialer } from '#client/config/contexts/shared-ssh.js'
+import type { GlobalFlagValues } from '#client/config/contexts/endpoint.js'
 import { verb } from '../../command.js'
-import { createEngineApi } from '../../engine-api.js'
 
 export const dashboard = verb({
   name: 'dashboard',
@@ -20,7 +18,7 @@ export const dashboard = verb({
     const { clock, environment, globals, stdout, signal } = context
     const port = flags.port ?? 0
     if (port < 0 || port > 65_535) throw invalid(`invalid port ${port}: a number up to 65535 is expected`)
-    const api = createEngineApi(endpointOf(globals, environment), globals.node, createSharedSshDialer())
+    const { api } = context
     // Report a daemon that is out of reach here, and not in the browser.
     await api.system.ping(signal)
     const [{ DashboardServer }, { operations }, { openBrowser }] = await Promise.all([

@@ -1,12 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
-import type { Duplex } from 'node:stream'
 import { errnoOf, invalid, messageOf } from '#base/errors.js'
 import { flag, type FlagValues } from '#base/flags.js'
-import { defaultHost, userSocketName, type SshHost } from '#client/host.js'
+import { defaultHost, userSocketName } from '#client/host.js'
 import type { ClientTls } from '#client/http.js'
-import { programConnection } from '#sys/exec.js'
 import { tlsParts, type TlsMaterial } from './tls-material.js'
 import { ContextStore, defaultContextName, type StoredContext } from './store.js'
 
@@ -129,22 +127,4 @@ function pemIfThere(path: string): string | undefined {
     if (errnoOf(thrown) === 'ENOENT') return undefined
     throw invalid(`could not read ${path}: ${messageOf(thrown)}`, thrown)
   }
-}
-
-/** The arguments for `ssh` that lead to a daemon: the command line on that host forwards its standard streams to it. */
-export function sshWords({ user, hostname, port, path }: SshHost): string[] {
-  return [
-    ...['-o', 'ConnectTimeout=30', '-T'],
-    ...(user === undefined ? [] : ['-l', user]),
-    ...(port === undefined ? [] : ['-p', String(port)]),
-    ...['--', hostname, 'skep'],
-    // A shell on the other host splits the words.
-    ...(path === undefined ? [] : ['--host', `'unix://${path.replaceAll("'", "'\\''")}'`]),
-    ...['system', 'dial-stdio'],
-  ]
-}
-
-/** A connection to a daemon on another host, with the user's `ssh` keys and settings. */
-export function dialSsh(host: SshHost): Duplex {
-  return programConnection('ssh', sshWords(host))
 }

@@ -1,38 +1,159 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import type { Duplex } from 'node:stream'
-import { messageOf } from '#base/errors.js'
+import type { Clock, Timer } from '#base/clock.js'
+import { hostText, type SshHost } from '#client/host.js'
 import type { SshDialer } from '#client/http.js'
-import { programConnection } from '#sys/exec.js'
-import { sshWords } from './endpoint.js'
+import { execOk, programConnection, runBeforeExit } from '#sys/exec.js'
+import { systemClock } from '#sys/system-clock.js'
 
-/** See ssh_config(5). Without the last option, a login whose network is gone would hold up all later connections. */
-const sharingOptions = ['ControlMaster=auto', 'ControlPersist=60', 'ServerAliveInterval=5']
 /** OpenSSH's words for a login that the server has refused (sshconnect2.c, and sshd's auth.c). */
 const refusedLogin = /Permission denied \(|Too many authentication failures/
+/** sshd allows 10 sessions in a login (MaxSessions), and learns of the end of one a little later than we do. */
+const sessionsMax = 8
+/** If all sessions stay open for this long, they are streams such as logs, and further ones need another login. */
+const sessionWaitMs = 3_000
+
+export interface SshOptions {
+  clock?: Clock
+  /** Whether a refused login is tried again. Hosts ban an address after a few of them. */
+  retriesRefusal?: boolean
+  /** Of `ssh`, with the PATH on which it is found. */
+  environment?: NodeJS.ProcessEnv
+}
 
 /**
- * A dialer whose connections share one login, for a command that keeps calling the daemon. Each login may ask for a
- * password, and firewalls limit their rate. Once this process exits, nothing can use the login, and it ends in a minute.
- * A login that was refused is not tried again, because hosts ban an address after a few of them.
+ * A dialer whose connections to a host share one login (ControlMaster in ssh_config(5)). Each login may ask for a
+ * password, and firewalls limit their rate. The login ends with this process, or after a minute without use.
  */
-export function createSharedSshDialer(
-  connect: (program: string, args: string[]) => Duplex = programConnection,
-): SshDialer {
-  let directory: string | undefined
-  let refusal: string | undefined
+export function createSharedSshDialer(options: SshOptions = {}): SshDialer {
+  const hosts = new Map<string, HostLogins>()
   return (host) => {
-    if (refusal !== undefined) throw new Error(`${refusal}: correct the login, and start this command again`)
-    directory ??= createSocketDirectory()
-    const options = [...sharingOptions, `ControlPath=${directory}/login`].flatMap((option) => ['-o', option])
-    return connect('ssh', [...options, ...sshWords(host)]).on('error', (thrown) => {
-      if (refusedLogin.test(messageOf(thrown))) refusal = messageOf(thrown)
+    const logins = hosts.get(hostText(host)) ?? new HostLogins(host, options)
+    hosts.set(hostText(host), logins)
+    return logins.connect()
+  }
+}
+
+interface Login {
+  /** The arguments of `ssh` that select it. */
+  readonly words: readonly string[]
+  sessions: number
+  /** Whether one of its open sessions has had an answer. Sessions that start earlier would each log in. */
+  isOpen: boolean
+}
+
+class HostLogins {
+  private readonly logins: Login[] = []
+  private readonly waiting: { resolve: (connection: Duplex) => void; reject: (thrown: unknown) => void }[] = []
+  /** The user's settings for the host, as `ssh -G` prints them. */
+  private settings: Promise<string> | undefined
+  private refusal: string | undefined
+  private timer: Timer | undefined
+
+  constructor(
+    private readonly host: SshHost,
+    private readonly options: SshOptions,
+  ) {}
+
+  async connect(): Promise<Duplex> {
+    // If this fails, so does the connection, with a better message.
+    this.settings ??= execOk('ssh', ['-G', ...sshDestination(this.host)], { env: this.options.environment }).catch(
+      () => '',
+    )
+    const settings = await this.settings
+    if (this.refusal !== undefined) throw new Error(`${this.refusal}: correct the login, and start this command again`)
+    if (this.logins.length === 0) this.addLogin(settings)
+    return new Promise((resolve, reject) => {
+      this.waiting.push({ resolve, reject })
+      this.startSessions()
+    })
+  }
+
+  /** A user who shares logins between commands keeps doing so: `settings` win. */
+  private addLogin(settings = ''): void {
+    const options = ['ControlMaster=auto']
+    if (!/^controlpersist (?!no$)/m.test(settings)) options.push('ControlPersist=60')
+    // Otherwise a login whose network is gone would hold up all later connections.
+    if (!/^serveraliveinterval [1-9]/m.test(settings)) options.push('ServerAliveInterval=5')
+    if (!/^controlpath /m.test(settings))
+      options.push(`ControlPath=${reserveSocket(this.host, this.options.environment)}`)
+    this.logins.push({ words: options.flatMap((option) => ['-o', option]), sessions: 0, isOpen: false })
+  }
+
+  private startSessions(): void {
+    while (this.waiting.length > 0) {
+      const login = this.logins.find(({ sessions }) => sessions < sessionsMax)
+      if (!login) return this.addLoginLater()
+      if (!login.isOpen && login.sessions > 0) return
+      this.timer?.cancel()
+      this.timer = undefined
+      this.waiting.shift()?.resolve(this.startSession(login))
+    }
+  }
+
+  private addLoginLater(): void {
+    const { clock = systemClock } = this.options
+    this.timer ??= clock.setTimer(sessionWaitMs, () => {
+      this.addLogin()
+      this.startSessions()
+    })
+  }
+
+  private startSession(login: Login): Duplex {
+    login.sessions++
+    const words = [...login.words, ...sshWords(this.host)]
+    const connection = programConnection('ssh', words, {
+      env: this.options.environment,
+      onFirstOutput: () => {
+        login.isOpen = true
+        this.startSessions()
+      },
+      onFailure: (failure) => {
+        if (login.isOpen) return
+        if (refusedLogin.test(failure.message) && !this.options.retriesRefusal) this.refusal = failure.message
+        // They have waited for this login.
+        for (const { reject } of this.waiting.splice(0)) reject(failure)
+      },
+    })
+    return connection.once('close', () => {
+      if (--login.sessions === 0) login.isOpen = false
+      this.startSessions()
     })
   }
 }
 
-function createSocketDirectory(): string {
+/** What ends each login of this process. */
+const logouts: (() => void)[] = []
+
+/** The path for the socket of a login, which ends when this process exits. */
+function reserveSocket(host: SshHost, environment: NodeJS.ProcessEnv | undefined): string {
   // TMPDIR may be too long for the path of a socket.
   const directory = mkdtempSync('/tmp/skep-ssh-')
-  process.once('exit', () => rmSync(directory, { recursive: true, force: true }))
-  return directory
+  const path = `${directory}/login`
+  if (logouts.length === 0) process.once('exit', () => logouts.forEach((logOut) => logOut()))
+  logouts.push(() => {
+    if (existsSync(path)) runBeforeExit('ssh', ['-S', path, '-O', 'exit', ...sshDestination(host)], environment)
+    rmSync(directory, { recursive: true, force: true })
+  })
+  return path
+}
+
+/** The arguments for `ssh` that lead to a daemon: the command line on that host forwards its standard streams to it. */
+export function sshWords(host: SshHost): string[] {
+  const { path } = host
+  return [
+    ...['-o', 'ConnectTimeout=30', '-T', ...sshDestination(host), 'skep'],
+    // A shell on the other host splits the words.
+    ...(path === undefined ? [] : ['--host', `'unix://${path.replaceAll("'", "'\\''")}'`]),
+    ...['system', 'dial-stdio'],
+  ]
+}
+
+function sshDestination({ user, hostname, port }: SshHost): string[] {
+  return [
+    ...(user === undefined ? [] : ['-l', user]),
+    ...(port === undefined ? [] : ['-p', String(port)]),
+    '--',
+    hostname,
+  ]
 }
