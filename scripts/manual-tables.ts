@@ -1,5 +1,3 @@
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { apiRoutes } from '#api/routes.js'
 import { helps as backupHelps } from '#daemon/metrics/backup-metrics.js'
 import { helps as certificateHelps } from '#daemon/metrics/certificate-metrics.js'
@@ -11,7 +9,10 @@ import { helps as usageHelps } from '#daemon/metrics/usage-metrics.js'
 import { helps as swarmBackupHelps } from '#daemon/swarm-backups/reports.js'
 import { unsupportedSettings } from '#daemon/unsupported-settings.js'
 import { describePackages, hostPrograms, type HostProgram } from '#model/host-programs.js'
-import { scheduleLabels } from '#model/job-runs.js'
+import { shownLabel } from '#model/settings/advice.js'
+import { ownLabels } from '#model/settings/own-labels.js'
+import type { DeclaredLabel } from '#model/settings/setting.js'
+import { settings } from '#model/settings/settings.js'
 import { fakeDeps } from '#test/support/fake-backends.js'
 import { apiFieldsPage } from './api-fields.js'
 import { formatReleaseTable, formatTable, generatedTable } from './markdown-table.js'
@@ -58,16 +59,15 @@ function routesTable(previous: string): string {
   return formatReleaseTable(['route', 'description'], rows, previous)
 }
 
-/** Labels have no common list, so this finds their names among the strings of src/model. */
-function labelsTable(previous: string): string {
-  const model = join(import.meta.dirname, '../src/model')
-  const names = readdirSync(model, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.ts'))
-    .flatMap((file) => readFileSync(join(model, file), 'utf8').match(/(?<=')skep\.[a-z.-]+(?=')/g) ?? [])
-  const rows = [...new Set([...names, ...Object.values(scheduleLabels)])]
-    .sort()
-    .map((name) => [`\`${name.replace(/\.$/, '.*')}\``])
-  return formatReleaseTable(['label', 'on', 'meaning'], rows, previous)
+function labelsTable(): string {
+  const rowOf = (one: DeclaredLabel, setBy: string) => [`\`${shownLabel(one)}\``, one.on, setBy, one.help, one.since]
+  const byLabel = (a: DeclaredLabel, b: DeclaredLabel): number => (a.label < b.label ? -1 : 1)
+  const rows = settings.toSorted(byLabel).map((setting) => {
+    const names = [setting.flag && `--${setting.flag.name}`, setting.composeKey].filter((name) => name !== undefined)
+    return rowOf(setting, names.map((name) => `\`${name}\``).join(', ') || 'the label only')
+  })
+  const ownRows = ownLabels.toSorted(byLabel).map((one) => rowOf(one, 'skep itself'))
+  return formatTable(['label', 'on', 'set by', 'meaning', 'since'], [...rows, ...ownRows])
 }
 
 function metricsTable(previous: string): string {

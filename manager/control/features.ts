@@ -1,18 +1,11 @@
-import { autoscaleLabel, autoscaleSince } from '#model/autoscale.js'
-import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
-import { canariesSince, canaryLabel } from '#model/canary.js'
 import type { Control } from '#model/control.js'
-import { mountsWithCopies } from '#model/copy-labels.js'
 import { fixedIdsOf, fixedImagesSince } from '#model/fixed-image.js'
-import { httpRoutesOf, httpRoutesSince } from '#model/http-route.js'
-import { scheduleLabel, schedulesSince } from '#model/job-runs.js'
-import { listsStartingTasks } from '#model/network-table.js'
-import { rebalanceModeOf, rebalanceSince } from '#model/rebalance.js'
+import { httpRoutesSince } from '#model/http-route.js'
+import { schedulesSince } from '#model/job-runs.js'
+import { rebalanceSince } from '#model/rebalance.js'
 import type { ServiceSpec } from '#model/service.js'
-import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
 import { isSizeRequest } from '#model/subnet.js'
-import { volumePolicyOf } from '#model/volume-policy.js'
-import { volumeStandbysSince } from '#model/volume-standby.js'
 import { rebalanceCommand, rebalanceSetting } from '../balance/requests.js'
 import { cronjobFeature } from '../schedules/cronjob-setting.js'
 import { checkManagersHave, useRelease } from '../store/releases.js'
@@ -27,22 +20,9 @@ interface ServiceFeature {
   isUsedBy(spec: ServiceSpec): boolean
 }
 
-const serviceFeatures: readonly ServiceFeature[] = [
-  { name: '--volume-policy stay', since: '0.2.0', isUsedBy: (spec) => volumePolicyOf(spec) === 'stay' },
-  { name: '--update-canary', since: canariesSince, isUsedBy: ({ labels }) => canaryLabel in labels },
-  { name: '--schedule', since: schedulesSince, isUsedBy: ({ labels }) => scheduleLabel in labels },
-  { name: '--autoscale', since: autoscaleSince, isUsedBy: ({ labels }) => autoscaleLabel in labels },
-  { name: rebalanceSetting, since: rebalanceSince, isUsedBy: ({ labels }) => rebalanceModeOf(labels) === 'auto' },
-  { name: '--stop-on-disconnect', since: '0.2.0', isUsedBy: ({ task }) => stopOnDisconnectMs(task) !== undefined },
-  { name: '--dns-starting-tasks', since: '0.2.0', isUsedBy: ({ labels }) => listsStartingTasks(labels) },
-  { name: 'an HTTP route', since: httpRoutesSince, isUsedBy: ({ labels }) => httpRoutesOf(labels).length > 0 },
+/** Those in fields of the spec. The features in labels follow from the declarations of the settings. */
+const fieldFeatures: readonly ServiceFeature[] = [
   { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
-  {
-    name: 'a schedule for backups',
-    since: backupSchedulesSince,
-    isUsedBy: ({ task }) => mountsWithBackups(task).length > 0,
-  },
-  { name: 'a standby copy', since: volumeStandbysSince, isUsedBy: ({ task }) => mountsWithCopies(task).length > 0 },
   {
     name: 'an image that no registry has',
     since: fixedImagesSince,
@@ -97,6 +77,6 @@ export function withFeatureChecks(control: Control, store: Store): Control {
   }
 }
 
-function featuresOf(spec: ServiceSpec): ServiceFeature[] {
-  return serviceFeatures.filter((feature) => feature.isUsedBy(spec))
+function featuresOf(spec: ServiceSpec): Omit<ServiceFeature, 'isUsedBy'>[] {
+  return [...featuresIn(labelSetsOf(spec)), ...fieldFeatures.filter((feature) => feature.isUsedBy(spec))]
 }

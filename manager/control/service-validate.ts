@@ -1,7 +1,5 @@
-import { invalid, messageOf, StatusError } from '#base/errors.js'
-import { checkAutoPromotion } from '#model/auto-promotion.js'
+import { invalid, StatusError } from '#base/errors.js'
 import { parseConstraints } from '#model/constraint.js'
-import { checkStartingTasks, proxyProtocolLabelPrefix, proxyProtocolPorts } from '#model/network-table.js'
 import {
   EndpointMode,
   FailureAction,
@@ -17,9 +15,7 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from '#model/service.js'
-import { checkStopOnDisconnect } from '#model/stop-on-disconnect.js'
-import { checkRebalanceLabel } from '#model/rebalance.js'
-import { checkVolumePolicy } from '#model/volume-policy.js'
+import { settingFaults } from '#model/settings/faults.js'
 import { validateAnnotations, validateChoice, validateWhole } from './annotations-validate.js'
 import { validateContainer } from './container-validate.js'
 import { validateResources } from './resources-validate.js'
@@ -32,8 +28,8 @@ const portMax = 65_535
  * Checks a service's spec by itself, as SwarmKit's control API does. Throws `invalid` for the first mistake. A service
  * keeps the name it has, which an older release may have accepted.
  */
-export function validateService(spec: ServiceSpec, presentName?: string): void {
-  if (spec.name !== presentName) validateAnnotations(spec)
+export function validateService(spec: ServiceSpec, present?: ServiceSpec): void {
+  if (spec.name !== present?.name) validateAnnotations(spec)
   validateTask(spec.task)
   validateMode(spec.mode)
   if (isJobMode(spec.mode) && (spec.update || spec.rollback))
@@ -50,12 +46,8 @@ export function validateService(spec: ServiceSpec, presentName?: string): void {
   if (spec.update) validateUpdate('update', spec.update)
   if (spec.rollback) validateUpdate('rollback', spec.rollback)
   if (spec.endpoint) validateEndpoint(spec.endpoint)
-  validateProxyProtocol(spec)
-  checkVolumePolicy(spec)
-  checkRebalanceLabel(spec.labels)
-  checkStopOnDisconnect(spec)
-  checkAutoPromotion(spec.task)
-  checkStartingTasks(spec.labels)
+  const known = new Set(present && settingFaults(present).map(({ message }) => message))
+  for (const fault of settingFaults(spec)) if (!known.has(fault.message)) throw fault
 }
 
 function validateTask(task: TaskSpec): void {
@@ -105,26 +97,6 @@ function validateUpdate(which: 'update' | 'rollback', config: UpdateConfig): voi
     throw invalid('unrecognized rollback failure action rollback: a rollback that fails can only pause or continue')
   }
   validateChoice(`${which} order`, config.order, UpdateOrder)
-}
-
-/** The PROXY protocol header needs a TCP port in ingress mode whose number is known. */
-function validateProxyProtocol({ labels, endpoint }: ServiceSpec): void {
-  let asked: number[]
-  try {
-    asked = proxyProtocolPorts(labels)
-  } catch (thrown) {
-    throw invalid(messageOf(thrown))
-  }
-  for (const port of asked) {
-    const found = (endpoint?.ports ?? []).some(
-      ({ publishedPort, protocol, publishMode }) =>
-        publishedPort === port && protocol === Protocol.tcp && publishMode === PublishMode.ingress,
-    )
-    if (!found)
-      throw invalid(
-        `label ${proxyProtocolLabelPrefix}${port}: the service publishes no TCP port ${port} in ingress mode: publish it, or remove the label`,
-      )
-  }
 }
 
 function validateEndpoint({ mode, ports }: EndpointSpec): void {

@@ -119,7 +119,7 @@ export class ServiceControl {
   private updated(tx: ReadTx, service: Service, spec: ServiceSpec): Service {
     if (service.pendingDelete)
       throw invalid(`service ${service.spec.name} is being removed: wait for that, then create it again`)
-    validateService(spec, service.spec.name)
+    validateService(spec, service.spec)
     if (service.spec.mode.kind !== spec.mode.kind) {
       throw new StatusError('unsupported', 'service mode change is not allowed: remove the service and create it again')
     }

@@ -2,13 +2,13 @@ import { deepEqual } from '#model/equality.js'
 import type { NetworkId, NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import {
-  listsStartingTasks,
-  preferLabel,
   proxyProtocolPorts,
   type NetworkEndpoint,
   type NetworkPeer,
   type NetworkService,
 } from '#model/network-table.js'
+import { serviceSettings } from '#model/settings/service-settings.js'
+import { valueOf } from '#model/settings/setting.js'
 import { NodeState, type Node } from '#model/node.js'
 import { EndpointMode, type Service } from '#model/service.js'
 import { sleepStateOf } from '#model/sleep.js'
@@ -388,7 +388,7 @@ export function servicesOf(service: Service): NetworkService[] {
     virtualIpv6: vips6.get(networkId) ?? '',
     aliases: aliases.get(networkId) ?? [],
     ports: endpoint?.ports ?? [],
-    preferLocal: spec.labels[preferLabel] === 'local',
+    preferLocal: valueOf(serviceSettings.prefer, spec.labels) === 'local',
     proxyProtocolPorts: proxyPortsOf(spec.labels),
     ...(sleep && { sleep }),
   }))
@@ -405,4 +405,8 @@ function proxyPortsOf(labels: Readonly<Record<string, string>>): number[] {
 
 function stripPrefixLength(cidr: string): string {
   return cidr.split('/', 1)[0] as string
+}
+
+function listsStartingTasks(labels: Record<string, string>): boolean {
+  return valueOf(serviceSettings.startingTasks, labels) === true
 }

@@ -1,5 +1,6 @@
 import type { Project } from './project.js'
 import type { FileReference } from './mounts.js'
+import { settingKeysOf } from './setting-keys.js'
 import type { Service } from './specification.js'
 
 const deployKeys = {
@@ -36,6 +37,7 @@ function* keysOf(service: Service, files: Pick<Project, 'configs' | 'secrets'>):
     yield 'credential_spec: credential_spec is only supported when running Windows containers under Swarm'
   for (const [key, reason] of Object.entries(deployKeys))
     if (deploy[key as keyof typeof deployKeys] !== undefined) yield `deploy.${key}: ${reason}`
+  for (const { key } of settingKeysOf(service)) yield `${key}: ${key} is only honored by "skep stack deploy"`
   for (const { mode, target = 0, protocol = 'tcp' } of ports)
     if (mode === 'host')
       yield `ports[${target}/${protocol}].mode: ports[].mode: host is only honored by the Swarm routing mesh`

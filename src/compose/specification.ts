@@ -1,3 +1,4 @@
+import { settings } from '#model/settings/settings.js'
 import { fileReferences, volumes } from './mounts.js'
 import { buildContext, contextPath, path } from './paths.js'
 import { ports } from './ports.js'
@@ -301,14 +302,10 @@ export const service = mapping({
   pre_start: list(preStart),
   post_start: list(mapping(hook, { required: ['command'] })),
   pre_stop: list(mapping(hook, { required: ['command'] })),
-  // The value of the label `skep.canary`, a key of skep's own.
-  'x-canary': text,
-  // Whether tasks may move to emptier nodes, a key of skep's own.
-  'x-rebalance': text,
-  // HTTP routes, a key of skep's own. A later file replaces the route with the same name and path.
+  // The keys of skep's own settings.
+  ...(Object.fromEntries(settings.flatMap(({ composeKey: key }) => (key ? [[key, text]] : []))) as object),
+  // A later file replaces the route with the same name and path.
   'x-http': list(text, { single: true, keyOf: (route) => route.split('=', 1)[0] ?? route }),
-  // Automatic scaling in a stack, written as the flag `--autoscale` is.
-  'x-autoscale': text,
 })
 export type Service = Read<typeof service>
 

@@ -6,7 +6,7 @@ import { readTextFile } from '#sys/read-text.js'
 import { Endpoints } from '#registry/endpoints.js'
 import { Proxies, type ProxySettings } from '#registry/proxies.js'
 import { findDatabase } from '#engine/scan/database.js'
-import { parseLimit } from '#engine/scan/image-scans.js'
+import { parseSeverity } from '#model/engine-api/image-scan.js'
 import { validateLogConfig } from '#engine/log-drivers/options.js'
 import type { FlagTable } from '#base/flags.js'
 import { knownRuntimes } from '#engine/runtime/programs.js'
@@ -364,6 +364,6 @@ function checkScanSettings(config: DaemonConfig): void {
   const [database = '', limit = ''] = [config['vulnerability-database'], config['vulnerability-limit']]
   if (database !== '') findDatabase(database)
   if (limit === '') return
-  parseLimit(limit)
+  parseSeverity(limit)
   if (database === '') throw invalid('vulnerability-limit needs vulnerability-database')
 }

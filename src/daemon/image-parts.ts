@@ -11,7 +11,8 @@ import { ImageStore } from '#engine/image/image-store.js'
 import { Images } from '#engine/image/images.js'
 import { ImageGate } from '#engine/image/image-gate.js'
 import { ImageTrust } from '#engine/image/trust/image-trust.js'
-import { ImageScans, parseLimit } from '#engine/scan/image-scans.js'
+import { ImageScans } from '#engine/scan/image-scans.js'
+import { parseSeverity } from '#model/engine-api/image-scan.js'
 import type { Severity } from '#model/engine-api/image-scan.js'
 import { insecureByDefault } from '#registry/endpoints.js'
 import { LayerMemory } from '#engine/image/registry/layer-memory.js'
@@ -99,6 +100,6 @@ function scanSettings(config: DaemonConfig): { database?: string; limit?: Severi
   return {
     allowUnchecked: config['vulnerability-allow-unchecked'],
     ...(database !== '' && { database }),
-    ...(limit !== '' && { limit: parseLimit(limit) }),
+    ...(limit !== '' && { limit: parseSeverity(limit) }),
   }
 }

@@ -6,8 +6,6 @@ import { settingsLabel } from './settings-label.js'
 /** The label of a service that scales by itself: `skep.autoscale=min=2,max=10,cpu=70%`. */
 export const autoscaleLabel = 'skep.autoscale'
 
-export const autoscaleSince = '0.2.0'
-
 export const scalingMetrics = ['cpu', 'memory', 'requests'] as const
 export type ScalingMetric = (typeof scalingMetrics)[number]
 
@@ -133,7 +131,9 @@ function readCount(key: string, value: string): number {
 function readPercent(key: string, value: string): number {
   const percent = parsePercent(value) ?? 0
   if (percent >= 1) return percent
-  throw invalid(`${key} needs a percentage of the reservation or limit, at least 1%, as in ${key}=70%`)
+  throw invalid(
+    `${key} needs a percentage of the reservation or limit, at least 1% and with the sign %, as in ${key}=70%`,
+  )
 }
 
 function readRate(key: string, value: string): number {

@@ -1,3 +1,4 @@
+import { invalid } from '#base/errors.js'
 import type { MountSpec } from './container-spec.js'
 import type { TaskSpec } from './service.js'
 import { backupSeriesLabel } from './volume-backup.js'
@@ -42,4 +43,11 @@ export function asksForBackups(labels: Labels = {}): boolean {
 
 export function mountsWithBackups({ container }: TaskSpec): MountSpec[] {
   return (container?.mounts ?? []).filter(({ volume }) => asksForBackups(volume?.labels))
+}
+
+/** The value of `maxPauseLabel`. `where` follows the label's name in the error. Throws `invalid`. */
+export function parseMaxPauseMs(text: string, where = ''): number {
+  const seconds = Number(text)
+  if (seconds > 0 && seconds <= 86_400) return seconds * 1000
+  throw invalid(`the label ${maxPauseLabel}${where} must be a number above 0, up to 86400: ${JSON.stringify(text)}`)
 }

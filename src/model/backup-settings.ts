@@ -36,16 +36,24 @@ function readSettings(labels: Labels, place: LabelPlace): BackupSettings {
   const schedule = need(BackupLabel.schedule, `@daily, or ${scheduleOff}`)
   parseSchedule(schedule)
   const repository = parseRepository(need(BackupLabel.repository, '/mnt/backups')).text
-  const keep = labels[BackupLabel.keep]
-  if (keep !== undefined && !/^[1-9]\d{0,5}$/.test(keep))
-    throw invalid(`${BackupLabel.keep} must be a number from 1, as in ${BackupLabel.keep}=7: leave it out to keep all`)
+  const keepText = labels[BackupLabel.keep]
+  const keep = keepText === undefined ? 0 : parseKeep(keepText)
   const { secret, credentialsFile } = BackupLabel
   if (place === 'service' && credentialsFile in labels)
     throw invalid(`a service takes the credentials from a secret: use ${secret} instead of ${credentialsFile}`)
   if (place === 'host' && secret in labels)
     throw invalid(`only the mount of a service can name a secret: put the labels there, or use ${credentialsFile}`)
-  const credentialsFrom = place === 'service' ? need(secret, 'NAME') : need(credentialsFile, '/etc/skep/restic.env')
-  if (place === 'host' && !credentialsFrom.startsWith('/'))
-    throw invalid(`${credentialsFile} must be an absolute path on the daemon's host`)
-  return { schedule, repository, keep: Number(keep ?? 0), credentialsFrom }
+  const credentialsFrom =
+    place === 'service' ? need(secret, 'NAME') : parseCredentialsFile(need(credentialsFile, '/etc/skep/restic.env'))
+  return { schedule, repository, keep, credentialsFrom }
+}
+
+export function parseKeep(text: string): number {
+  if (/^[1-9]\d{0,5}$/.test(text)) return Number(text)
+  throw invalid(`${BackupLabel.keep} must be a number from 1, as in ${BackupLabel.keep}=7: leave it out to keep all`)
+}
+
+export function parseCredentialsFile(path: string): string {
+  if (path.startsWith('/')) return path
+  throw invalid(`${BackupLabel.credentialsFile} must be an absolute path on the daemon's host`)
 }

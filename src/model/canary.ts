@@ -7,8 +7,6 @@ import type { Task } from './task.js'
 /** The label of a service whose updates stop after some tasks: `skep.canary=1,weight=10%,time=5m,max-failures=2%`. */
 export const canaryLabel = 'skep.canary'
 
-export const canariesSince = '0.2.0'
-
 export interface CanarySettings {
   /** The slots that get the new version. */
   count: number
@@ -94,7 +92,7 @@ function readSettings(text: string): CanarySettings {
   if (given.has('weight')) {
     settings.weight = parsePercent(given.get('weight') ?? '') ?? 0
     if (settings.weight < 1 || settings.weight > 99)
-      throw invalid('weight needs a percentage from 1% to 99%, as in 1,weight=10%')
+      throw invalid('weight needs a percentage from 1% to 99%, with the sign %, as in 1,weight=10%')
     given.delete('weight')
   }
   return given.size === 0 ? settings : { ...settings, limits: readLimits(given) }
@@ -108,7 +106,7 @@ function readLimits(given: ReadonlyMap<string, string>): CanaryLimits {
   if (timeMs < 1_000 || timeMs > timeMsMax) throw invalid(`time needs a duration from 1s to 720h, ${example}`)
   const maxFailures = parsePercent(given.get('max-failures') ?? '')
   if (maxFailures === undefined || maxFailures >= 100)
-    throw invalid(`max-failures needs a percentage below 100%, ${example}`)
+    throw invalid(`max-failures needs a percentage below 100%, with the sign %, ${example}`)
   const minRequests = readCount(given.get('min-requests') ?? String(minRequestsDefault))
   if (minRequests === undefined) throw invalid(`min-requests needs a number from 1, ${example},min-requests=100`)
   return { timeMs, maxFailures, minRequests }

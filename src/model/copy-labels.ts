@@ -1,4 +1,4 @@
-import { invalid } from '#base/errors.js'
+import { invalid, messageOf } from '#base/errors.js'
 import { parseDurationMs } from '#base/values.js'
 import type { Labels } from './backup-labels.js'
 import type { MountSpec } from './container-spec.js'
@@ -31,27 +31,45 @@ export function withoutCopyLabels(labels: Labels | undefined): Record<string, st
 
 /** The time between two copies. Undefined if the labels ask for none. Throws `invalid`. */
 export function parseCopyLabels(volume: string, labels: Labels = {}): number | undefined {
+  try {
+    return readCopyLabels(labels)
+  } catch (thrown) {
+    throw invalid(`volume ${volume}: ${messageOf(thrown)}`, thrown)
+  }
+}
+
+function readCopyLabels(labels: Labels): number | undefined {
   const keys = Object.keys(labels).filter(isCopyLabel)
   if (keys.length === 0) return undefined
-  const refuse = (reason: string): Error => invalid(`volume ${volume}: ${reason}`)
   const known: string[] = Object.values(CopyLabel)
   const unknown = keys.find((key) => !known.includes(key))
-  if (unknown !== undefined) throw refuse(`unknown label ${unknown}: use ${known.join(', ')}`)
-  const { [CopyLabel.copies]: copies, [CopyLabel.every]: every = defaultEvery } = labels
-  if (copies === undefined) throw refuse(`${keys[0]} needs --copies 2 (label ${CopyLabel.copies}=2)`)
-  if (copies !== '1' && copies !== '2')
-    throw refuse(
-      `invalid number of copies ${JSON.stringify(copies)} (label ${CopyLabel.copies}): use 2 for a standby copy, or 1 for none`,
-    )
-  const { [CopyLabel.promote]: promote = 'manual' } = labels
-  if (promote !== 'auto' && promote !== 'manual')
-    throw refuse(`invalid value ${JSON.stringify(promote)} of the label ${CopyLabel.promote}: use auto or manual`)
-  const everyMs = parseDurationMs(every) ?? 0
-  if (everyMs < copyEveryMinMs || everyMs > copyEveryMaxMs)
-    throw refuse(
-      `invalid time between copies ${JSON.stringify(every)} (label ${CopyLabel.every}): use a duration such as 1m, from 1s to 168h`,
-    )
-  return copies === '2' ? Math.round(everyMs) : undefined
+  if (unknown !== undefined) throw invalid(`unknown label ${unknown}: use ${known.join(', ')}`)
+  const { [CopyLabel.copies]: text, [CopyLabel.every]: every = defaultEvery } = labels
+  if (text === undefined) throw invalid(`${keys[0]} needs --copies 2 (label ${CopyLabel.copies}=2)`)
+  const copies = parseCopies(text)
+  parsePromote(labels[CopyLabel.promote] ?? 'manual')
+  const everyMs = parseCopyEveryMs(every)
+  return copies === 2 ? everyMs : undefined
+}
+
+export function parseCopies(text: string): number {
+  if (text === '1' || text === '2') return Number(text)
+  throw invalid(
+    `invalid number of copies ${JSON.stringify(text)} (label ${CopyLabel.copies}): use 2 for a standby copy, or 1 for none`,
+  )
+}
+
+export function parsePromote(text: string): 'auto' | 'manual' {
+  if (text === 'auto' || text === 'manual') return text
+  throw invalid(`invalid value ${JSON.stringify(text)} of the label ${CopyLabel.promote}: use auto or manual`)
+}
+
+export function parseCopyEveryMs(text: string): number {
+  const everyMs = parseDurationMs(text) ?? 0
+  if (everyMs >= copyEveryMinMs && everyMs <= copyEveryMaxMs) return Math.round(everyMs)
+  throw invalid(
+    `invalid time between copies ${JSON.stringify(text)} (label ${CopyLabel.every}): use a duration such as 1m, from 1s to 168h`,
+  )
 }
 
 /** As `parseCopyLabels`, but undefined for invalid labels, which only 0.1.0 can have stored. */

@@ -60,14 +60,8 @@ export function readJobSchedule(
   }
   if (!isJobMode(mode))
     throw invalid('only a job can have a schedule: create it with --mode replicated-job or --mode global-job')
-  const overlap = overlaps.find((one) => one === (labels[scheduleLabels['schedule-overlap']] ?? 'skip'))
-  if (!overlap) throw invalid(`invalid ${describeLabel(labels, 'schedule-overlap')}: use ${overlaps.join(', ')}`)
-  const parts = text.split(';')
-  if (parts.length > timesMax)
-    throw invalid(`a job can have at most ${timesMax} schedules: use lists, as in "0 3,15 * * *"`)
-  const sixFields = parts.find((part) => withoutZone(part).split(/\s+/).length === 6)
-  // Crons disagree on whether a sixth field is the second or the year.
-  if (sixFields !== undefined) parseSchedule(sixFields)
+  const overlap = parseOverlap(labels[scheduleLabels['schedule-overlap']] ?? 'skip')
+  const parts = splitSchedules(text)
   const zone = labels[scheduleLabels['schedule-zone']]
   if (zone !== undefined) checkZone(zone)
   return {
@@ -77,6 +71,30 @@ export function readJobSchedule(
     windowMs: readDuration(labels, 'schedule-window') ?? windowDefaultMs,
     ...taskCounts(spec, 1),
   }
+}
+
+/** The schedules in the value of the label. Throws `invalid`, but leaves the times to `parseTimes`. */
+export function splitSchedules(text: string): string[] {
+  const parts = text.split(';')
+  if (parts.length > timesMax)
+    throw invalid(`a job can have at most ${timesMax} schedules: use lists, as in "0 3,15 * * *"`)
+  const sixFields = parts.find((part) => withoutZone(part).split(/\s+/).length === 6)
+  // Crons disagree on whether a sixth field is the second or the year.
+  if (sixFields !== undefined) parseSchedule(sixFields)
+  return parts
+}
+
+export function parseOverlap(text: string): Overlap {
+  const overlap = overlaps.find((one) => one === text)
+  if (overlap) return overlap
+  throw invalid(`invalid ${describeLabel(text, 'schedule-overlap')}: use ${overlaps.join(', ')}`)
+}
+
+/** In milliseconds. Throws `invalid`. */
+export function parseScheduleDuration(text: string, flag: DurationFlag): number {
+  const ms = parseDurationMs(text) ?? 0
+  if (ms >= 1_000) return ms
+  throw invalid(`invalid ${describeLabel(text, flag)}: use a duration of at least 1s, such as 30m`)
 }
 
 /** The times of `JobSchedule.times`. It takes about a millisecond and the result is large, so it is not kept. */
@@ -116,13 +134,23 @@ function readCronjobLabels(spec: ServiceSpec, zone: string, wasScheduled: boolea
       `invalid ${cronjobPrefix}replicas ${JSON.stringify(replicas)}: use a number from 1 to ${cronjobTasksMax}`,
     )
   return {
-    times: isPaused ? off : withZone(text.replaceAll('?', '*'), zone),
+    times: isPaused ? off : withZone(withEitherDay(text.replaceAll('?', '*')), zone),
     // swarm-cronjob forces an update, which replaces the tasks that still run.
     overlap: readFlag(labels, `${cronjobPrefix}skip-running`) ? 'skip' : 'replace',
     timeoutMs: Infinity,
     windowMs: windowDefaultMs,
     ...taskCounts(spec, Number(replicas)),
   }
+}
+
+/** In swarm-cronjob, unlike in crontab, either day field may match even if one is a star with a step. A range keeps that. */
+function withEitherDay(text: string): string {
+  const fields = text.trim().split(/\s+/)
+  const [day = '*', month = '', weekday = '*'] = fields.slice(-3)
+  const withRange = (field: string, range: string): string => field.replace(/^\*(?=\/(?!1$))/, range)
+  const ranges = [withRange(day, '1-31'), month, withRange(weekday, '0-6')]
+  const isSame = fields.length < 5 || day === '*' || weekday === '*' || (ranges[0] === day && ranges[2] === weekday)
+  return isSame ? text : [...fields.slice(0, -3), ...ranges].join(' ')
 }
 
 function taskCounts({ mode }: ServiceSpec, replicas: number): Pick<JobSchedule, 'taskCount' | 'concurrentMax'> {
@@ -141,17 +169,15 @@ function withZone(text: string, zone: string): string {
 }
 
 type Labels = ServiceSpec['labels']
+type DurationFlag = 'schedule-timeout' | 'schedule-window'
 
-function describeLabel(labels: Labels, flag: keyof typeof scheduleLabels): string {
-  return `--${flag} ${JSON.stringify(labels[scheduleLabels[flag]])} (label ${scheduleLabels[flag]})`
+function describeLabel(text: string, flag: keyof typeof scheduleLabels): string {
+  return `--${flag} ${JSON.stringify(text)} (label ${scheduleLabels[flag]})`
 }
 
-function readDuration(labels: Labels, flag: 'schedule-timeout' | 'schedule-window'): number | undefined {
+function readDuration(labels: Labels, flag: DurationFlag): number | undefined {
   const text = labels[scheduleLabels[flag]]
-  if (text === undefined) return undefined
-  const ms = parseDurationMs(text) ?? 0
-  if (ms < 1_000) throw invalid(`invalid ${describeLabel(labels, flag)}: use a duration of at least 1s, such as 30m`)
-  return ms
+  return text === undefined ? undefined : parseScheduleDuration(text, flag)
 }
 
 /** The spellings of Go's `strconv.ParseBool`. */

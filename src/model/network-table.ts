@@ -1,5 +1,3 @@
-import { invalid } from '#base/errors.js'
-import { parseBool } from '#base/values.js'
 import type { NetworkId, NodeId, ServiceId, TaskId } from './ids.js'
 import type { EndpointMode, PortConfig } from './service.js'
 
@@ -109,23 +107,6 @@ export interface NetworkRows {
   endpoints: NetworkEndpoint[]
   /** Every node on the network. */
   peers: NetworkPeer[]
-}
-
-/** A label of services. With `local`, clients prefer tasks on their own node. */
-export const preferLabel = 'skep.lb.prefer'
-
-/** A label of services. With `true`, `tasks.NAME` lists tasks from the moment they are to start. */
-export const startingTasksLabel = 'skep.dns.starting-tasks'
-
-export function listsStartingTasks(labels: Readonly<Record<string, string>>): boolean {
-  return parseBool(labels[startingTasksLabel] ?? '') === true
-}
-
-/** Throws `invalid` if the label has a wrong value. */
-export function checkStartingTasks(labels: Readonly<Record<string, string>>): void {
-  const value = labels[startingTasksLabel]
-  if (value !== undefined && parseBool(value) === undefined)
-    throw invalid(`invalid value ${JSON.stringify(value)} of the label ${startingTasksLabel}: use true or false`)
 }
 
 /**

@@ -1,23 +1,16 @@
-import { invalid } from '#base/errors.js'
 import type { TaskId } from './ids.js'
+import { serviceSettings } from './settings/service-settings.js'
+import { valueOf } from './settings/setting.js'
 
 /** With `auto` the service's tasks move whatever the swarm's setting is. With `off` they never do. */
-export const rebalanceLabel = 'skep.rebalance'
-export const rebalanceSince = '0.2.0'
+export const rebalanceLabel = serviceSettings.rebalance.label
+export const rebalanceSince = serviceSettings.rebalance.since
 
 export type RebalanceMode = 'auto' | 'off'
 
 /** The mode that a service's label names. Undefined without the label, or with a wrong one. */
 export function rebalanceModeOf(labels: Record<string, string>): RebalanceMode | undefined {
-  const word = labels[rebalanceLabel]?.trim().toLowerCase()
-  return word === 'auto' || word === 'off' ? word : undefined
-}
-
-/** Throws `invalid` if the label has a wrong value. */
-export function checkRebalanceLabel(labels: Record<string, string>): void {
-  const value = labels[rebalanceLabel]
-  if (value !== undefined && rebalanceModeOf(labels) === undefined)
-    throw invalid(`invalid rebalance mode ${JSON.stringify(value)} (label ${rebalanceLabel}): use auto or off`)
+  return valueOf(serviceSettings.rebalance, labels)
 }
 
 /** The kinds of decisions about moves. */

@@ -25,17 +25,19 @@ export function stopOnDisconnectMs({ container }: Pick<TaskSpec, 'container'>): 
 /** Timers hold no more than 24 days. */
 const durationMaxNs = 7 * 24 * 3600 * 1e9
 
-/** Throws `invalid` if the label has a wrong value, or is where it would have no effect. */
-export function checkStopOnDisconnect({ labels, task }: Pick<ServiceSpec, 'labels' | 'task'>): void {
+/** The value of the label. 0 stands for never. Throws `invalid`. */
+export function parseStopOnDisconnectMs(text: string): number {
+  const ns = parseDuration(text) ?? -1
+  if (ns >= 0 && ns <= durationMaxNs) return ns / 1e6
+  throw invalid(
+    `invalid stop-on-disconnect ${JSON.stringify(text)} (label ${stopOnDisconnectLabel}): use a duration such as 30s, of at most 168h`,
+  )
+}
+
+/** Throws `invalid` if the label is on the service. A warning would not do: two tasks could write to the same data. */
+export function checkStopOnDisconnectPlace({ labels }: Pick<ServiceSpec, 'labels'>): void {
   if (labels[stopOnDisconnectLabel] !== undefined)
     throw invalid(
       `${stopOnDisconnectLabel} is a label of containers, not of services: use --stop-on-disconnect, or in a stack file "labels" instead of "deploy.labels"`,
-    )
-  const text = task.container?.labels[stopOnDisconnectLabel]
-  if (text === undefined) return
-  const ns = parseDuration(text) ?? -1
-  if (ns < 0 || ns > durationMaxNs)
-    throw invalid(
-      `invalid stop-on-disconnect ${JSON.stringify(text)} (label ${stopOnDisconnectLabel}): use a duration such as 30s, of at most 168h`,
     )
 }

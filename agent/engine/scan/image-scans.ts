@@ -1,13 +1,13 @@
 import { join } from 'node:path'
 import type { Worker } from 'node:worker_threads'
 import { rfc3339, type Clock } from '#base/clock.js'
-import { internal, invalid, StatusError, unavailable } from '#base/errors.js'
+import { internal, StatusError, unavailable } from '#base/errors.js'
 import type { IdSource } from '#base/id.js'
 import type { Bucket } from '#base/key-value.js'
 import { RecentEntries } from '#base/recent-entries.js'
 import { Semaphore } from '#base/semaphore.js'
 import { onAbort } from '#base/abort.js'
-import { vulnerabilityLimitLabel, type ImageScan, type Severity } from '#model/engine-api/image-scan.js'
+import { parseSeverity, vulnerabilityLimitLabel, type ImageScan, type Severity } from '#model/engine-api/image-scan.js'
 import { holdImage } from '../build/copy/copy-source.js'
 import type { PackageList } from '../packages/package-list.js'
 import { errorOf } from '../file-threads/failure.js'
@@ -223,16 +223,9 @@ export class ImageScans {
 
 function lowestLimit(ofHost?: Severity, label?: string): { severity: Severity; setting: string } | undefined {
   const setting = `the label ${vulnerabilityLimitLabel}`
-  const asked = label === undefined ? undefined : parseLimit(label, ` in ${setting}`)
+  const asked = label === undefined ? undefined : parseSeverity(label, ` in ${setting}`)
   if (asked && (!ofHost || rank(asked) < rank(ofHost))) return { severity: asked, setting }
   return ofHost && { severity: ofHost, setting: 'vulnerability-limit' }
-}
-
-/** Throws `invalid` for a severity that does not exist. */
-export function parseLimit(text: string, where = ''): Severity {
-  if (text !== 'low' && text !== 'medium' && text !== 'high' && text !== 'critical')
-    throw invalid(`invalid severity ${JSON.stringify(text)}${where}: low, medium, high or critical`)
-  return text
 }
 
 function runScan(start: () => Worker, onProgress: OnProgress, signal: AbortSignal): Promise<ScanResult> {

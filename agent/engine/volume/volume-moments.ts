@@ -2,11 +2,11 @@ import { mkdir, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { unlessAborted } from '#base/abort.js'
 import type { Clock } from '#base/clock.js'
-import { conflict, invalid } from '#base/errors.js'
+import { conflict } from '#base/errors.js'
 import { goDuration } from '#base/human-duration.js'
 import type { IdSource } from '#base/id.js'
 import type { Logger } from '#base/log.js'
-import { maxPauseLabel } from '#model/backup-labels.js'
+import { maxPauseLabel, parseMaxPauseMs } from '#model/backup-labels.js'
 import { removeTree } from '#sys/remove-tree.js'
 import { syncFileSystem } from '../kernel/files.js'
 import { resolveInRoot } from '../snapshot/resolve-in-root.js'
@@ -239,11 +239,5 @@ const copyOf = ({ folder }: Capture, name: string): string => join(folder, name,
 
 function parsePauseMax(name: string, labels: Record<string, string>): number {
   const text = labels[maxPauseLabel]
-  if (text === undefined) return defaultPauseMaxMs
-  const seconds = Number(text)
-  if (!(seconds > 0 && seconds <= 86_400))
-    throw invalid(
-      `the label ${maxPauseLabel} of volume ${name} must be a number above 0, up to 86400: ${JSON.stringify(text)}`,
-    )
-  return seconds * 1000
+  return text === undefined ? defaultPauseMaxMs : parseMaxPauseMs(text, ` of volume ${name}`)
 }

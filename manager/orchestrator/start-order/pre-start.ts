@@ -1,20 +1,13 @@
-import { autoscaleLabel } from '#model/autoscale.js'
-import { canaryLabel } from '#model/canary.js'
 import type { ContainerSpec } from '#model/container-spec.js'
 import { isSameImageName } from '#model/fixed-image.js'
-import { httpLabel } from '#model/http-route.js'
 import { isScheduleLabel } from '#model/job-schedule.js'
 import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/service.js'
+import { PreStartLabel } from '#model/settings/own-labels.js'
+import { isInherited } from '#model/settings/settings.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 
-/** Labels of the job that runs a service's `pre_start`: the service's id, its version, and the number of the hook. */
-const ownerLabel = 'skep.pre-start.service'
-const versionLabel = 'skep.pre-start.version'
-const hookLabel = 'skep.pre-start.hook'
-
-const isInherited = (label: string): boolean =>
-  label !== httpLabel && label !== autoscaleLabel && label !== canaryLabel && !isScheduleLabel(label)
+const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
 
 /** The id of the service that a job belongs to. Undefined for other services. */
 export function ownerOf({ spec }: Pick<Service, 'spec'>): string | undefined {
@@ -46,7 +39,7 @@ export function jobSpec(service: Service, hook: PreStartHook, index: number): Se
   return {
     name: jobName(service),
     labels: {
-      ...Object.fromEntries(Object.entries(spec.labels).filter(([key]) => isInherited(key))),
+      ...Object.fromEntries(Object.entries(spec.labels).filter(([key]) => isInherited(key) && !isScheduleLabel(key))),
       [ownerLabel]: service.id,
       [versionLabel]: String(service.specVersion),
       [hookLabel]: String(index),

@@ -1,12 +1,8 @@
-import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
 import { newestFieldOf } from '#model/container-spec.js'
-import { mountsWithCopies } from '#model/copy-labels.js'
 import { httpAddressOf } from '#model/http-network.js'
 import { httpRoutesSince } from '#model/http-route.js'
-import { listsStartingTasks } from '#model/network-table.js'
 import { runsAtLeast } from '#model/release.js'
-import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
-import { volumeStandbysSince } from '#model/volume-standby.js'
+import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
 import { nodeCount, type Check, type Filter, type Refusal } from './filter.js'
 
 /**
@@ -16,13 +12,12 @@ import { nodeCount, type Check, type Filter, type Refusal } from './filter.js'
 export const knownFieldsFilter: Filter = {
   prepare({ spec, serviceAnnotations, networks }) {
     if (!spec.container) return undefined
+    const features = featuresIn(labelSetsOf({ labels: serviceAnnotations.labels, task: spec }))
+    const feature = features.find(({ isForAgents }) => isForAgents)
     // 0.2.0 knows all fields too.
-    if (stopOnDisconnectMs(spec) !== undefined) return needs('0.2.0', '--stop-on-disconnect')
+    if (feature) return needs(feature.since, feature.name)
     if (httpAddressOf({ networks }) !== undefined) return needs(httpRoutesSince, 'HTTP routes')
-    if (listsStartingTasks(serviceAnnotations.labels)) return needs('0.2.0', '--dns-starting-tasks')
     if (spec.logDriver?.name === '') return needs('0.2.0', '--log-opt without --log-driver')
-    if (mountsWithBackups(spec).length > 0) return needs(backupSchedulesSince, 'scheduled backups')
-    if (mountsWithCopies(spec).length > 0) return needs(volumeStandbysSince, 'standby copies')
     const newest = newestFieldOf(spec.container)
     const hasFixed = spec.networks.some(({ macAddress, addresses }) => macAddress !== undefined || addresses.length > 0)
     const name = newest?.name ?? (hasFixed ? 'fixed addresses' : undefined)

@@ -1,5 +1,6 @@
 import { invalid, StatusError } from '#base/errors.js'
 import type { HostConfig, Resources, RestartPolicy } from '#model/engine-api/container.js'
+import { labelWarnings } from '#model/settings/warnings.js'
 import { platformParameter } from '../images/platform.js'
 import type { Query } from '../query.js'
 import type { Handler } from '../route.js'
@@ -35,6 +36,7 @@ export function lifecycleHandlers(containers: ContainersBackend) {
     if (body.Image === undefined || body.Image === '') throw invalid('no image specified')
     const created = await containers.create(name?.replace(/^\//, ''), body, platformParameter(exchange.query))
     const warnings = atLeast(exchange.version, '1.52') ? portWarnings(hostConfig) : []
+    warnings.push(...labelWarnings('container', body.Labels))
     exchange.json(201, { Id: created.Id, Warnings: [...(created.Warnings ?? []), ...warnings] })
   }
 

@@ -1,6 +1,7 @@
 import type { ServiceSpec as ServiceSpecJson } from '#model/engine-api/swarm.js'
 import type { Check } from '#model/json-check.js'
 import { serviceSpec, type ServiceSpec } from '#model/service.js'
+import { respellSpec } from '#model/settings/settings.js'
 import { encodeTaskSpec, isOfStack } from '../tasks/encode-spec.js'
 
 /*
@@ -9,9 +10,9 @@ import { encodeTaskSpec, isOfStack } from '../tasks/encode-spec.js'
  * because it would replace them, so the service's spec notes it.
  */
 
-/** Reads a spec, and notes which empty objects the client has sent. */
+/** Reads a spec with its settings in their stored spelling, and notes which empty objects the client has sent. */
 export const decodeServiceSpec: Check<ServiceSpec> = (value, path) => {
-  const spec = serviceSpec.fromJson(value, path)
+  const spec = respellSpec(serviceSpec.fromJson(value, path))
   // A stack that an earlier release has stored must stay unchanged when it is deployed again.
   if (isOfStack(spec.labels)) return spec
   const { ContainerSpec: container, Resources: sent } = (value as ServiceSpecJson | null)?.TaskTemplate ?? {}

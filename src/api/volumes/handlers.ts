@@ -3,6 +3,7 @@ import { refuseAutoPromotion } from '#model/auto-promotion.js'
 import { asksForBackups, isBackupLabel } from '#model/backup-labels.js'
 import { describeBackupFault } from '#model/backup-status.js'
 import { isCopyLabel } from '#model/copy-labels.js'
+import { respellLabels } from '#model/settings/settings.js'
 import type { Volume, VolumeCreateOptions } from '#model/engine-api/volume.js'
 import { keptAsideLabel } from '#model/kept-volume.js'
 import { describeStandbyFault } from '#model/standby-status.js'
@@ -116,7 +117,8 @@ function volumeHandlers(
       exchange.json(201, encodeVolume(await swarm.control().createVolume(decodeVolume(body))))
       return
     }
-    const { Name = '', Driver = 'local', DriverOpts = {}, Labels = {} } = body
+    const { Name = '', Driver = 'local', DriverOpts = {} } = body
+    const Labels = respellLabels('volume', body.Labels ?? {})
     if (Name !== '' && !namePattern.test(Name)) {
       throw invalid(
         `"${Name}" includes invalid characters for a local volume name, only "[a-zA-Z0-9][a-zA-Z0-9_.-]" are allowed`,

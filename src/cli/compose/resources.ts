@@ -11,6 +11,7 @@ import {
   withoutBackupLabels,
 } from '#model/backup-labels.js'
 import { CopyLabel, copyLabelsOf, parseCopyLabels, withoutCopyLabels } from '#model/copy-labels.js'
+import { respellLabels } from '#model/settings/settings.js'
 import { deepEqual } from '#model/equality.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
 import type { Context } from '../context.js'
@@ -206,7 +207,7 @@ export class Resources {
     const maxPause = labels?.[maxPauseLabel]
     if (maxPause !== undefined && maxPause !== present?.[maxPauseLabel])
       await this.context.api.volumes.create({ Name: name, Driver: driver, Labels: { [maxPauseLabel]: maxPause } })
-    const wanted = asksForBackups(labels) ? backupLabelsOf(labels) : {}
+    const wanted = asksForBackups(labels) ? respellLabels('volume', backupLabelsOf(labels)) : {}
     if (deepEqual(wanted, backupLabelsOf(present)) || !(asksForBackups(wanted) || this.owns(present))) return
     const Labels = asksForBackups(wanted) ? wanted : { [BackupLabel.schedule]: scheduleOff }
     await this.context.api.volumes.create({ Name: name, Driver: driver, Labels })
@@ -214,8 +215,9 @@ export class Resources {
   }
 
   private async updateCopies(name: string, present: Labels, { labels, driver = 'local' }: VolumeSpec): Promise<void> {
-    const isWanted = parseCopyLabels(name, labels) !== undefined
-    const wanted = isWanted ? copyLabelsOf(labels) : {}
+    const written = respellLabels('volume', copyLabelsOf(labels))
+    const isWanted = parseCopyLabels(name, written) !== undefined
+    const wanted = isWanted ? written : {}
     if (deepEqual(wanted, copyLabelsOf(present)) || !(isWanted || this.owns(present))) return
     await this.context.api.volumes.create({
       Name: name,

@@ -7,6 +7,7 @@ import {
   routeAddress,
   splitHttpRoutes,
 } from '#model/http-route.js'
+import { respellRoutes } from '#model/settings/spelling.js'
 
 type Labels = Record<string, string>
 
@@ -37,8 +38,13 @@ export function withEditedRoutes(
   return routes.size === 0 ? others : { ...others, [httpLabel]: [...routes.values()].join(', ') }
 }
 
+/** Throws `invalid` unless the value of a flag is a list of routes. */
+export function checkRoutes(text: string): void {
+  parseHttpRoutes(respellRoutes(text))
+}
+
 function routesByAddress(values: readonly string[]): [address: string, text: string][] {
-  const label = values.join(',')
+  const label = respellRoutes(values.join(','))
   parseHttpRoutes(label)
   return splitHttpRoutes(label).map((text) => [routeAddress(parseHttpRoute(text)), text])
 }

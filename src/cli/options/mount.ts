@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { invalid } from '#base/errors.js'
-import { CopyLabel } from '#model/copy-labels.js'
 import type { Mount } from '#model/engine-api/container.js'
+import { respellLabels, settings } from '#model/settings/settings.js'
 import { parseBool, parseBytes } from '#base/values.js'
 import { csvFields } from './csv.js'
 
@@ -70,12 +70,6 @@ export function parseMount(text: string): Mount {
       case 'volume-label':
         volumeLabels.push(requireValue())
         break
-      case 'copies':
-        volumeLabels.push(`${CopyLabel.copies}=${requireValue()}`)
-        break
-      case 'copy-every':
-        volumeLabels.push(`${CopyLabel.every}=${requireValue()}`)
-        break
       case 'volume-driver':
         mount.VolumeOptions = {
           ...mount.VolumeOptions,
@@ -99,8 +93,11 @@ export function parseMount(text: string): Mount {
       case 'image-subpath':
         mount.ImageOptions = { Subpath: requireValue() }
         break
-      default:
-        throw invalid(`unexpected key '${key}' in '${field}'`)
+      default: {
+        const setting = settings.find(({ on, flag }) => on === 'volume' && flag?.name === key)
+        if (!setting) throw invalid(`unexpected key '${key}' in '${field}'`)
+        volumeLabels.push(`${setting.label}=${requireValue()}`)
+      }
     }
   }
   if (!mount.Target) throw invalid('target is required')
@@ -111,7 +108,8 @@ export function parseMount(text: string): Mount {
         item.includes('=') ? item.slice(item.indexOf('=') + 1) : '',
       ]),
     )
-  if (volumeLabels.length > 0) mount.VolumeOptions = { ...mount.VolumeOptions, Labels: pairs(volumeLabels) }
+  if (volumeLabels.length > 0)
+    mount.VolumeOptions = { ...mount.VolumeOptions, Labels: respellLabels('volume', pairs(volumeLabels)) }
   if (volumeOptions.length > 0) {
     mount.VolumeOptions = {
       ...mount.VolumeOptions,

@@ -2,13 +2,14 @@ import { invalid } from '#base/errors.js'
 import type { Service } from '#compose/specification.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { addressesOf, httpLabel, httpRoutesOf, parseHttpRoutes } from '#model/http-route.js'
+import { respellRoutes } from '#model/settings/spelling.js'
 
 /**
  * The label for a service's `x-http` and the routes in its `deploy.labels`. `x-http` names secrets by the file's keys.
  * The label names them as the swarm does, because other clients send it as it is. Throws `invalid`.
  */
 export function routeLabel(service: Service, secrets: ReadonlyMap<string, { name: string }>): Record<string, string> {
-  const written = service['x-http'] ?? []
+  const written = (service['x-http'] ?? []).map(respellRoutes)
   if (written.length === 0) return {}
   parseHttpRoutes(written.join(','))
   const routes = written.map((text) =>
@@ -18,7 +19,9 @@ export function routeLabel(service: Service, secrets: ReadonlyMap<string, { name
       return name
     }),
   )
-  const label = [service.deploy?.labels?.[httpLabel] ?? '', ...routes].filter((text) => text !== '').join(', ')
+  const label = [respellRoutes(service.deploy?.labels?.[httpLabel] ?? ''), ...routes]
+    .filter((text) => text !== '')
+    .join(', ')
   parseHttpRoutes(label)
   return { [httpLabel]: label }
 }

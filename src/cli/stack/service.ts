@@ -1,12 +1,10 @@
 import { invalid } from '#base/errors.js'
-import { canaryLabel } from '#model/canary.js'
 import type { FileReference } from '#compose/mounts.js'
 import { publishedPorts, type PortMapping } from '#compose/ports.js'
+import { withSettingKeys } from '#compose/setting-keys.js'
 import type { Service } from '#compose/specification.js'
-import { autoscaleLabel } from '#model/autoscale.js'
 import type { ContainerSpec, EndpointPortConfig, ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
 import { proxyProtocolLabelPrefix } from '#model/network-table.js'
-import { rebalanceLabel } from '#model/rebalance.js'
 import { healthcheckOf, ulimitsOf } from '../compose/common-fields.js'
 import { defined, nonEmpty } from '../compose/defined.js'
 import { deploySettings } from './deploy-section.js'
@@ -49,12 +47,9 @@ export function serviceSpec(key: string, service: Service, scope: ServiceScope):
   return {
     Name: scopedName(scope.stack, key),
     Labels: stackLabels(scope.stack, {
-      ...deploy.labels,
+      ...withSettingKeys(deploy.labels, service),
       ...portLabels(service),
       ...routeLabel(service, scope.secrets),
-      ...(service['x-canary'] !== undefined && { [canaryLabel]: service['x-canary'] }),
-      ...(service['x-autoscale'] !== undefined && { [autoscaleLabel]: service['x-autoscale'] }),
-      ...defined({ [rebalanceLabel]: service['x-rebalance'] }),
       [imageLabel]: image,
     }),
     TaskTemplate: task,

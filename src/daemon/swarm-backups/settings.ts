@@ -1,6 +1,7 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { BackupLabel, type Labels } from '#model/backup-labels.js'
 import { parseSchedule } from '#model/cron.js'
+import { respellSchedules } from '#model/settings/spelling.js'
 import type { DaemonFlags } from '../flags.js'
 
 export type SwarmBackupFlags = Pick<DaemonFlags, Extract<keyof DaemonFlags, `swarm-backup-${string}`>>
@@ -9,7 +10,8 @@ const keepMax = 100_000
 
 /** The daemon's settings as the labels that the scheduler of backups reads. Undefined without any. Throws `invalid`. */
 export function swarmBackupLabels(flags: SwarmBackupFlags): Labels | undefined {
-  const { 'swarm-backup-schedule': schedule = '', 'swarm-backup-keep': keep } = flags
+  const { 'swarm-backup-schedule': typed = '', 'swarm-backup-keep': keep } = flags
+  const schedule = respellSchedules(typed)
   if (schedule === '') {
     if (!flags['swarm-backup-dir'] && !flags['swarm-backup-passphrase-file']) return undefined
     throw invalid('backups of the swarm need swarm-backup-schedule, such as "@daily"')

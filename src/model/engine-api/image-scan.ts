@@ -1,3 +1,5 @@
+import { invalid } from '#base/errors.js'
+
 /** The vulnerabilities of an image, as `POST /skep/v1/images/{name}/scan` reports them. */
 export interface ImageScan {
   /** The id of the image for the scanned platform. */
@@ -53,3 +55,10 @@ export const severities: readonly Severity[] = ['unknown', 'low', 'medium', 'hig
 
 /** A label of containers: a severity, as for the daemon's `vulnerability-limit`. The lower one of both counts. */
 export const vulnerabilityLimitLabel = 'skep.vulnerability-limit'
+
+/** A severity as a limit. `where` follows the text in the error. Throws `invalid`. */
+export function parseSeverity(text: string, where = ''): Severity {
+  if (text !== 'low' && text !== 'medium' && text !== 'high' && text !== 'critical')
+    throw invalid(`invalid severity ${JSON.stringify(text)}${where}: low, medium, high or critical`)
+  return text
+}

@@ -19,7 +19,8 @@ describe('a daemon of 0.1.0', () => {
 
   for (const [feature, line] of Object.entries({
     '--schedule': `${create} --mode replicated-job --schedule @daily x:1`,
-    '--http': `${create} --http web.test=80 x:1`,
+    'a standby copy': `${create} --mount src=data,dst=/data,copies=2 x:1`,
+    'an HTTP route': `${create} --http web.test=80 x:1`,
     '--stop-on-disconnect': `${create} --stop-on-disconnect 1m x:1`,
     '--autoscale': 'service update -d --reserve-cpu 1 --autoscale max=2,cpu=50% web',
     '--update-canary': 'service update -d --update-canary 1 web',

@@ -142,6 +142,7 @@ services:
     image: x
     deploy: {replicas: 2, mode: replicated, placement: {constraints: [a==b]}}
     ports: [{target: 80, mode: host}, "81"]
+    x-http: web.test=80
     secrets: [{source: file, mode: 0400}, {source: variable, mode: 0400}]
 secrets: {file: {file: ./f, labels: [l]}, variable: {environment: V}}`,
     })
@@ -153,6 +154,7 @@ secrets: {file: {file: ./f, labels: [l]}, variable: {environment: V}}`,
         'service "web": deploy.placement',
         'service "web": ports[80/tcp].mode',
         'service "web": secrets.file.mode',
+        'service "web": x-http',
       ],
     )
   })

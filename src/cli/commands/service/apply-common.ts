@@ -1,14 +1,9 @@
 import { invalid } from '#base/errors.js'
-import { parseDuration } from '#base/values.js'
-import { canaryLabel } from '#model/canary.js'
 import type { ServiceSpec, TaskSpec } from '#model/engine-api/swarm.js'
-import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import { parseCpus } from '../../options/formats.js'
 import { optionsOf } from '../../options/key-value.js'
 import { splitWords } from '#base/words.js'
-import { applyAutoscaleFlag } from './autoscale.js'
 import { containerFields, type CommonFlagValues } from './flags.js'
-import { applyScheduleFlags } from './schedule-flags.js'
 
 export type ContainerSpec = NonNullable<TaskSpec['ContainerSpec']>
 
@@ -20,11 +15,6 @@ export function applyCommonFlags(spec: ServiceSpec, flags: CommonFlagValues, giv
   applyHealth(container, flags, given)
   applyResources(task, flags)
   applyRestart(task, flags)
-  applyScheduleFlags(spec, flags)
-  const canary = flags['update-canary']
-  if (canary === '0') delete spec.Labels?.[canaryLabel]
-  else if (canary !== undefined) spec.Labels = { ...spec.Labels, [canaryLabel]: canary }
-  applyAutoscaleFlag(spec, flags.autoscale)
   spec.UpdateConfig = applyRolloutFlags('update', spec.UpdateConfig, flags, given) as ServiceSpec['UpdateConfig']
   spec.RollbackConfig = applyRolloutFlags(
     'rollback',
@@ -50,11 +40,6 @@ export function applyCommonFlags(spec: ServiceSpec, flags: CommonFlagValues, giv
 function applyContainer(container: ContainerSpec, flags: CommonFlagValues, given: ReadonlySet<string>): void {
   for (const [name, field] of Object.entries(containerFields)) {
     if (given.has(name)) Object.assign(container, { [field]: flags[name as keyof typeof containerFields] })
-  }
-  const stopAfter = flags['stop-on-disconnect']
-  if (stopAfter !== undefined) {
-    const { [stopOnDisconnectLabel]: _, ...others } = container.Labels ?? {}
-    container.Labels = parseDuration(stopAfter) === 0 ? others : { ...others, [stopOnDisconnectLabel]: stopAfter }
   }
   if (flags.entrypoint !== undefined) container.Command = splitWords(flags.entrypoint)
   const withPrefix = (names: string[]): string[] =>

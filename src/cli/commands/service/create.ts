@@ -1,8 +1,5 @@
 import { invalid } from '#base/errors.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { preferLabel, startingTasksLabel } from '#model/network-table.js'
-import { rebalanceLabel } from '#model/rebalance.js'
-import { volumePolicyLabel } from '#model/volume-policy.js'
 import { verb } from '../../command.js'
 import { warnAndFollow } from '../../progress/converge.js'
 import { routeLines } from '../../route-urls.js'
@@ -16,6 +13,7 @@ import { applyExtension, createEdits } from './extension-flags.js'
 import { configReferences, secretReferences } from './references.js'
 import { pinImage, sentAuth, unlessFixed } from '#client/service-images.js'
 import { applyCommonFlags } from './apply-common.js'
+import { applySettingFlags } from './apply-settings.js'
 
 export const create = verb({
   name: 'create',
@@ -62,10 +60,6 @@ function createSpec(
     Labels: {
       ...withEditedRoutes(labelsOf(flags.label), { replacing: [], added: flags.http, removed: [] }),
       ...proxyProtocolLabels(flags.publish),
-      ...(flags['prefer-local'] && { [preferLabel]: 'local' }),
-      ...(flags['dns-starting-tasks'] && { [startingTasksLabel]: 'true' }),
-      ...(flags.rebalance !== undefined && { [rebalanceLabel]: flags.rebalance }),
-      ...(flags['volume-policy'] !== undefined && { [volumePolicyLabel]: flags['volume-policy'] }),
     },
     TaskTemplate: {
       ContainerSpec: {
@@ -102,6 +96,7 @@ function createSpec(
     }
   }
   applyCommonFlags(spec, flags, given)
+  applySettingFlags(spec, flags, given)
   applyExtension(spec, flags, given, createEdits(flags))
   if (flags.publish.length > 0)
     spec.EndpointSpec = { ...spec.EndpointSpec, Ports: flags.publish.flatMap((text) => parseServicePort(text)) }

@@ -2,13 +2,13 @@ import { invalid } from '#base/errors.js'
 import { flag, type FlagTable, type FlagValues } from '#base/flags.js'
 import { parseDuration } from '#base/values.js'
 import type { ContainerSpec } from '#model/engine-api/swarm.js'
-import { parseHttpRoutes } from '#model/http-route.js'
+import { checkRoutes } from '../../options/http-routes.js'
 import { parseMount } from '../../options/mount.js'
 import { parseServicePort } from '../../options/port.js'
+import { settingFlags } from '../../options/setting-flags.js'
 import { genericResource, parseCpus } from '../../options/formats.js'
 import { parseUlimit } from '#model/ulimit.js'
 import { extensionCreateFlags, extensionFlags, extensionUpdateFlags } from './extension-flags.js'
-import { scheduleFlags } from './schedule-flags.js'
 
 /** Throws `invalid` for a negative duration. */
 function positiveDuration(text: string): void {
@@ -18,12 +18,10 @@ function positiveDuration(text: string): void {
 /** Flags that `service create` and `service update` share. */
 const commonFlags = {
   ...extensionFlags,
-  ...scheduleFlags,
-  autoscale: flag.string('Scale by load (min=2,max=10,cpu=70%), sleep when idle (min=0,idle=10m), or "none"'),
+  ...settingFlags('service', 'container'),
   'cap-add': flag.list('Add Linux capabilities'),
   'cap-drop': flag.list('Drop Linux capabilities'),
   detach: flag.bool('Exit immediately instead of waiting for the service to converge', { short: 'd' }),
-  'dns-starting-tasks': flag.bool('List tasks in tasks.NAME before they are healthy'),
   'endpoint-mode': flag.string('Endpoint mode (vip or dnsrr)'),
   entrypoint: flag.string('Overwrite the default ENTRYPOINT of the image', { valueName: 'command' }),
   'health-cmd': flag.string('Command to run to check health'),
@@ -51,7 +49,6 @@ const commonFlags = {
   'no-healthcheck': flag.bool('Disable any container-specified HEALTHCHECK'),
   'no-resolve-image': flag.bool('Do not query the registry to resolve image digest and supported platforms'),
   'oom-score-adj': flag.int("Tune host's OOM preferences (-1000 to 1000)"),
-  'prefer-local': flag.bool('Prefer tasks on the node that received the connection'),
   quiet: flag.bool('Suppress progress output', { short: 'q' }),
   'read-only': flag.bool("Mount the container's root filesystem as read only"),
   replicas: flag.int('Number of tasks', { valueName: 'uint' }),
@@ -76,14 +73,8 @@ const commonFlags = {
     { valueName: 'uint' },
   ),
   'stop-grace-period': flag.duration('Time to wait before force killing a container (ns|us|ms|s|m|h) (default 10s)'),
-  'stop-on-disconnect': flag.string('Stop tasks on a node that has had no manager for this long (s|m|h), 0 for never', {
-    valueName: 'duration',
-  }),
   'stop-signal': flag.string('Signal to stop the container'),
   tty: flag.bool('Allocate a pseudo-TTY', { short: 't' }),
-  'update-canary': flag.string(
-    'Stop each update after this many tasks (TASKS[,weight=10%][,time=5m,max-failures=2%]); 0 for no canary',
-  ),
   'update-delay': flag.duration('Delay between updates (ns|us|ms|s|m|h) (default 0s)'),
   'update-failure-action': flag.string('Action on update failure ("pause", "continue", "rollback") (default "pause")'),
   'update-max-failure-ratio': flag.float('Failure rate to tolerate during an update (default 0)', {
@@ -98,10 +89,6 @@ const commonFlags = {
     { valueName: 'uint' },
   ),
   user: flag.string('Username or UID (format: <name|uid>[:<group|gid>])', { short: 'u' }),
-  rebalance: flag.string('Let tasks move to emptier nodes, or never ("auto", "off") (default: as the swarm is set)'),
-  'volume-policy': flag.string(
-    'Wait for the node that holds a local volume, or start anywhere ("stay", "fresh") (default "stay")',
-  ),
   'with-registry-auth': flag.bool('Send registry authentication details to swarm agents'),
   workdir: flag.string('Working directory inside the container', { short: 'w' }),
 } as const
@@ -163,7 +150,7 @@ export const createFlags = {
   host: flag.list('Set one or more custom host-to-IP mappings (host:ip)'),
   http: flag.list('Answer for a name by HTTPS on every node (NAME[/PATH]=PORT [OPTION...])', {
     valueName: 'route',
-    check: parseHttpRoutes,
+    check: checkRoutes,
   }),
   label: flag.list('Service labels', { short: 'l' }),
   mode: flag.string('Service mode ("replicated", "global", "replicated-job", "global-job")', { default: 'replicated' }),
@@ -205,9 +192,9 @@ export const updateFlags = {
   'host-rm': flag.list('Remove a custom host-to-IP mapping ("host:ip")'),
   http: flag.list('Replace all HTTP routes (NAME[/PATH]=PORT [OPTION...])', {
     valueName: 'route',
-    check: parseHttpRoutes,
+    check: checkRoutes,
   }),
-  'http-add': flag.list('Add or update an HTTP route', { valueName: 'route', check: parseHttpRoutes }),
+  'http-add': flag.list('Add or update an HTTP route', { valueName: 'route', check: checkRoutes }),
   'http-rm': flag.list('Remove an HTTP route by its name and path'),
   image: flag.string('Service image tag'),
   'label-add': flag.list('Add or update a service label'),

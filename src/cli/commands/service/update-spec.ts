@@ -1,15 +1,14 @@
 import { invalid } from '#base/errors.js'
 import { forceUpdate } from '#client/service-updates.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
-import { preferLabel, proxyProtocolLabelPrefix, startingTasksLabel } from '#model/network-table.js'
-import { rebalanceLabel } from '#model/rebalance.js'
-import { volumePolicyLabel } from '#model/volume-policy.js'
+import { proxyProtocolLabelPrefix } from '#model/network-table.js'
 import { withEditedRoutes } from '../../options/http-routes.js'
 import { environmentOf, labelsOf, pairsOf } from '../../options/key-value.js'
 import { parsePublish } from '#model/publication.js'
 import { parseServicePort, proxyProtocolLabels } from '../../options/port.js'
 import { splitWords } from '#base/words.js'
 import { applyCommonFlags } from './apply-common.js'
+import { applySettingFlags } from './apply-settings.js'
 import { hostLine, networkAttachment, placementPreference } from './create.js'
 import { applyExtension, updateEdits } from './extension-flags.js'
 import { genericResource } from '../../options/formats.js'
@@ -42,25 +41,15 @@ export function updatedSpec(
     spec.Mode.ReplicatedJob.MaxConcurrent = flags['max-concurrent']
   }
 
-  const addedLabels = {
-    ...labelsOf(flags['label-add']),
-    ...proxyProtocolLabels(flags['publish-add']),
-    ...(flags['prefer-local'] && { [preferLabel]: 'local' }),
-    ...(flags['dns-starting-tasks'] && { [startingTasksLabel]: 'true' }),
-    ...(flags.rebalance !== undefined && { [rebalanceLabel]: flags.rebalance }),
-    ...(flags['volume-policy'] !== undefined && { [volumePolicyLabel]: flags['volume-policy'] }),
-  }
-  spec.Labels = editRecord(spec.Labels, addedLabels, [
-    ...flags['label-rm'],
-    ...(given.has('prefer-local') ? [preferLabel] : []),
-    ...(given.has('dns-starting-tasks') ? [startingTasksLabel] : []),
-  ])
+  const addedLabels = { ...labelsOf(flags['label-add']), ...proxyProtocolLabels(flags['publish-add']) }
+  spec.Labels = editRecord(spec.Labels, addedLabels, flags['label-rm'])
   spec.Labels = withEditedRoutes(spec.Labels, {
     replacing: flags.http,
     added: flags['http-add'],
     removed: flags['http-rm'],
   })
   container.Labels = editRecord(container.Labels, labelsOf(flags['container-label-add']), flags['container-label-rm'])
+  applySettingFlags(spec, flags, given)
   container.Sysctls = editRecord(container.Sysctls, pairsOf(flags['sysctl-add'], 'sysctl'), flags['sysctl-rm'])
   container.Env = editList(
     container.Env,

@@ -1,6 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import { readTextStream } from '#sys/read-text.js'
+import { ignoredSettingKeys, wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'
 import type { Context } from '../../context.js'
 import { planFlags } from '../../plan-flags.js'
@@ -83,6 +84,7 @@ export const config = verb({
     const project = await load(context, flags['compose-file'], interpolate)
     const text = await configText(project, interpolate)
     if (interpolate) warnOfIgnoredAddresses(context, project)
+    if (interpolate) warn(context, wrongSettingValues(project))
     context.stdout.write(text)
   },
 })
@@ -109,7 +111,12 @@ async function load(
   )
   if (file.inactive.length > 0)
     context.stderr.write(`Leaving out services whose profiles are not active: ${file.inactive.join(', ')}\n`)
+  warn(context, ignoredSettingKeys(file))
   return file
+}
+
+function warn({ stderr }: Context, sentences: readonly string[]): void {
+  for (const sentence of sentences) stderr.write(`WARNING: ${sentence}\n`)
 }
 
 function warnOfIgnoredAddresses({ stderr }: Context, file: StackFile): void {

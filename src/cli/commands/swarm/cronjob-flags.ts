@@ -1,5 +1,7 @@
 import { flag, type FlagValues } from '#base/flags.js'
+import { explainZone, isTimeZone } from '#model/cron.js'
 import type { SwarmSpec } from '#model/engine-api/swarm.js'
+import type { Context } from '../../context.js'
 
 export const cronjobFlags = {
   'cronjob-labels': flag.bool('Run services by the labels of swarm-cronjob (swarm.cronjob.*)'),
@@ -18,4 +20,9 @@ export function applyCronjobFlags(
   }
   if (Object.keys(changes).length > 0)
     spec.Skep = { ...spec.Skep, SwarmCronjob: { ...spec.Skep?.SwarmCronjob, ...changes } }
+}
+
+export function warnOfCronjobZone({ stderr }: Context, zone: string | undefined): void {
+  const reason = zone !== undefined && isTimeZone(zone) ? explainZone(zone) : undefined
+  if (reason !== undefined) stderr.write(`WARNING: --cronjob-zone ${reason}\n`)
 }

@@ -7,6 +7,7 @@ import { ca } from './ca.js'
 import { rebalance } from './rebalance.js'
 import { resume } from './resume.js'
 import { joinToken, leave, unlock, unlockKey, unlockKeyText, update } from './tokens.js'
+import { warnOfCronjobZone } from './cronjob-flags.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
 const availabilities = ['active', 'pause', 'drain'] as const
@@ -66,6 +67,7 @@ const init = verb({
       if (given.has('passphrase-file')) throw invalid('--passphrase-file needs --from FILE')
       const spec: SwarmSpec = {}
       applySwarmFlags(spec, flags, given)
+      warnOfCronjobZone(context, flags['cronjob-zone'])
       const nodeId = await api.swarm.init({
         ListenAddr: flags['listen-addr'],
         AdvertiseAddr: flags['advertise-addr'] ?? '',

@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import { verb } from '../../command.js'
 import { flag } from '#base/flags.js'
 import { prompt, secretFrom } from '../../prompt.js'
+import { warnOfCronjobZone } from './cronjob-flags.js'
 import { applySwarmFlags, swarmSpecFlags } from './spec-flags.js'
 
 export const joinToken = verb({
@@ -50,11 +51,13 @@ export const update = verb({
   name: 'update',
   summary: 'Update the swarm',
   flags: swarmSpecFlags,
-  async run({ context: { api, stdout }, flags, given }) {
+  async run({ context, flags, given }) {
+    const { api, stdout } = context
     if (given.size === 0) throw invalid('nothing to update: give at least one flag (see `skep swarm update --help`)')
     const current = await api.swarm.inspect()
     const spec = structuredClone(current.Spec ?? {})
     applySwarmFlags(spec, flags, given)
+    warnOfCronjobZone(context, flags['cronjob-zone'])
     await api.swarm.update(current.Version?.Index ?? 0, spec)
     stdout.write('Swarm updated.\n')
     if (flags.autolock && !current.Spec?.EncryptionConfig?.AutoLockManagers) {

@@ -1,32 +1,16 @@
 import { invalid, kindOf } from '#base/errors.js'
-import { flag } from '#base/flags.js'
 import type { EngineApi } from '#client/engine.js'
-import { copyEveryMsOf, CopyLabel, copyLabelsOf, parseCopyLabels } from '#model/copy-labels.js'
+import { copyEveryMsOf, copyLabelsOf, parseCopyLabels } from '#model/copy-labels.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import { askMembers, listMembers } from '../../all-nodes.js'
 import type { Context } from '../../context.js'
 
-export const copyFlags = {
-  copies: flag.string('Number of copies: 2 keeps a standby copy on a second node, 1 ends that', { valueName: 'int' }),
-  'copy-every': flag.string('Time between two standby copies (default 1m)', { valueName: 'duration' }),
-} as const
-
-type CopyFlags = { copies?: string | undefined; 'copy-every'?: string | undefined }
-
-/** The labels that the flags stand for. */
-export function copyLabelsFrom({ copies, 'copy-every': every }: CopyFlags): Record<string, string> {
-  return {
-    ...(copies !== undefined && { [CopyLabel.copies]: copies }),
-    ...(every !== undefined && { [CopyLabel.every]: every }),
-  }
-}
-
 /** Changes the labels of a local volume, which a daemon does when it is asked to create one that exists. */
-export async function updateCopies(context: Context, name: string, flags: CopyFlags): Promise<void> {
+export async function updateCopies(context: Context, name: string, changed: Record<string, string>): Promise<void> {
   await checkNotSetByService(context, name)
   const { api, volume } = await locateVolume(context, name)
   if (volume.ClusterVolume) throw invalid(`${name} is a cluster volume: only local volumes can have a standby copy`)
-  const labels = { ...copyLabelsOf(volume.Labels), ...copyLabelsFrom(flags) }
+  const labels = { ...copyLabelsOf(volume.Labels), ...changed }
   parseCopyLabels(name, labels)
   await api.volumes.create({ Name: name, Driver: volume.Driver ?? 'local', Labels: labels })
 }

@@ -2,6 +2,7 @@ import type { EngineApi } from '#client/engine.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import { flag } from '#base/flags.js'
 import { invalid } from '#base/errors.js'
+import { labelWarnings } from '#model/settings/warnings.js'
 import { allNodesFlag, printNodeListing, showAnswers } from '../../all-nodes.js'
 import { noun, verb } from '../../command.js'
 import { forEachArgument, inspectEach } from '../../each.js'
@@ -14,7 +15,8 @@ import { labelsText } from '../container/ls.js'
 import { backup, backups, restore } from './backup.js'
 import { exportVerb, importVerb } from './archive.js'
 import { availabilities, availabilityHelp, choice, clusterFlags, clusterSpecOf } from './cluster-spec.js'
-import { copyFlags, copyLabelsFrom, updateCopies } from './copies.js'
+import { settingFlags, withSettingFlags } from '../../options/setting-flags.js'
+import { updateCopies } from './copies.js'
 import { move, moves } from './move.js'
 import { promote } from './promote.js'
 import { escapeInLines } from '../../terminal-text.js'
@@ -30,7 +32,7 @@ const create = verb({
     label: flag.list('Set metadata for a volume'),
     name: flag.string('Specify volume name', { hidden: true }),
     opt: flag.list('Set driver specific options', { short: 'o', valueName: 'map' }),
-    ...copyFlags,
+    ...settingFlags('volume'),
     ...clusterFlags,
   },
   async run({ context, args: [name], flags, given }) {
@@ -38,12 +40,13 @@ const create = verb({
       throw invalid('conflicting options: cannot specify a volume-name through both --name and as a positional arg')
     const volume = await context.api.volumes.create({
       Driver: flags.driver,
-      Labels: { ...labelsOf(flags.label), ...copyLabelsFrom(flags) },
+      Labels: withSettingFlags('volume', labelsOf(flags.label), flags, given),
       DriverOpts: optionsOf(flags.opt, 'driver option'),
       ...((name ?? flags.name) !== undefined && { Name: name ?? flags.name ?? '' }),
       ...(Object.keys(clusterFlags).some((one) => given.has(one)) && { ClusterVolumeSpec: clusterSpecOf(flags) }),
     })
     context.stdout.write(`${volume.Name ?? ''}\n`)
+    for (const warning of labelWarnings('volume', labelsOf(flags.label))) context.stderr.write(`WARNING: ${warning}\n`)
   },
 })
 
@@ -53,12 +56,13 @@ const update = verb({
   usage: 'VOLUME',
   minArgs: 1,
   maxArgs: 1,
-  flags: { availability: flag.string(availabilityHelp, { default: 'active' }), ...copyFlags },
+  flags: { availability: flag.string(availabilityHelp, { default: 'active' }), ...settingFlags('volume') },
   async run({ context, args: [name = ''], flags, given }) {
-    if (given.has('copies') || given.has('copy-every')) {
+    const labels = withSettingFlags('volume', {}, flags, given)
+    if (Object.keys(labels).length > 0) {
       if (given.has('availability'))
         throw invalid('conflicting options: --availability is for cluster volumes, --copies for local ones')
-      return updateCopies(context, name, flags)
+      return updateCopies(context, name, labels)
     }
     const { ClusterVolume: cluster } = await context.api.volumes.inspect(name)
     if (!cluster) throw invalid('can only update cluster volumes')

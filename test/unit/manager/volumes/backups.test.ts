@@ -163,7 +163,7 @@ describe("the scheduled backups of a service's volume", () => {
     await swarm.deploy('new', mounting(labels, 'other'))
     await swarm.settle()
     assert.match(record()?.problem ?? '', /makes no backups: upgrade it to skep 0\.2\.0/)
-    assert.match(swarm.waitOf('new'), /does not know scheduled backups/)
+    assert.match(swarm.waitOf('new'), /does not know a schedule for backups/)
   })
 
   it('are refused if they cannot be made', async () => {

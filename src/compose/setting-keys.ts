@@ -1,0 +1,105 @@
+import { messageOf } from '#base/errors.js'
+import { guessSetting, labelInFile } from '#model/settings/advice.js'
+import type { Setting } from '#model/settings/setting.js'
+import { findSetting, labelTextFor, respellLabels, settings } from '#model/settings/settings.js'
+import { limited } from '#model/settings/warnings.js'
+import type { ComposeFile, Service } from './specification.js'
+
+/* The `x-` keys of skep's own settings. All other `x-` keys are the users', so a mistake in one can only get a warning. */
+
+/** The settings that a service has keys for, each with its value. `x-http` has a list. */
+export function settingKeysOf(service: Service): { setting: Setting; key: string; value: unknown }[] {
+  return settings.flatMap((setting) => {
+    const { composeKey: key } = setting
+    const value = key && (service as Record<string, unknown>)[key]
+    return key === undefined || value === undefined ? [] : [{ setting, key, value }]
+  })
+}
+
+/** The labels of a service after its keys with single values, in their stored spelling. */
+export function withSettingKeys(
+  labels: Readonly<Record<string, string>> | undefined,
+  service: Service,
+): Record<string, string> {
+  const edited = respellLabels('service', labels ?? {})
+  for (const { setting, value } of settingKeysOf(service)) {
+    if (Array.isArray(value)) continue
+    const text = labelTextFor(setting, String(value))
+    if (text === undefined) delete edited[setting.label]
+    else edited[setting.label] = text
+  }
+  return edited
+}
+
+/** A sentence for each key with a value that a deployment would refuse. */
+export function wrongSettingValues({ services = {} }: ComposeFile): string[] {
+  const found = Object.entries(services).flatMap(([name, service]) =>
+    settingKeysOf(service).flatMap(({ setting, key, value }) => {
+      try {
+        const text = labelTextFor(setting, String(value))
+        if (text !== undefined) setting.parse(text, setting.label)
+        return []
+      } catch (thrown) {
+        return `services.${name}.${key}: ${messageOf(thrown)}`
+      }
+    }),
+  )
+  return limited(found, 'wrong values')
+}
+
+/** A sentence for each setting of a stack's file that is misspelt, misplaced or overridden, and never reaches the managers. */
+export function ignoredSettingKeys({ services = {}, volumes = {} }: ComposeFile): string[] {
+  const found = [
+    ...Object.entries(services).flatMap(([name, service]) => [
+      ...strayKeys(`services.${name}`, service, true),
+      ...strayKeysBelow(`services.${name}.deploy`, service.deploy),
+      ...overriddenLabels(`services.${name}`, service),
+      ...(service.volumes ?? []).flatMap(({ source = '', volume }) =>
+        volumes[source]?.external ? externalLabels(source, volume?.labels) : [],
+      ),
+    ]),
+    ...Object.entries(volumes).flatMap(([name, volume]) => [
+      ...strayKeys(`volumes.${name}`, volume ?? {}, false),
+      ...(volume?.external ? externalLabels(name, volume.labels) : []),
+    ]),
+  ]
+  return limited(found, 'settings have no effect')
+}
+
+function strayKeys(path: string, mapping: object, isService: boolean): string[] {
+  return Object.keys(mapping).flatMap((key) => {
+    const meant = key.startsWith('x-') ? guessSetting(key.replace(/^x-(skep[._-])?/i, '')) : undefined
+    if (!meant || (isService && key === meant.composeKey)) return []
+    const { composeKey: rightKey } = meant
+    const remedy = rightKey
+      ? `${rightKey}${isService ? '' : ' directly in the service, beside its image'}`
+      : `the label ${labelInFile(meant)}`
+    return `${path}.${key} has no effect. Did you mean ${remedy}?`
+  })
+}
+
+/** The managers look at the labels. */
+function strayKeysBelow(path: string, value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return []
+  const inner = Object.entries(value).filter(([key]) => key !== 'labels' && !key.startsWith('x-'))
+  return [...strayKeys(path, value, false), ...inner.flatMap(([key, one]) => strayKeysBelow(`${path}.${key}`, one))]
+}
+
+function overriddenLabels(path: string, service: Service): string[] {
+  const written = respellLabels('service', service.deploy?.labels ?? {})
+  const deployed = withSettingKeys(written, service)
+  return settingKeysOf(service).flatMap(({ setting: { label }, key }) =>
+    label in written && written[label] !== deployed[label]
+      ? `${path}.deploy.labels: ${label} has no effect, because ${key} has another value: keep one of them`
+      : [],
+  )
+}
+
+function externalLabels(volume: string, labels: Readonly<Record<string, string>> = {}): string[] {
+  return Object.keys(labels)
+    .filter((label) => findSetting(label)?.on === 'volume')
+    .map(
+      (label) =>
+        `volumes.${volume}: the label ${label} has no effect on an external volume: remove "external", and keep its name with "name"`,
+    )
+}

@@ -1,0 +1,34 @@
+import type { ServiceSpec } from '../service.js'
+import { howToSet, labelInFile } from './advice.js'
+import { valueOf, type Setting } from './setting.js'
+import { labelSetsOf, settings, type LabelSet } from './settings.js'
+import { limited } from './warnings.js'
+
+/** A sentence for each route or protection that the service has with `old` and lacks with `next`, and how to keep it. */
+export function lostSettings(old: ServiceSpec, next: ServiceSpec): string[] {
+  const [before, after] = [labelSetsOf(old), labelSetsOf(next)]
+  const sentences = settings.flatMap((setting) => {
+    if (!setting.lost) return []
+    const nextValues = valuesOf(setting, after)
+    return [...valuesOf(setting, before)].flatMap(([volume, value]) =>
+      (setting.lost?.(value, nextValues.get(volume)) ?? []).map(
+        (what) => `${what}${volume === undefined ? '' : ` of volume ${volume}`}. ${howToKeep(setting)}`,
+      ),
+    )
+  })
+  return limited(sentences, 'routes or protections').map((sentence) => `service ${next.name} loses ${sentence}`)
+}
+
+/** By the names of volumes. Of several mounts of a volume, one with the label counts. */
+function valuesOf(setting: Setting, sets: readonly LabelSet[]): Map<string | undefined, unknown> {
+  const values = new Map<string | undefined, unknown>()
+  for (const { on, labels, volume } of sets)
+    if (on === setting.on) values.set(volume, values.get(volume) ?? valueOf(setting, labels))
+  return values
+}
+
+function howToKeep(setting: Setting): string {
+  const { composeKey: key } = setting
+  const forDocker = key ? `. "docker stack deploy" ignores "${key}", and needs ${labelInFile(setting)}` : ''
+  return `To keep that, ${howToSet(setting)}${forDocker}`
+}

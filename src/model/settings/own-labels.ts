@@ -1,0 +1,27 @@
+import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../kept-volume.js'
+import { awaitedLabel } from '../sleep.js'
+import { backedUpWithLabel, backupSeriesLabel } from '../volume-backup.js'
+import type { Carrier, DeclaredLabel } from './setting.js'
+
+/** The labels of the job that runs a service's `pre_start`. */
+export const PreStartLabel = {
+  owner: 'skep.pre-start.service',
+  version: 'skep.pre-start.version',
+  hook: 'skep.pre-start.hook',
+} as const
+
+const own = (label: string, on: Carrier, since: string, help: string): DeclaredLabel => ({ label, on, since, help })
+
+/** The labels that skep sets itself. */
+export const ownLabels: readonly DeclaredLabel[] = [
+  own(PreStartLabel.owner, 'service', '0.1.0', 'the ID of the service whose `pre_start` this job runs'),
+  own(PreStartLabel.version, 'service', '0.1.0', 'the version of the service whose `pre_start` this job runs'),
+  own(PreStartLabel.hook, 'service', '0.1.0', 'the entry of `pre_start` that this job runs'),
+  own(awaitedLabel, 'container', '0.2.0', 'requests may be waiting for it to start'),
+  own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
+  own(backupSeriesLabel, 'volume', '0.2.0', 'tells its backups from those of same-named volumes'),
+  own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
+  own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
+  own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),
+  own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that a failover lost'),
+]

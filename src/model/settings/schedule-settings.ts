@@ -1,0 +1,87 @@
+import { explainZone, zoneOf } from '../cron.js'
+import { scheduleLabel, scheduleLabels, schedulesSince } from '../job-runs.js'
+import { checkZone, parseOverlap, parseScheduleDuration, parseTimes, splitSchedules } from '../job-schedule.js'
+import { declareSetting } from './setting.js'
+import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
+
+/** These labels need the schedule itself, which stands for them as a feature. */
+const option = {
+  on: 'service',
+  since: schedulesSince,
+  isRemovedBy: (text: string) => text === '',
+  feature: false,
+  isNotInherited: true,
+} as const
+
+/** The settings of a job that runs on a schedule. */
+export const scheduleSettings = {
+  // An empty flag does not remove it: an unset shell variable must not make the job run at once.
+  schedule: declareSetting({
+    label: scheduleLabel,
+    on: 'service',
+    since: schedulesSince,
+    help: 'runs a job on a [schedule](services.md#schedules)',
+    parse(text) {
+      const schedules = splitSchedules(text)
+      parseTimes(schedules.join('; '))
+      return schedules
+    },
+    respell: respellSchedules,
+    flag: {
+      name: 'schedule',
+      help: 'Run the job at these times ("0 3 * * *", "@hourly", "@every 10m") instead of at once, or only on request ("off")',
+    },
+    isNotInherited: true,
+    warn: (schedules) => schedules.flatMap((one) => explainZone(zoneOf(one)) ?? [])[0],
+  }),
+
+  overlap: declareSetting({
+    ...option,
+    label: scheduleLabels['schedule-overlap'],
+    help: '`skip`, `queue`, `replace` or `allow` a run while the last one has not ended',
+    parse: parseOverlap,
+    respell: lowerCase,
+    flag: {
+      name: 'schedule-overlap',
+      help: 'Action when the last run has not ended ("skip", "queue", "replace", "allow") (default "skip")',
+    },
+  }),
+
+  timeout: declareSetting({
+    ...option,
+    label: scheduleLabels['schedule-timeout'],
+    help: 'stops a run after this time',
+    parse: (text) => parseScheduleDuration(text, 'schedule-timeout'),
+    respell: respellDuration,
+    flag: { name: 'schedule-timeout', help: 'Stop a run after this time (s|m|h|d)', valueName: 'duration' },
+  }),
+
+  window: declareSetting({
+    ...option,
+    label: scheduleLabels['schedule-window'],
+    help: 'how late a missed run may start',
+    parse: (text) => parseScheduleDuration(text, 'schedule-window'),
+    respell: respellDuration,
+    flag: {
+      name: 'schedule-window',
+      help: 'How late a run that was missed may start (s|m|h|d) (default 1h)',
+      valueName: 'duration',
+    },
+  }),
+
+  zone: declareSetting({
+    ...option,
+    label: scheduleLabels['schedule-zone'],
+    help: 'time zone of the schedule',
+    parse(text) {
+      checkZone(text)
+      return text
+    },
+    flag: { name: 'schedule-zone', help: 'Time zone of the schedule, such as Europe/Berlin (default "UTC")' },
+    warn(zone, { labels }) {
+      const zones = (labels[scheduleLabel] ?? '').split(';').map(zoneOf)
+      if (zones.includes(undefined) || zones.includes(zone)) return explainZone(zone)
+      return `has no effect, because the schedule names the zone ${zones[0]} itself: keep one of them`
+    },
+  }),
+}

@@ -1,0 +1,170 @@
+import { invalid } from '#base/errors.js'
+import { parseBool } from '#base/values.js'
+import { autoscaleLabel, parseAutoscale } from '../autoscale.js'
+import { canaryLabel, parseCanary } from '../canary.js'
+import {
+  httpLabel,
+  httpRoutesOf,
+  httpRoutesSince,
+  parseHttpRoutes,
+  routeAddress,
+  type HttpRoute,
+} from '../http-route.js'
+import { proxyProtocolLabelPrefix, proxyProtocolPorts } from '../network-table.js'
+import type { ServiceSpec } from '../service.js'
+import { declareSetting, parseWord } from './setting.js'
+import { respellPairs, respellRoutes } from './spelling.js'
+
+/** The settings in a service's own labels. `config` prints their Compose keys in this order. */
+export const serviceSettings = {
+  canary: declareSetting({
+    label: canaryLabel,
+    on: 'service',
+    since: '0.2.0',
+    help: 'stops each update at a [canary](services.md#canaries)',
+    parse: parseCanary,
+    respell: respellPairs('time'),
+    flag: {
+      name: 'update-canary',
+      help: 'Stop each update after this many tasks (TASKS[,weight=10%][,time=5m,max-failures=2%]); 0 for no canary',
+    },
+    composeKey: 'x-canary',
+    isRemovedBy: (text) => text === '0',
+    isNotInherited: true,
+    lost: (old, next) => (old && !next ? ['the canary of its updates'] : []),
+  }),
+
+  rebalance: declareSetting({
+    label: 'skep.rebalance',
+    on: 'service',
+    since: '0.2.0',
+    help: "`auto` or `off`: [rebalancing](cluster.md#rebalancing), whatever the swarm's setting is",
+    parse: (text, label) => parseWord(text, label, 'rebalance mode', ['auto', 'off']),
+    flag: {
+      name: 'rebalance',
+      help: 'Let tasks move to emptier nodes, or never ("auto", "off") (default: as the swarm is set)',
+    },
+    composeKey: 'x-rebalance',
+    feature: { name: '--rebalance auto', isUsed: (text) => /^\s*auto\s*$/i.test(text) },
+    warn: (mode, spec) =>
+      mode === 'auto' && spec.mode.kind !== 'replicated'
+        ? 'has no effect, because the tasks of global services and jobs never move: leave it out'
+        : undefined,
+    lost: (old, next) => (old === 'off' && next === undefined ? ['its exemption from rebalancing'] : []),
+  }),
+
+  http: declareSetting({
+    label: httpLabel,
+    on: 'service',
+    since: httpRoutesSince,
+    help: '[HTTP routes](https.md#routes)',
+    parse: parseHttpRoutes,
+    respell: respellRoutes,
+    flag: { name: 'http' },
+    composeKey: 'x-http',
+    feature: { name: 'an HTTP route', isUsed: (_, labels) => httpRoutesOf(labels).length > 0 },
+    isNotInherited: true,
+    lost: lostRoutes,
+  }),
+
+  autoscale: declareSetting({
+    label: autoscaleLabel,
+    on: 'service',
+    since: '0.2.0',
+    help: '[autoscaling](services.md#autoscaling), and scale to zero',
+    parse: parseAutoscale,
+    respell: respellPairs('down-after', 'idle'),
+    flag: {
+      name: 'autoscale',
+      help: 'Scale by load (min=2,max=10,cpu=70%), sleep when idle (min=0,idle=10m), or "none"',
+    },
+    composeKey: 'x-autoscale',
+    isRemovedBy: (text) => text === 'none',
+    isNotInherited: true,
+  }),
+
+  volumePolicy: declareSetting({
+    label: 'skep.volume-policy',
+    on: 'service',
+    since: '0.2.0',
+    help: '`stay` or `fresh`: whether a task [waits for the node](volumes.md#placement) that holds its volume',
+    parse: (text, label) => parseWord(text, label, 'volume policy', ['stay', 'fresh']),
+    flag: {
+      name: 'volume-policy',
+      help: 'Wait for the node that holds a local volume, or start anywhere ("stay", "fresh") (default "stay")',
+    },
+    feature: { name: '--volume-policy stay', isUsed: (text) => /^\s*stay\s*$/i.test(text) },
+    lost: (old, next) =>
+      old !== 'fresh' && next === 'fresh' ? ['the volume policy stay, so a task may start with an empty volume'] : [],
+  }),
+
+  prefer: declareSetting({
+    label: 'skep.lb.prefer',
+    on: 'service',
+    since: '0.1.0',
+    help: "`local` prefers tasks on the client's host",
+    parse(text, label) {
+      if (text === 'local') return text
+      throw invalid(`invalid value ${JSON.stringify(text)} of the label ${label}: use local, or leave the label out`)
+    },
+    acceptsWrongValue: true,
+    flag: { name: 'prefer-local', help: 'Prefer tasks on the node that received the connection', sets: 'local' },
+    warn: (_, { endpoint }) =>
+      endpoint?.mode === 'dnsrr'
+        ? 'has no effect, because with the endpoint mode dnsrr clients choose a task themselves: use vip, or leave it out'
+        : undefined,
+  }),
+
+  startingTasks: declareSetting({
+    label: 'skep.dns.starting-tasks',
+    on: 'service',
+    since: '0.2.0',
+    help: '`true`: [`tasks.NAME`](networks.md#service-discovery) lists tasks before they are healthy',
+    parse(text, label) {
+      const isOn = parseBool(text)
+      if (isOn !== undefined) return isOn
+      throw invalid(`invalid value ${JSON.stringify(text)} of the label ${label}: use true or false`)
+    },
+    flag: { name: 'dns-starting-tasks', help: 'List tasks in tasks.NAME before they are healthy', sets: 'true' },
+    feature: { isUsed: (text) => parseBool(text) === true },
+    isForAgents: true,
+  }),
+
+  proxyProtocol: declareSetting({
+    label: proxyProtocolLabelPrefix,
+    on: 'service',
+    since: '0.1.0',
+    help: '`v2` adds a PROXY protocol header on the [published port](networks.md#published-ports) `*`',
+    parse: (text, label) => proxyProtocolPorts({ [label]: text }),
+    check: checkProxyProtocolPorts,
+  }),
+}
+
+function lostRoutes(old: readonly HttpRoute[] = [], next: readonly HttpRoute[] = []): string[] {
+  const kept = new Map(next.map((route) => [routeAddress(route), route]))
+  return old.flatMap((before) => {
+    const name = `the HTTP route ${routeAddress(before)}`
+    const after = kept.get(routeAddress(before))
+    if (!after) return [name]
+    const lacks = (has: (route: HttpRoute) => boolean): boolean => has(before) && !has(after)
+    return [
+      ...(lacks(({ allowedSubnets }) => allowedSubnets.length > 0) ? [`the allow list of ${name}`] : []),
+      ...(lacks(({ basicAuthSecret }) => basicAuthSecret !== undefined) ? [`the basic-auth of ${name}`] : []),
+      ...(lacks(({ https }) => https !== 'off') ? [`HTTPS for ${name}`] : []),
+    ]
+  })
+}
+
+/** The PROXY protocol header needs a TCP port in ingress mode whose number is known. */
+function checkProxyProtocolPorts({ labels, endpoint }: ServiceSpec): void {
+  for (const port of proxyProtocolPorts(labels)) {
+    const isPublished = endpoint?.ports.some(
+      ({ publishedPort, protocol, publishMode }) =>
+        publishedPort === port && protocol === 'tcp' && publishMode === 'ingress',
+    )
+    if (!isPublished)
+      throw invalid(
+        `label ${proxyProtocolLabelPrefix}${port}: the service publishes no TCP port ${port} in ingress mode: publish it, or remove the label`,
+      )
+  }
+}

@@ -1,0 +1,60 @@
+import { shortDuration } from '#base/human-duration.js'
+import { parseDuration } from '#base/values.js'
+
+/*
+ * People type `1d` or `70 %`, which nodes of older releases cannot read. Such values are rewritten where they enter, to `24h`
+ * and `70%`, so a stored label has one meaning on every node. Text that a parser reads, or that cannot be understood, stays
+ * as it is.
+ */
+
+const secondsOfUnits: readonly [RegExp, number][] = [
+  // A capital M could be a month.
+  [/^m$/, 60],
+  [/^(s|secs?|seconds?)$/i, 1],
+  [/^(mins?|minutes?)$/i, 60],
+  [/^(h|hrs?|hours?)$/i, 3600],
+  [/^(d|days?)$/i, 24 * 3600],
+  [/^(w|weeks?)$/i, 7 * 24 * 3600],
+]
+const durationLengthMax = 50
+const durationPart = /(\d+(?:\.\d+)?) *([a-z]+) */gi
+
+/** `1d12h`, `2 weeks` or `10 min` as a duration of Go. A day has 24 hours. */
+export function respellDuration(text: string): string {
+  if (text.length > durationLengthMax || parseDuration(text) !== undefined) return text
+  let seconds = 0
+  const rest = text.replaceAll(durationPart, (_, number: string, unit: string) => {
+    seconds += Number(number) * (secondsOfUnits.find(([names]) => names.test(unit))?.[1] ?? NaN)
+    return ''
+  })
+  const respelled = rest.trim() === '' && rest !== text ? shortDuration(Math.round(seconds * 1e9)) : ''
+  return parseDuration(respelled) === undefined ? text : respelled
+}
+
+/** For a list such as `min=0,idle=1d,cpu=70 %`. `durationKeys` are the keys whose values are durations. */
+export function respellPairs(...durationKeys: string[]): (text: string) => string {
+  const respellPair = (pair: string): string => {
+    const at = pair.indexOf('=') + 1
+    const value = pair.slice(at).trim()
+    const respelled = durationKeys.includes(pair.slice(0, at - 1).trim())
+      ? respellDuration(value)
+      : value.replace(/^([\d.]+) +%$/, '$1%')
+    return respelled === value ? pair : pair.slice(0, at) + respelled
+  }
+  return (text) => text.split(',').map(respellPair).join(',')
+}
+
+/** For HTTP routes, whose options cannot contain spaces. */
+export function respellRoutes(text: string): string {
+  return text.replaceAll(/(?<=\s(?:hsts|idle-timeout)=)[^\s,]+/g, respellDuration)
+}
+
+/** For one schedule, or several with `;` between them. */
+export function respellSchedules(text: string): string {
+  return text.replaceAll(/(?<=@every )[^;]+/g, (period) => {
+    const respelled = respellDuration(period.trim())
+    return respelled === period.trim() ? period : respelled
+  })
+}
+
+export const lowerCase = (text: string): string => text.trim().toLowerCase()

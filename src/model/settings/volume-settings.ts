@@ -1,0 +1,127 @@
+import { checkAutoPromotion } from '../auto-promotion.js'
+import {
+  asksForBackups,
+  BackupLabel,
+  backupSchedulesSince,
+  maxPauseLabel,
+  parseMaxPauseMs,
+  scheduleOff,
+  type Labels,
+} from '../backup-labels.js'
+import { parseRepository } from '../backup-repository.js'
+import { parseCredentialsFile, parseKeep } from '../backup-settings.js'
+import {
+  copyEveryMsOf,
+  CopyLabel,
+  mountsWithCopies,
+  parseCopies,
+  parseCopyEveryMs,
+  parsePromote,
+} from '../copy-labels.js'
+import { explainZone, parseSchedule, zoneOf } from '../cron.js'
+import { volumeStandbysSince } from '../volume-standby.js'
+import { declareSetting } from './setting.js'
+import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
+
+/** They may be wrong while the schedule is off. Otherwise `parseBackupLabels` refuses them together. */
+const backupOption = {
+  on: 'volume',
+  since: backupSchedulesSince,
+  acceptsWrongValue: true,
+  feature: { name: 'a schedule for backups', isUsed: (_: string, labels: Labels) => asksForBackups(labels) },
+  isForAgents: true,
+} as const
+const copyOption = { on: 'volume', since: volumeStandbysSince, feature: false } as const
+const needsCopy = `has no effect without a standby copy: set ${CopyLabel.copies}=2, or leave it out`
+
+/** The settings in the labels of a volume. */
+export const volumeSettings = {
+  backupSchedule: declareSetting({
+    ...backupOption,
+    label: BackupLabel.schedule,
+    help: '[backup schedule](backups.md#schedules)',
+    parse(text) {
+      if (text !== scheduleOff) parseSchedule(text)
+      return text
+    },
+    respell: respellSchedules,
+    warn: (schedule) => explainZone(zoneOf(schedule)),
+    lost: (old = scheduleOff, next = scheduleOff) =>
+      old !== scheduleOff && next === scheduleOff ? ['the scheduled backups'] : [],
+  }),
+
+  backupRepository: declareSetting({
+    ...backupOption,
+    label: BackupLabel.repository,
+    help: 'restic [repository](backups.md#repositories)',
+    parse: (text) => parseRepository(text),
+  }),
+
+  backupKeep: declareSetting({
+    ...backupOption,
+    label: BackupLabel.keep,
+    help: 'how many backups are kept',
+    parse: parseKeep,
+  }),
+
+  backupSecret: declareSetting({
+    ...backupOption,
+    label: BackupLabel.secret,
+    help: "secret with the repository's credentials, for the volume of a service",
+    parse: String,
+  }),
+
+  backupCredentialsFile: declareSetting({
+    ...backupOption,
+    label: BackupLabel.credentialsFile,
+    help: "file with the repository's credentials, for a volume outside services",
+    parse: parseCredentialsFile,
+  }),
+
+  maxPause: declareSetting({
+    label: maxPauseLabel,
+    on: 'volume',
+    since: '0.2.0',
+    help: 'how long a [snapshot](backups.md#snapshots) may pause containers',
+    parse: (text) => parseMaxPauseMs(text),
+    acceptsWrongValue: true,
+    feature: false,
+  }),
+
+  copies: declareSetting({
+    ...copyOption,
+    label: CopyLabel.copies,
+    help: '`2` keeps a [standby copy](volumes.md#standby-copies)',
+    parse: parseCopies,
+    flag: {
+      name: 'copies',
+      help: 'Number of copies: 2 keeps a standby copy on a second node, 1 ends that',
+      valueName: 'int',
+    },
+    feature: { name: 'a standby copy', isUsed: (_, labels) => copyEveryMsOf(labels) !== undefined },
+    isForAgents: true,
+    lost: (old, next) => (old === 2 && next !== 2 ? ['the standby copy'] : []),
+  }),
+
+  copyEvery: declareSetting({
+    ...copyOption,
+    label: CopyLabel.every,
+    help: 'time between two standby copies',
+    parse: parseCopyEveryMs,
+    respell: respellDuration,
+    flag: { name: 'copy-every', help: 'Time between two standby copies (default 1m)', valueName: 'duration' },
+    warn: (_everyMs, _spec, labels) => (copyEveryMsOf(labels) === undefined ? needsCopy : undefined),
+  }),
+
+  promote: declareSetting({
+    ...copyOption,
+    label: CopyLabel.promote,
+    help: '`auto` or `manual` [failover](../operate/failover.md#automatic-failover), for the volume of a service',
+    parse: parsePromote,
+    respell: lowerCase,
+    check: ({ task }) => checkAutoPromotion(task),
+    // It holds for all volumes of the task.
+    warn: (mode, { task }) => (mode === 'auto' && mountsWithCopies(task).length === 0 ? needsCopy : undefined),
+    lost: (old, next) => (old === 'auto' && next !== 'auto' ? ['the automatic failover'] : []),
+  }),
+}

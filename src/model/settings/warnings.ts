@@ -1,0 +1,74 @@
+import { closest } from '#base/suggest.js'
+import type { Labels } from '../backup-labels.js'
+import type { ServiceSpec } from '../service.js'
+import { guessSetting, howToSet, shownLabel } from './advice.js'
+import { explainWrongValue } from './faults.js'
+import { ownLabels } from './own-labels.js'
+import { valueOf, type Carrier, type Setting } from './setting.js'
+import { findSetting, labelSetsOf, usesIn, type LabelSet, type SettingUse } from './settings.js'
+
+const warningsMax = 20
+const labelLengthMax = 100
+const isOwn = new Set(ownLabels.map(({ label }) => label))
+
+/** A sentence for each setting of the spec that is misspelt, misplaced, contradictory or ambiguous. */
+export function settingWarnings(spec: ServiceSpec): string[] {
+  const sets = labelSetsOf(spec)
+  const uses = usesIn(sets)
+  const found = [
+    ...sets.flatMap((set) => explainIgnored(set, ownerOf(set), uses)),
+    ...uses.flatMap((use) => explainUse(use, spec)),
+  ]
+  return limited(found, 'warnings about labels').map((sentence) => `service ${spec.name}: ${sentence}`)
+}
+
+/** For a container or volume outside services: a sentence for each label that is misspelt or misplaced. */
+export function labelWarnings(on: Carrier, labels: Labels | null | undefined): string[] {
+  return limited(explainIgnored({ on, labels: labels ?? {} }, '', []), 'warnings about labels')
+}
+
+/** The sentences without repetitions, and only the first if there are many. */
+export function limited(sentences: readonly string[], what: string): string[] {
+  const all = [...new Set(sentences)]
+  return all.length <= warningsMax ? all : [...all.slice(0, warningsMax), `${all.length - warningsMax} more ${what}`]
+}
+
+/** The words after a label's name that say whose it is in a service. */
+function ownerOf({ on, volume }: LabelSet): string {
+  if (volume !== undefined) return ` of volume ${volume}`
+  return on === 'container' ? ' of its containers' : ''
+}
+
+/** A sentence for each label that looks like a setting and is none on this object. `uses` are those that take effect. */
+function explainIgnored({ on, labels }: LabelSet, owner: string, uses: readonly SettingUse[]): string[] {
+  const belongs = (setting: Setting): string => `belongs on a ${setting.on}: ${howToSet(setting)}`
+  return Object.entries(labels).flatMap(([label, text]) => {
+    const setting = findSetting(label)
+    if (setting?.on === on || isOwn.has(label)) return []
+    const ignored = `the label ${label.slice(0, labelLengthMax)}${owner} has no effect`
+    // The labels of a Compose file's job go to both the service and its containers.
+    if (setting)
+      return uses.some((use) => use.label === label && use.text === text) ? [] : `${ignored}. It ${belongs(setting)}`
+    const meant = guessFromLabel(label)
+    if (meant)
+      return `${ignored}. Did you mean ${shownLabel(meant)}?${meant.on === on ? '' : ` That ${belongs(meant)}`}`
+    return label.startsWith('skep.') ? `${ignored}: skep has no such setting` : []
+  })
+}
+
+/** For `skep.stop-on-disconect`, `SKEP_HTTP`, `skpe.http` or `x-http`. Labels of other programs get no guess. */
+function guessFromLabel(label: string): Setting | undefined {
+  const [, prefix = '', name = ''] = /^([a-z]{1,5})[._-](.{1,100})$/.exec(label.toLowerCase()) ?? []
+  if (prefix === 'skep') return guessSetting(name)
+  if (prefix !== 'x' && closest(prefix, ['skep']) === undefined) return undefined
+  return findSetting(`skep.${name}`)
+}
+
+function explainUse(use: SettingUse, spec: ServiceSpec): string[] {
+  const { setting, label, labels } = use
+  const wrong = setting.acceptsWrongValue && explainWrongValue(use)
+  if (wrong) return [wrong]
+  const value = setting.warn && valueOf(setting, labels)
+  const reason = value === undefined ? undefined : setting.warn?.(value, spec, labels)
+  return reason === undefined ? [] : [`the label ${label}${ownerOf(use)} ${reason}`]
+}

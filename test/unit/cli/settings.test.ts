@@ -1,0 +1,83 @@
+import { strict as assert } from 'node:assert'
+import { Client } from '#client/client.js'
+import { EngineApi } from '#client/engine.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { runLine } from './support/run-line.js'
+
+describe('settings on the command line', () => {
+  let daemon: ManagerDaemon
+  beforeEach(async () => {
+    daemon = await startManagerDaemon(1)
+  })
+  afterEach(() => daemon[Symbol.asyncDispose]())
+
+  const create = 'service create -d --no-resolve-image --name web'
+  const deploy = 'stack deploy --detach --resolve-image never -c - shop'
+  const run = (line: string, stdin = '') => runLine(line, { host: daemon.host, stdin })
+  const succeed = async (line: string, stdin = ''): Promise<string> => {
+    const { code, stdout, stderr } = await run(line, stdin)
+    assert.equal(code, 0, stderr)
+    await daemon.manager.quiet()
+    return stdout + stderr
+  }
+  const specOf = async (name: string) => (await daemon.control.getService(name)).spec
+  const fileWith = (keys: string, top = ''): string => `{services: {web: {image: "x:1", ${keys}}}, ${top}}`
+
+  it('sets and removes labels by their flags', async () => {
+    await succeed(`${create} --prefer-local --update-canary 1 --rebalance off --stop-on-disconnect 30s x:1`)
+    const { labels, task } = await specOf('web')
+    assert.deepEqual({ ...labels }, { 'skep.lb.prefer': 'local', 'skep.canary': '1', 'skep.rebalance': 'off' })
+    assert.equal(task.container?.labels['skep.stop-on-disconnect'], '30s')
+    await succeed('service update -d --prefer-local=false --update-canary 0 --stop-on-disconnect 0 web')
+    const after = await specOf('web')
+    assert.deepEqual([{ ...after.labels }, { ...after.task.container?.labels }], [{ 'skep.rebalance': 'off' }, {}])
+  })
+
+  it('stores values as older nodes read them, also from a client that sends them as typed', async () => {
+    const stored = { 'skep.http': 'web.test=80 hsts=8760h', 'skep.autoscale': 'min=0,idle=24h' }
+    await succeed(`${create} --http "web.test=80 hsts=365d" --autoscale min=0,idle=1d x:1`)
+    assert.deepEqual({ ...(await specOf('web')).labels }, stored)
+    const api = new EngineApi(new Client({ host: daemon.host }))
+    const Labels = { 'skep.schedule': '@every 1d' }
+    const TaskTemplate = { ContainerSpec: { Image: 'x:1' } }
+    await api.services.create({ Name: 'job', Labels, TaskTemplate, Mode: { ReplicatedJob: {} } })
+    assert.equal((await daemon.control.getService('job')).runs?.schedule, '@every 24h')
+  })
+
+  it('reads the keys of a stack as it reads the flags', async () => {
+    const file = fileWith('x-http: web.test=80 hsts=365d, x-canary: "1,weight=10 %"')
+    await succeed(deploy, file)
+    assert.equal((await specOf('shop_web')).labels['skep.canary'], '1,weight=10%')
+    assert.equal((await run(`${deploy} --plan`, file)).code, 0)
+    await succeed(deploy, fileWith('x-canary: 0, x-autoscale: none'))
+    assert.deepEqual(
+      Object.keys((await specOf('shop_web')).labels).filter((label) => label.startsWith('skep.')),
+      [],
+    )
+  })
+
+  it('names the keys of a stack that are misplaced, misspelt or overridden', async () => {
+    const keys = `x-HTTP: a.test=80, x-schedule: "@daily", x-owner: me, x-canary: 1, volumes: ["old:/old"],
+      deploy: {x-rebalance: "off", update_config: {x-canary: 2}, labels: {skep.canary: "3"}}`
+    const volumes = 'x-http: anchor, volumes: {data: {x-copies: 2}, old: {external: true, labels: {skep.copies: "2"}}}'
+    const { stderr } = await run(`${deploy} --plan`, fileWith(keys, volumes))
+    assert.deepEqual(stderr.match(/(?<=^WARNING: ).*/gm)?.sort(), [
+      'services.web.deploy.labels: skep.canary has no effect, because x-canary has another value: keep one of them',
+      'services.web.deploy.update_config.x-canary has no effect. Did you mean x-canary directly in the service, beside its image?',
+      'services.web.deploy.x-rebalance has no effect. Did you mean x-rebalance directly in the service, beside its image?',
+      'services.web.x-HTTP has no effect. Did you mean x-http?',
+      'services.web.x-schedule has no effect. Did you mean the label skep.schedule in "deploy.labels"?',
+      `volumes.data.x-copies has no effect. Did you mean the label skep.copies in the volume's "labels"?`,
+      'volumes.old: the label skep.copies has no effect on an external volume: remove "external", and keep its name with "name"',
+    ])
+  })
+
+  it('names an ambiguous zone for the labels of swarm-cronjob', async () => {
+    assert.match(await succeed('swarm update --cronjob-zone BST'), /--cronjob-zone has the ambiguous time zone BST/)
+  })
+
+  it('warns in `stack config` of a value that a deployment would refuse', async () => {
+    const said = await succeed('stack config -c -', fileWith('x-autoscale: "min=2,max=1,cpu=70%", x-canary: 0'))
+    assert.deepEqual(said.match(/^WARNING: [^:]*/gm), ['WARNING: services.web.x-autoscale'])
+  })
+})
