@@ -1,38 +1,14 @@
-import { invalid, messageOf } from '#base/errors.js'
-import { backupSchedulesSince, mountsWithBackups } from '#model/backup-labels.js'
+import { invalid } from '#base/errors.js'
+import { backupSchedulesSince } from '#model/backup-labels.js'
 import type { ManualBackup } from '#model/backup-record.js'
 import { newerBackup } from '#model/backup-schedule.js'
-import type { ServiceId } from '#model/ids.js'
-import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/local-volumes.js'
+import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
 import { nodeName } from '#model/node.js'
-import type { ServiceSpec } from '#model/service.js'
 import { volumeLocationId } from '#model/volume-location.js'
-import { backupSettingsOf, findBackupSecret, scheduledMountsOf, volumeOfMount } from '../store/backup-plans.js'
+import { scheduledMountsOf } from '../store/backup-plans.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-
-/** Throws `invalid` unless the backups that the labels of the spec's volumes ask for can be made. */
-export function checkBackupLabels(tx: ReadTx, spec: ServiceSpec): void {
-  for (const mount of mountsWithBackups(spec.task)) {
-    const settings = backupSettingsOf(tx, mount)
-    const refuse = (reason: string): Error => invalid(`volume ${mount.source || `at ${mount.target}`}: ${reason}`)
-    const volume = volumeOfMount({ id: 'new' as ServiceId, spec }, mount, 1)
-    const slots = slotCountOf(spec)
-    if (!volume) throw refuse('only a local volume whose name stays the same from task to task can have backups')
-    if (slots === undefined)
-      throw refuse('a global service has one on each node: label each with "skep volume create" on its node instead')
-    if (slots > 1 && !volume.isPerSlot)
-      throw refuse(
-        `${slots} replicas have no single volume to back up: use one replica, or put {{.Task.Slot}} into its name`,
-      )
-    try {
-      if (settings) findBackupSecret(tx, settings)
-    } catch (thrown) {
-      throw refuse(messageOf(thrown))
-    }
-  }
-}
 
 /** Throws `invalid` if the backups of a service's volume need the secret. */
 export function checkUnusedByBackups(tx: ReadTx, name: string): void {

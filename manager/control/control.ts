@@ -43,8 +43,8 @@ export function createControl(deps: ControlDeps): Control {
 
     listServices: async () => services.list(),
     getService: async (ref) => services.get(ref),
-    createService: async (spec) => services.create(spec),
-    updateService: async (id, version, spec, rollback) => services.update(id, version, spec, rollback),
+    createService: async (spec, actor) => services.create(spec, actor),
+    updateService: async (id, version, spec, rollback, actor) => services.update(id, version, spec, rollback, actor),
     promoteService: (ref) => services.promote(ref),
     runService: (ref) => services.run(ref),
     removeService: async (ref) => services.remove(ref),
@@ -66,13 +66,13 @@ export function createControl(deps: ControlDeps): Control {
     listSecrets: async () => secrets.list(),
     getSecret: async (ref) => secrets.get(ref),
     createSecret: async (spec) => secrets.create(spec),
-    updateSecret: async (id, version, spec, content) => secrets.update(id, version, spec, content),
+    updateSecret: async (id, version, spec, content, actor) => secrets.update(id, version, spec, content, actor),
     removeSecret: async (ref) => secrets.remove(ref),
 
     listConfigs: async () => configs.list(),
     getConfig: async (ref) => configs.get(ref),
     createConfig: async (spec) => configs.create(spec),
-    updateConfig: async (id, version, spec, content) => configs.update(id, version, spec, content),
+    updateConfig: async (id, version, spec, content, actor) => configs.update(id, version, spec, content, actor),
     removeConfig: async (ref) => configs.remove(ref),
 
     listVolumes: async () => volumes.list(),

@@ -1,41 +1,16 @@
 import type { Control } from '#model/control.js'
-import { fixedIdsOf, fixedImagesSince } from '#model/fixed-image.js'
 import { httpRoutesSince } from '#model/http-route.js'
 import { schedulesSince } from '#model/job-runs.js'
 import { rebalanceSince } from '#model/rebalance.js'
 import type { ServiceSpec } from '#model/service.js'
-import { featuresIn, labelSetsOf } from '#model/settings/settings.js'
 import { isSizeRequest } from '#model/subnet.js'
 import { rebalanceCommand, rebalanceSetting } from '../balance/requests.js'
 import { cronjobFeature } from '../schedules/cronjob-setting.js'
-import { checkManagersHave, useRelease } from '../store/releases.js'
-import type { Store, WriteTx } from '../store/store.js'
-
-/** Something that a user can ask for in a service, and that older managers would lose or misread. */
-interface ServiceFeature {
-  /** As users know it. */
-  name: string
-  /** The first release that has it. */
-  since: string
-  isUsedBy(spec: ServiceSpec): boolean
-}
-
-/** Those in fields of the spec. The features in labels follow from the declarations of the settings. */
-const fieldFeatures: readonly ServiceFeature[] = [
-  { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
-  {
-    name: 'an image that no registry has',
-    since: fixedImagesSince,
-    isUsedBy: ({ task }) => fixedIdsOf(task).length > 0,
-  },
-]
+import { featuresOf } from '../specs/features.js'
+import { checkManagersHave } from '../store/releases.js'
+import type { Store } from '../store/store.js'
 
 export const httpSettingsFeature = 'a setting for HTTP routes'
-
-/** Records the features that the spec uses. Throws `conflict` with the managers to upgrade for one of them. */
-export function useServiceFeatures(tx: WriteTx, spec: ServiceSpec): void {
-  for (const { name, since } of featuresOf(spec)) useRelease(tx, since, name)
-}
 
 /**
  * A control API that checks features against this manager's copy of the store before it asks the leader. A leader of an
@@ -66,17 +41,13 @@ export function withFeatureChecks(control: Control, store: Store): Control {
         checkManagersHave(store.view(), '0.2.0', 'a --subnet that only names a size')
       return control.createNetwork(spec)
     },
-    async createService(spec) {
+    async createService(spec, actor) {
       check(spec)
-      return control.createService(spec)
+      return control.createService(spec, actor)
     },
-    async updateService(id, version, spec, rollback) {
+    async updateService(id, version, spec, rollback, actor) {
       if (!rollback) check(spec)
-      return control.updateService(id, version, spec, rollback)
+      return control.updateService(id, version, spec, rollback, actor)
     },
   }
-}
-
-function featuresOf(spec: ServiceSpec): Omit<ServiceFeature, 'isUsedBy'>[] {
-  return [...featuresIn(labelSetsOf(spec)), ...fieldFeatures.filter((feature) => feature.isUsedBy(spec))]
 }

@@ -1,12 +1,13 @@
 import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
+import { unknownActor, type Actor } from '#model/actor.js'
 import { deepEqual } from '#model/equality.js'
 import { currentNameOf, earlierVersionName, isEarlierVersion } from '#model/file-version.js'
 import type { ConfigSpec, SecretSpec } from '#model/secret.js'
-import { isJobMode, type Service, type TaskSpec } from '#model/service.js'
+import type { Service, TaskSpec } from '#model/service.js'
+import { writeSpec } from '../specs/write-spec.js'
 import { madeFrom } from '../store/resolve.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
-import { withNewSpec } from './service-change.js'
 
 export type FileTable = 'secret' | 'config'
 type FileSpec = SecretSpec | ConfigSpec
@@ -23,6 +24,7 @@ export interface VersionChange<K extends FileTable> {
   /** The id of the new object if there is no earlier version of this content. */
   newId: Tables[K]['id']
   exceptServices: readonly string[]
+  actor?: Actor | undefined
   nowMs: number
 }
 
@@ -49,10 +51,10 @@ export function changeVersion<K extends FileTable>(tx: WriteTx, change: VersionC
   for (const service of usersOf(tx, table, replaced)) {
     if (service.pendingDelete || change.exceptServices.includes(service.spec.name)) continue
     const updated = { ...service.spec, task: withFile(service.spec.task, table, replaced, next.id) }
-    // A job gets the new content with its next run: a changed file is no reason to repeat it.
-    tx.update(
-      'service',
-      isJobMode(updated.mode) ? { ...service, spec: updated } : withNewSpec(tx, service, updated, change.nowMs),
+    writeSpec(
+      tx,
+      { cause: 'new-file', service, spec: updated },
+      { actor: change.actor ?? unknownActor, nowMs: change.nowMs },
     )
   }
   return next

@@ -1,6 +1,7 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid } from '#base/errors.js'
 import { HeavyTurns } from '#base/heavy-turns.js'
+import type { Actor } from '#model/actor.js'
 import type { NewContent } from '#model/control.js'
 import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
@@ -16,12 +17,12 @@ import {
 import { madeFrom, resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 import { volumesWithSecret } from '../store/volume-secrets.js'
-import { validateFileAnnotations } from './annotations-validate.js'
+import { validateFileAnnotations } from '../specs/annotations-validate.js'
 import { checkUnusedByBackups } from './backups.js'
 import type { ControlDeps } from './deps.js'
 import { changeVersion, isSameFile, usersOf, versionChangeBytesMax, versionsOf } from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
-import { validateFileTemplate } from './template-validate.js'
+import { validateFileTemplate } from '../specs/template-validate.js'
 
 /** Data from this size on is written in a turn of the event loop of its own. */
 const heavyBytesMin = 64 * 1024
@@ -57,7 +58,7 @@ export class SecretControl {
     return withoutData(secret)
   }
 
-  async update(ref: string, version: number, spec: SecretSpec, content?: NewContent): Promise<Secret> {
+  async update(ref: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret> {
     await turnFor(spec.data)
     const newId = this.deps.ids.objectId() as SecretId
     const secret = await this.deps.store.update((tx) => {
@@ -72,6 +73,7 @@ export class SecretControl {
           spec,
           newId,
           ...content,
+          actor,
           nowMs: this.deps.clock.nowMs(),
         })
       }
@@ -119,7 +121,7 @@ export class ConfigControl {
     })
   }
 
-  async update(ref: string, version: number, spec: ConfigSpec, content?: NewContent): Promise<Config> {
+  async update(ref: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config> {
     await turnFor(spec.data)
     const newId = this.deps.ids.objectId() as ConfigId
     return this.deps.store.update((tx) => {
@@ -133,6 +135,7 @@ export class ConfigControl {
           spec,
           newId,
           ...content,
+          actor,
           nowMs: this.deps.clock.nowMs(),
         })
       }

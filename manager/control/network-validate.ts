@@ -17,7 +17,7 @@ import { nodeName, NodeState, type Node } from '#model/node.js'
 import { isAddress, isSubnet } from '#model/address-text.js'
 import { containsAddress, containsPrefix, isSizeRequest, overlaps, parseSubnet } from '#model/subnet.js'
 import type { ReadTx } from '../store/store.js'
-import { validateAnnotations } from './annotations-validate.js'
+import { validateAnnotations } from '../specs/annotations-validate.js'
 
 /** Networks that every node has by itself. Their names are taken. */
 const predefined = ['bridge', 'host', 'none', 'default', 'docker_gwbridge']

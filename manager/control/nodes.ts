@@ -9,7 +9,7 @@ import { followAvailability } from '../moves/transitions.js'
 import { checkNodeMayManage } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { WriteTx } from '../store/store.js'
-import { validateChoice } from './annotations-validate.js'
+import { validateChoice } from '../specs/annotations-validate.js'
 import type { ControlDeps } from './deps.js'
 
 /** How often an update waits for other writes to a node that changes all the time. */

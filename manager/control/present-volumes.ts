@@ -1,7 +1,8 @@
 import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
-import { localVolumesOf, slotCountOf, volumeUserOf } from '#model/local-volumes.js'
+import { withScaledReplicas } from '#model/autoscale.js'
+import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/local-volumes.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
 import { runsAtLeast } from '#model/release.js'
 import type { Service } from '#model/service.js'
@@ -13,6 +14,7 @@ import {
   type VolumeLocation,
 } from '#model/volume-location.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
+import { isWellFormed } from '../specs/admit.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
@@ -34,7 +36,10 @@ type NewService = Pick<Service, 'id' | 'spec'>
 type Location = Omit<VolumeLocation, 'meta'>
 
 /** The volumes of a new service that the swarm does not know, and that exactly one of the nodes open to it has. */
-export async function findPresentVolumes(deps: ControlDeps, service: NewService): Promise<Location[]> {
+export async function findPresentVolumes(deps: ControlDeps, { id, spec: given }: NewService): Promise<Location[]> {
+  // The admission, which comes later, says what is wrong.
+  if (localVolumeMounts(given.task).length === 0 || !isWellFormed(given)) return []
+  const service = { id, spec: withScaledReplicas(given) }
   const view = deps.store.view()
   const volumes = unknownVolumes(view, service)
   if (volumes.length === 0 || managersBefore(view, volumeLocationsSince).length > 0) return []

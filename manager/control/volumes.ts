@@ -9,7 +9,7 @@ import { VolumeAvailability, type Volume, type VolumeSpec } from '#model/volume.
 import { madeFrom, resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
 import { secretOf } from '../store/volume-secrets.js'
-import { validateChoice, validateWhole } from './annotations-validate.js'
+import { validateChoice, validateWhole } from '../specs/annotations-validate.js'
 import type { ControlDeps } from './deps.js'
 
 /** The driver gets the name, and the specification limits texts to 128 bytes. */

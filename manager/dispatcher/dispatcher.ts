@@ -24,7 +24,7 @@ import type {
   UpdateTaskStatusRequest,
 } from '#wire/services/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
-import { wakeService } from '../store/sleep-phase.js'
+import { wakeService } from '../specs/sleep-phase.js'
 import { finishSteps, stepForAWhile } from '../store/steps.js'
 import type { Store, StoreEvent } from '../store/store.js'
 import { AssignmentStreams } from './assignment-streams.js'

@@ -2,7 +2,7 @@ import { parseTimes, type JobSchedule } from '#model/job-schedule.js'
 import { recordDecision } from '../store/decisions.js'
 import { holdsSchedules, schedulesResumedAtMs } from '../store/schedule-hold.js'
 import type { WriteTx } from '../store/store.js'
-import { moveCursor, mustMove } from './cursor.js'
+import { moveCursor, mustMove } from '#model/schedule-cursor.js'
 import { findObstacle, getScheduled, startRun } from './runs.js'
 
 /** A run that starts later than this says so. */

@@ -1,14 +1,12 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid } from '#base/errors.js'
-import { scheduleLabel, schedulesSince, type JobRun, type JobRuns } from '#model/job-runs.js'
-import { parseTimes, readJobSchedule, type JobSchedule } from '#model/job-schedule.js'
+import type { JobRun, JobRuns } from '#model/job-runs.js'
+import type { JobSchedule } from '#model/job-schedule.js'
 import type { Service } from '#model/service.js'
 import { isAwaitable } from '../orchestrator/restart/predecessors.js'
-import { isJob } from '../orchestrator/slots.js'
+import { scheduleOf } from '../specs/schedule.js'
 import { recordDecision } from '../store/decisions.js'
-import { useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
-import { startCursor } from './cursor.js'
 import type { RunOutcome } from './run-plan.js'
 
 /* The writes to a service's record of runs, for the control API and the leader's loop. */
@@ -16,60 +14,6 @@ import type { RunOutcome } from './run-plan.js'
 /** The number of runs that a service remembers, which also limits those that run at once. */
 const runsMax = 10
 const errorLengthMax = 250
-
-/** Throws `invalid` for malformed labels. */
-export function scheduleOf(tx: ReadTx, service: Pick<Service, 'spec' | 'runs'>): JobSchedule | undefined {
-  return readJobSchedule(service, tx.list('cluster')[0]?.spec)
-}
-
-/**
- * The service with `runs` as its labels ask. Neither a new schedule nor a new spec starts a run. `old` is the service as
- * it is stored. Throws `invalid` for malformed labels or a schedule that is dropped without force, and `conflict` if a
- * manager is too old.
- */
-export function withSchedule<T extends Omit<Service, 'meta'>>(
-  tx: WriteTx,
-  service: T,
-  old: Service | undefined,
-  nowMs: number,
-): T {
-  const schedule = scheduleOf(tx, service)
-  const next = { ...service }
-  if (!schedule) {
-    if (!service.runs) return service
-    if (old) checkScheduleRemoval(old, service)
-    delete next.runs
-    if (!isJob(service)) delete next.jobStatus
-    return next
-  }
-  if (service.runs?.schedule !== schedule.times) {
-    const cursor = startCursor(parseTimes(schedule.times), nowMs)
-    next.runs = { schedule: schedule.times, cursor, recent: service.runs?.recent ?? [] }
-  }
-  useRelease(tx, schedulesSince, 'a schedule')
-  next.jobStatus = old?.jobStatus ?? { jobIteration: 0, lastExecutionMs: nowMs }
-  // There is nothing to roll out: the next run has the spec. Only this status keeps docker from waiting for that run.
-  const status = service.updateStatus
-  if (status?.state === 'rollback_started')
-    next.updateStatus = { ...status, state: 'rollback_completed', completedAtMs: nowMs }
-  else if (status?.state !== 'rollback_completed')
-    next.updateStatus = {
-      state: 'completed',
-      startedAtMs: nowMs,
-      completedAtMs: nowMs,
-      message: 'it runs on its schedule',
-    }
-  return next
-}
-
-/** A job without a schedule runs at once, whereas a user who removes the schedule may only want to pause it. */
-function checkScheduleRemoval(old: Service, { spec }: Pick<Service, 'spec'>): void {
-  if (!(scheduleLabel in old.spec.labels) || spec.task.forceUpdate > old.spec.task.forceUpdate) return
-  throw invalid(
-    `job ${spec.name} would run at once without its schedule. To pause it, use --schedule off (label ${scheduleLabel}=off). ` +
-      `To make it an ordinary job, add --force to "service update", or remove the service first`,
-  )
-}
 
 /** A service that has runs. */
 export function getScheduled(tx: ReadTx, id: string): Service & { runs: JobRuns } {

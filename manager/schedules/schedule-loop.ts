@@ -12,7 +12,8 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { startDueRun } from './due-runs.js'
 import { advanceRun, retireTasks, type Budget } from './run-tasks.js'
-import { activeRuns, endRun, getScheduled, scheduleOf, withSchedule } from './runs.js'
+import { scheduleOf, withSchedule } from '../specs/schedule.js'
+import { activeRuns, endRun, getScheduled } from './runs.js'
 
 /** Timers do not notice that the clock was set, so the loop checks it this often. */
 const clockCheckPeriodMs = 10_000

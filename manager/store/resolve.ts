@@ -1,6 +1,5 @@
 import { invalid, notFound } from '#base/errors.js'
 import type { Network } from '#model/network.js'
-import type { TaskSpec } from '#model/service.js'
 import type { ReadTx, TableName, Tables } from './store.js'
 
 /** The most matches that are counted. */
@@ -27,19 +26,6 @@ export function resolveNetwork(tx: ReadTx, ref: string): Network {
   const network = resolve(tx, 'network', ref)
   if (network.pendingDelete) throw notFound(`network ${network.spec.name} not found: it is being removed`)
   return network
-}
-
-/** An object that a spec refers to and that was removed since, such as `network x9k2…`. Undefined if there is none. */
-export function missingReference(tx: ReadTx, { networks, container }: TaskSpec): string | undefined {
-  const network = networks.find(({ target }) => {
-    const found = tx.get('network', target) ?? tx.byName('network', target)
-    return !found || found.pendingDelete
-  })
-  const secret = container?.secrets.find(({ id }) => !tx.get('secret', id))
-  const config = container?.configs.find(({ id }) => !tx.get('config', id))
-  if (network) return `network ${network.target}`
-  if (secret) return `secret ${secret.name}`
-  return config && `config ${config.name}`
 }
 
 /** A task name such as `web.1.<id>` ends with the id. */

@@ -4,6 +4,7 @@ import { createWebSocketStream, WebSocketServer, type WebSocket } from 'ws'
 import { invalid, StatusError } from '#base/errors.js'
 import { discardedBytesMax, readJson } from './body.js'
 import { userOf, usersOfManagers } from './connection-user.js'
+import type { Actor } from '#model/actor.js'
 import type { ApiUser } from '#model/api-user.js'
 import type { Check } from '#model/json-check.js'
 import { Query } from './query.js'
@@ -72,6 +73,11 @@ export class Exchange {
 
   get user(): ApiUser {
     return userOf(this.request.socket)
+  }
+
+  get actor(): Actor {
+    const { user } = this.user
+    return user === undefined ? { kind: 'socket' } : { kind: 'tls', name: user }
   }
 
   /** The same object for all requests of a connection. */

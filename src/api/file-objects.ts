@@ -1,4 +1,5 @@
 import { messageOf, StatusError } from '#base/errors.js'
+import type { Actor } from '#model/actor.js'
 import type { Control, NewContent } from '#model/control.js'
 import type { Annotations } from '#model/object.js'
 import { fieldReader, listOf, orNull, text, type Check } from '#model/json-check.js'
@@ -14,7 +15,7 @@ export interface FileObjects<Model extends { id: string; spec: Annotations }, Sp
   list(control: Control): Promise<Model[]>
   get(control: Control, ref: string): Promise<Model>
   create(control: Control, spec: Spec): Promise<Model>
-  update(control: Control, id: string, version: number, spec: Spec, content?: NewContent): Promise<Model>
+  update(control: Control, id: string, version: number, spec: Spec, content?: NewContent, actor?: Actor): Promise<Model>
   remove(control: Control, ref: string): Promise<void>
 }
 
@@ -80,7 +81,9 @@ export function fileRoutes<Model extends { id: string; spec: Annotations }, Spec
     const { spec, exceptServices } = await exchange.readJson(contentChange(files.body))
     const { id } = await files.get(control, exchange.param('id'))
     try {
-      exchange.json(200, { ID: (await files.update(control, id, version, spec, { exceptServices })).id })
+      exchange.json(200, {
+        ID: (await files.update(control, id, version, spec, { exceptServices }, exchange.actor)).id,
+      })
     } catch (thrown) {
       if (!messageOf(thrown).includes('only updates to Labels are allowed')) throw thrown
       throw new StatusError(

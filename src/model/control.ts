@@ -1,3 +1,4 @@
+import type { Actor } from './actor.js'
 import type { ManualBackup } from './backup-record.js'
 import type { LogPosition } from './log-positions.js'
 import type { ChangePlan, ChangeRequest } from './change-plan.js'
@@ -24,7 +25,7 @@ export interface TaskSelection {
  * The control API of a cluster. The leader's handlers implement it, the gRPC client offers it on every other manager,
  * and the Engine API uses it. A reference (`ref`) is an id, a full name or a unique prefix of an id. Errors are
  * `StatusError`s with Docker's texts. Updates name their base version, and are refused with `outOfSequence` if it is
- * not the current one.
+ * not the current one. Calls that may write a service's spec name their `actor`.
  */
 export interface Control {
   getCluster(): Promise<Cluster>
@@ -37,9 +38,15 @@ export interface Control {
 
   listServices(): Promise<Service[]>
   getService(ref: string): Promise<Service>
-  createService(spec: ServiceSpec): Promise<Service>
+  createService(spec: ServiceSpec, actor?: Actor): Promise<WrittenService>
   /** `rollback` restores the previous spec instead of the given one. `registryAuthFrom` is reserved. */
-  updateService(id: string, version: number, spec: ServiceSpec, rollback: boolean): Promise<Service>
+  updateService(
+    id: string,
+    version: number,
+    spec: ServiceSpec,
+    rollback: boolean,
+    actor?: Actor,
+  ): Promise<WrittenService>
   /** Starts a run of a service that has a schedule. It is the last one in the result's `runs`. */
   runService(ref: string): Promise<Service>
   /** Lets an update go on from its canary. */
@@ -71,13 +78,13 @@ export interface Control {
   getSecret(ref: string): Promise<Secret>
   createSecret(spec: SecretSpec): Promise<Secret>
   /** Only labels can change, or with `content` everything: see `NewContent`. */
-  updateSecret(id: string, version: number, spec: SecretSpec, content?: NewContent): Promise<Secret>
+  updateSecret(id: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret>
   removeSecret(ref: string): Promise<void>
 
   listConfigs(): Promise<Config[]>
   getConfig(ref: string): Promise<Config>
   createConfig(spec: ConfigSpec): Promise<Config>
-  updateConfig(id: string, version: number, spec: ConfigSpec, content?: NewContent): Promise<Config>
+  updateConfig(id: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config>
   removeConfig(ref: string): Promise<void>
 
   /** Cluster volumes. */
@@ -130,6 +137,11 @@ export interface Control {
    * throws `unsupported`.
    */
   mergedLogs(selector: LogSelector, options: LogOptions, signal: AbortSignal): AsyncIterable<MergedLogBatch>
+}
+
+/** A service after a write, with what the writer should know. A leader before 0.3.0 has no warnings. */
+export interface WrittenService extends Service {
+  warnings?: string[]
 }
 
 /**

@@ -10,7 +10,7 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ImageIntent, ServiceImagesBackend } from '#api/services/image-backend.js'
 import { isDigest } from '#engine/image/descriptor.js'
-import { withNetworks } from '#manager/control/service-conflicts.js'
+import { withNetworkIds } from '#manager/specs/networks.js'
 import { listWithReleases, managersBefore } from '#manager/store/releases.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
@@ -276,15 +276,6 @@ function isSameButForBuild(a: ServiceSpec, b: ServiceSpec): boolean {
     task: withoutCredentials(withFixedImage(spec.task, undefined)),
   })
   return deepEqual(toComparable(a), toComparable(b))
-}
-
-/** Stored specs have networks by id. A plan may name a network that does not exist yet. */
-function withNetworkIds(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
-  try {
-    return withNetworks(tx, spec)
-  } catch {
-    return spec
-  }
 }
 
 /**

@@ -1,3 +1,4 @@
+import type { Actor } from '#model/actor.js'
 import type { NodeRole } from '#model/node.js'
 import { codec, type Codec } from './encoding/codec.js'
 import { skep } from './gen/skep.js'
@@ -75,6 +76,8 @@ export interface CallContext {
   readonly signal: AbortSignal
   /** The node id of the manager that forwarded the call to the leader. */
   readonly forwardedBy: string | undefined
+  /** The client for which a manager calls, if it has named one. */
+  readonly actor?: Actor | undefined
   /** Present if a manager has chosen this one as the leader for the call. Managers of 0.2.0 send none. */
   readonly attempt?: Attempt | undefined
 }
@@ -117,6 +120,8 @@ export interface CallOptions {
   timeoutMs?: number
   /** For a manager's stream of requests without a time limit: it gets a connection of its own (`DirectClient`). */
   direct?: boolean
+  /** The client for which a manager calls. Not for methods that are `frequent`. */
+  actor?: Actor | undefined
 }
 
 /** The methods of a client, the same over the network and within the process. */

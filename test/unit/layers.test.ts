@@ -97,6 +97,8 @@ const layers: Record<string, readonly string[]> = {
   ],
   'manager/http': ['src/pki', 'src/model', 'src/base', 'manager/store'],
   'manager/store': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base'],
+  // Admits and writes the specs of services, for the control API and the loops.
+  'manager/specs': ['src/pki', 'src/model', 'src/base', 'manager/store'],
   'manager/control': [
     'src/wire',
     'src/pki',
@@ -104,6 +106,7 @@ const layers: Record<string, readonly string[]> = {
     'src/model',
     'src/base',
     'manager/store',
+    'manager/specs',
     'manager/moves',
     'manager/autoscale',
     'manager/schedules',
@@ -111,10 +114,17 @@ const layers: Record<string, readonly string[]> = {
   ],
   'manager/balance': ['src/model', 'src/base', 'manager/store', 'manager/scheduler', 'manager/orchestrator'],
   'manager/moves': ['src/model', 'src/base', 'manager/store', 'manager/scheduler', 'manager/orchestrator'],
-  'manager/orchestrator': ['src/model', 'src/base', 'manager/store', 'manager/scheduler'],
-  'manager/autoscale': ['src/model', 'src/base', 'manager/store', 'manager/orchestrator', 'manager/usage'],
-  'manager/schedules': ['src/model', 'src/base', 'manager/store', 'manager/orchestrator'],
-  'manager/sleep': ['src/model', 'src/base', 'manager/store'],
+  'manager/orchestrator': ['src/model', 'src/base', 'manager/store', 'manager/specs', 'manager/scheduler'],
+  'manager/autoscale': [
+    'src/model',
+    'src/base',
+    'manager/store',
+    'manager/specs',
+    'manager/orchestrator',
+    'manager/usage',
+  ],
+  'manager/schedules': ['src/model', 'src/base', 'manager/store', 'manager/specs', 'manager/orchestrator'],
+  'manager/sleep': ['src/model', 'src/base', 'manager/store', 'manager/specs'],
   'manager/scheduler': ['src/model', 'src/base', 'manager/store'],
   'manager/allocator': ['src/model', 'src/base', 'manager/store'],
   'manager/restore': [
@@ -127,7 +137,7 @@ const layers: Record<string, readonly string[]> = {
   ],
   'manager/standby': ['src/model', 'src/base', 'manager/store', 'manager/moves'],
   'manager/volumes': ['src/model', 'src/base', 'manager/store'],
-  'manager/dispatcher': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
+  'manager/dispatcher': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store', 'manager/specs'],
   'manager/acme': ['src/pki', 'src/registry', ...foundations, 'manager/store'],
   'manager/ca': ['src/wire', 'src/pki', 'src/sys', 'src/model', 'src/base', 'manager/store'],
   'manager/backup': [

@@ -2,6 +2,7 @@ import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
 import { isPlaced } from '#model/task.js'
+import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
@@ -126,14 +127,12 @@ class StartOrderLoop implements LoopHandler {
     const hook = hooks[next]
     if (!hook) return true
     if (job) tx.remove('service', job.id)
-    tx.create('service', {
-      id: this.deps.ids.objectId() as ServiceId,
-      spec: jobSpec(service, hook, next),
-      specVersion: 0,
-      pendingDelete: false,
-      jobStatus: { jobIteration: 0, lastExecutionMs: this.deps.clock.nowMs() },
-    })
-    this.write(tx, service, { ...order, waitsFor: 'waits until its pre_start has completed' })
+    const id = this.deps.ids.objectId() as ServiceId
+    const spec = jobSpec(service, hook, next)
+    const refusal = tryWriteSpec(tx, { cause: 'pre-start', id, spec, owner: service }, this.origin())
+    const waitsFor =
+      refusal === undefined ? 'waits until its pre_start has completed' : `pre_start cannot run: ${refusal}`
+    this.write(tx, service, { ...order, waitsFor })
     return false
   }
 
@@ -163,17 +162,21 @@ class StartOrderLoop implements LoopHandler {
       return state !== undefined && isUpdateOver(state) && order.followed[id] !== version
     })
     if (changed.length === 0) return
-    const { updateStatus: _, ...rest } = service
-    tx.update('service', {
-      ...rest,
-      spec: { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } },
-      specVersion: meta.version,
-      startOrder: {
-        ...order,
-        readyVersion: meta.version,
-        followed: { ...order.followed, ...Object.fromEntries(changed) },
+    const followed = { ...order.followed, ...Object.fromEntries(changed) }
+    writeSpec(
+      tx,
+      {
+        cause: 'restart',
+        // The new spec gets this version, and has nothing to wait for.
+        service: { ...service, startOrder: { ...order, readyVersion: meta.version, followed } },
+        spec: { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } },
       },
-    })
+      this.origin(),
+    )
+  }
+
+  private origin(): Origin {
+    return { actor: { kind: 'loop', name: this.name }, nowMs: this.deps.clock.nowMs() }
   }
 
   private write(tx: WriteTx, service: Service, startOrder: StartOrder): void {

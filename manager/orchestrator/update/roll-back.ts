@@ -1,35 +1,25 @@
-import { withScaledReplicas } from '#model/autoscale.js'
-import { UpdateState } from '#model/service.js'
-import { missingReference } from '../../store/resolve.js'
-import { routeConflict } from '../../store/route-conflicts.js'
+import { UpdateState, type UpdateStatus } from '#model/service.js'
+import { lossesMark, tryWriteSpec } from '../../specs/write-spec.js'
 import type { WriteTx } from '../../store/store.js'
 
-/** Restores the previous spec. This change of the service then starts the rollback. */
-export function rollBack(tx: WriteTx, serviceId: string, message: string): void {
+/** Restores the previous spec, which starts the rollback. If that spec is refused, the update pauses and says why. */
+export function rollBack(tx: WriteTx, serviceId: string, message: string, nowMs: number): void {
   const service = tx.get('service', serviceId)
   if (!service?.updateStatus) return
-  const { previousSpec, previousSpecVersion, canary, ...rest } = service
-  const missing = previousSpec && missingReference(tx, previousSpec.task)
-  const conflict = previousSpec && routeConflict(tx, previousSpec, service)
-  if (!previousSpec || missing !== undefined || conflict !== undefined) {
-    const reason = missing
-      ? `the previous spec needs ${missing}, which was removed`
-      : (conflict ?? 'there is no previous spec to roll back to')
-    const why = `${message.replace('rolled back', 'paused')}; ${reason}`
-    return tx.update('service', {
-      ...service,
-      ...(canary && { canary: { ...canary, isWaiting: false } }),
-      updateStatus: { ...service.updateStatus, state: UpdateState.paused, message: why },
-    })
-  }
-  const updateStatus = { ...service.updateStatus, state: UpdateState.rollbackStarted, message }
+  const actor = { kind: 'loop', name: 'updates' } as const
+  const refusal = tryWriteSpec(tx, { cause: 'failed-update', service, message }, { actor, nowMs })
+  if (refusal === undefined) return
+  const { canary, updateStatus } = service
+  const why = `${message.replace('rolled back', 'paused')}; it cannot be rolled back: ${refusal}`
   tx.update('service', {
-    ...rest,
-    spec: withScaledReplicas(previousSpec, service.spec),
-    specVersion: previousSpecVersion ?? rest.specVersion,
-    // Tells clients that have seen the failed spec from those that know this one.
-    previousSpecVersion: service.specVersion,
-    rollbackVersion: Math.max(0, service.meta.version),
-    updateStatus,
+    ...service,
+    ...(canary && { canary: { ...canary, isWaiting: false } }),
+    updateStatus: { ...updateStatus, state: UpdateState.paused, message: why },
   })
+}
+
+/** The message at the end of a rollback. It keeps the warning, because a client may see no earlier status. */
+export function rollbackCompletedMessage({ message }: UpdateStatus): string {
+  const at = message.indexOf(lossesMark)
+  return `rollback completed${at < 0 ? '' : message.slice(at)}`
 }

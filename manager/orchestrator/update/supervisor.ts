@@ -18,7 +18,7 @@ import { isAwaitable } from '../restart/predecessors.js'
 import type { RestartSupervisor } from '../restart/supervisor.js'
 import { groupBySlot, isGlobal, isWanted, slotKey, type SlotKey } from '../slots.js'
 import { isTaskDirty, neighbouringIds, newTask, type TaskFactory } from '../task-factory.js'
-import { rollBack } from './roll-back.js'
+import { rollBack, rollbackCompletedMessage } from './roll-back.js'
 import { concernsRollout, isUnplaced, Rollout, type RolloutAction, type RolloutView } from './rollout.js'
 
 /** Reading this many tasks takes about as long as one action. A new leader begins all rollouts again at once. */
@@ -259,7 +259,7 @@ export class UpdateSupervisor {
           return {
             ...old,
             state,
-            message: back ? 'rollback completed' : 'update completed',
+            message: back ? rollbackCompletedMessage(old) : 'update completed',
             completedAtMs: this.clock.nowMs(),
           }
         })
@@ -273,7 +273,7 @@ export class UpdateSupervisor {
         })
       case 'rollback':
         this.log.info('update rolled back', { service: serviceId, reason: action.message })
-        return rollBack(tx, serviceId, action.message)
+        return rollBack(tx, serviceId, action.message, this.clock.nowMs())
       default:
         return unreachable(action)
     }

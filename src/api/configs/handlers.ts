@@ -12,7 +12,7 @@ export function configRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     list: (control) => control.listConfigs(),
     get: (control, ref) => control.getConfig(ref),
     create: (control, spec) => control.createConfig(spec),
-    update: (control, id, version, spec, content) => control.updateConfig(id, version, spec, content),
+    update: (control, ...change) => control.updateConfig(...change),
     remove: (control, ref) => control.removeConfig(ref),
   })
 }

@@ -12,7 +12,7 @@ export function secretRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
     list: (control) => control.listSecrets(),
     get: (control, ref) => control.getSecret(ref),
     create: (control, spec) => control.createSecret(spec),
-    update: (control, id, version, spec, content) => control.updateSecret(id, version, spec, content),
+    update: (control, ...change) => control.updateSecret(...change),
     remove: (control, ref) => control.removeSecret(ref),
   })
 }

@@ -78,7 +78,8 @@ function serviceHandlers(deps: Deps) {
     const named = sent.name === '' ? { ...sent, name: randomName() } : sent
     const intent = { wasLookedUp: isLookedUp(exchange, sent), isRollback: false }
     const { spec, warnings } = await completeSpec(deps, named, undefined, intent)
-    const created = await control.createService(spec)
+    const created = await control.createService(spec, exchange.actor)
+    warnings.push(...(created.warnings ?? []))
     warnings.push(...autoscaleWarningsOf(spec, created.spec))
     warnings.push(...(await volumeWarningsOf(control, created)))
     exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
@@ -109,7 +110,8 @@ function serviceHandlers(deps: Deps) {
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? known?.task.container?.registryAuth
     const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service, intent)
-    const updated = await control.updateService(service.id, version, wanted, intent.isRollback)
+    const updated = await control.updateService(service.id, version, wanted, intent.isRollback, exchange.actor)
+    warnings.push(...(updated.warnings ?? []))
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
     warnings.push(...(await volumeWarningsOf(control, updated, deepEqual(service.spec, updated.spec))))
     exchange.json(200, { Warnings: warnings })

@@ -85,7 +85,13 @@ export class LeaderRouter {
           if (leader.self) return handle(input, { ...call, signal, attempt })
           return this.options.connections
             .to(leader.address)
-            .call(path, input, { signal, attempt, onBehalfOf: call, multiplexed: isMultiplexed(method) })
+            .call(path, input, {
+              signal,
+              attempt,
+              onBehalfOf: call,
+              actor: call.actor,
+              multiplexed: isMultiplexed(method),
+            })
         })
       }
       return { path, method, handle: routed, ...(answer && { answer: this.answerThroughLeader(path, answer, routed) }) }
@@ -133,6 +139,7 @@ export class LeaderRouter {
                 signal,
                 forwardedBy: undefined,
                 attempt,
+                actor: options.actor,
               })
             return callRemote(clientOf(table, this.options.connections.to(leader.address))[name], method, stream, {
               ...options,

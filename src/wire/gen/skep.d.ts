@@ -9209,6 +9209,71 @@ export namespace skep {
         }
 
         /**
+         * Properties of a ServiceWarnings.
+         * @deprecated Use skep.v1.ServiceWarnings.$Properties instead.
+         */
+        interface IServiceWarnings extends skep.v1.ServiceWarnings.$Properties {
+        }
+
+        /** Represents a ServiceWarnings. */
+        class ServiceWarnings {
+
+            /**
+             * Constructs a new ServiceWarnings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceWarnings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceWarnings warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new ServiceWarnings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceWarnings instance
+             */
+            static create(properties: skep.v1.ServiceWarnings.$Shape): skep.v1.ServiceWarnings & skep.v1.ServiceWarnings.$Shape;
+            static create(properties?: skep.v1.ServiceWarnings.$Properties): skep.v1.ServiceWarnings;
+
+            /**
+             * Encodes the specified ServiceWarnings message. Does not implicitly {@link skep.v1.ServiceWarnings.verify|verify} messages.
+             * @param message ServiceWarnings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceWarnings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceWarnings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceWarnings & skep.v1.ServiceWarnings.$Shape} ServiceWarnings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceWarnings & skep.v1.ServiceWarnings.$Shape;
+        }
+
+        namespace ServiceWarnings {
+
+            /** Properties of a ServiceWarnings. */
+            interface $Properties {
+
+                /** ServiceWarnings warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceWarnings. */
+            type $Shape = skep.v1.ServiceWarnings.$Properties;
+        }
+
+        /**
          * Properties of an IdsRequest.
          * @deprecated Use skep.v1.IdsRequest.$Properties instead.
          */

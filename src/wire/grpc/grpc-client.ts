@@ -18,6 +18,7 @@ import { messageBytesMax } from '../encoding/codec.js'
 import { DirectClient } from '../direct/direct-client.js'
 import { asBuffer, frameContent, type EncodedMessage } from '../encoding/encoded-message.js'
 import { abortError, fromStatus, NotAppliedError } from './error-status.js'
+import { writeActor } from './actor-metadata.js'
 import { writeAttempt, writeForwarded } from '../forwarding/forwarded.js'
 import { healthService } from '../services/health-service.js'
 import { MultiplexClient } from '../multiplex/multiplex-client.js'
@@ -129,6 +130,7 @@ export class GrpcConnection implements Transport, Disposable {
     const metadata = new Metadata()
     if (onBehalfOf) writeForwarded(metadata, onBehalfOf)
     if (attempt) writeAttempt(metadata, attempt)
+    if (options.actor) writeActor(metadata, options.actor)
     const { channel } = this
     const stream: Stream = channel.makeBidiStreamRequest(path, frameContent, asBuffer, metadata, {})
     const sent = new SentWatch(channel)

@@ -22,6 +22,7 @@ import { messageBytesMax } from '../encoding/codec.js'
 import { DirectServer } from '../direct/direct-server.js'
 import { asBuffer } from '../encoding/encoded-message.js'
 import { NotAManagerError, NotAppliedError, toStatus } from './error-status.js'
+import { readActor } from './actor-metadata.js'
 import { readAttempt, readForwarded } from '../forwarding/forwarded.js'
 import { carryPath } from '../multiplex/multiplex-messages.js'
 import { MultiplexServer } from '../multiplex/multiplex-server.js'
@@ -133,11 +134,11 @@ export class GrpcServer implements AsyncDisposable {
   serve(methods: readonly ServedMethod[]): void {
     for (const served of methods) {
       this.methods.set(served.path, served)
-      const respondTo = (call: Call | UnaryCall, requests: AsyncIterable<Uint8Array>, signal: AbortSignal) =>
-        served.handle(requests, {
-          ...this.contextOf(served, this.peerOf(call, signal), readForwarded(call.metadata)),
-          attempt: readAttempt(call.metadata),
-        })
+      const respondTo = (call: Call | UnaryCall, requests: AsyncIterable<Uint8Array>, signal: AbortSignal) => {
+        const context = this.contextOf(served, this.peerOf(call, signal), readForwarded(call.metadata))
+        const actor = context.caller?.role === 'manager' ? readActor(call.metadata) : undefined
+        return served.handle(requests, { ...context, actor, attempt: readAttempt(call.metadata) })
+      }
       if (served.method.kind === CallKind.unary)
         this.registerUnary(served.path, (call, signal) => only(respondTo(call, once(call.request), signal)))
       else

@@ -18,8 +18,9 @@ export function controlClient(client: Client<ControlMethods>): Control {
 
     listServices: () => all(client.listServices({})),
     getService: (ref) => client.getService({ ref }),
-    createService: (spec) => client.createService({ spec }),
-    updateService: (id, version, spec, rollback) => client.updateService({ id, version, spec, rollback }),
+    createService: (spec, actor) => client.createService({ spec }, { actor }),
+    updateService: (id, version, spec, rollback, actor) =>
+      client.updateService({ id, version, spec, rollback }, { actor }),
     runService: (ref) => client.runService({ ref }),
     promoteService: (ref) => done(client.promoteService({ ref })),
     removeService: (ref) => done(client.removeService({ ref })),
@@ -46,15 +47,15 @@ export function controlClient(client: Client<ControlMethods>): Control {
     listSecrets: () => all(client.listSecrets({})),
     getSecret: (ref) => client.getSecret({ ref }),
     createSecret: (spec) => client.createSecret({ spec }),
-    updateSecret: (id, version, spec, content) =>
-      client.updateSecret({ id, version, spec, ...(content && { content }) }),
+    updateSecret: (id, version, spec, content, actor) =>
+      client.updateSecret({ id, version, spec, ...(content && { content }) }, { actor }),
     removeSecret: (ref) => done(client.removeSecret({ ref })),
 
     listConfigs: () => all(client.listConfigs({})),
     getConfig: (ref) => client.getConfig({ ref }),
     createConfig: (spec) => client.createConfig({ spec }),
-    updateConfig: (id, version, spec, content) =>
-      client.updateConfig({ id, version, spec, ...(content && { content }) }),
+    updateConfig: (id, version, spec, content, actor) =>
+      client.updateConfig({ id, version, spec, ...(content && { content }) }, { actor }),
     removeConfig: (ref) => done(client.removeConfig({ ref })),
 
     listVolumes: () => all(client.listVolumes({})),

@@ -9,6 +9,7 @@ import type {
   ServiceTaskCounts,
   TaskSelection,
   TokenRotation,
+  WrittenService,
 } from '#model/control.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
@@ -57,6 +58,17 @@ const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const remove = unary(refCodec, emptyCodec, managers)
 
+const warningsCodec = codec<{ warnings: string[] }>(skep.v1.ServiceWarnings)
+/** A `Service` and its `ServiceWarnings`, one after the other. Each decoder skips the fields of the other message. */
+const writtenServiceCodec: Codec<WrittenService> = {
+  encode: (written) => Buffer.concat(writtenServiceCodec.encodeParts(written)),
+  encodeParts: ({ warnings = [], ...written }) => [serviceCodec.encode(written), warningsCodec.encode({ warnings })],
+  decode(bytes) {
+    const { warnings } = warningsCodec.decode(bytes)
+    return { ...serviceCodec.decode(bytes), ...(warnings.length > 0 && { warnings }) }
+  },
+}
+
 /** `Control` over gRPC: one method for each of its methods, with the same name. */
 export const controlService = service('Control', {
   getCluster: unary(emptyCodec, clusterCodec, managers, readOnly),
@@ -73,10 +85,10 @@ export const controlService = service('Control', {
 
   listServices: serverStream(emptyCodec, codec<ListPart<Service>>(skep.v1.ServicesPart), managers, readOnly),
   getService: get(serviceCodec),
-  createService: unary(codec<{ spec: ServiceSpec }>(skep.v1.CreateServiceRequest), serviceCodec, managers),
+  createService: unary(codec<{ spec: ServiceSpec }>(skep.v1.CreateServiceRequest), writtenServiceCodec, managers),
   updateService: unary(
     codec<UpdateRequest<ServiceSpec> & { rollback: boolean }>(skep.v1.UpdateServiceRequest),
-    serviceCodec,
+    writtenServiceCodec,
     managers,
   ),
   runService: unary(refCodec, serviceCodec, managers),
@@ -186,8 +198,9 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     listServices: () => parts(control.listServices()),
     getService: ({ ref }) => control.getService(ref),
-    createService: ({ spec }) => control.createService(spec),
-    updateService: ({ id, version, spec, rollback }) => control.updateService(id, version, spec, rollback),
+    createService: ({ spec }, { actor }) => control.createService(spec, actor),
+    updateService: ({ id, version, spec, rollback }, { actor }) =>
+      control.updateService(id, version, spec, rollback, actor),
     runService: ({ ref }) => control.runService(ref),
     promoteService: ({ ref }) => done(control.promoteService(ref)),
     removeService: ({ ref }) => done(control.removeService(ref)),
@@ -226,13 +239,15 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     listSecrets: () => parts(control.listSecrets()),
     getSecret: ({ ref }) => control.getSecret(ref),
     createSecret: ({ spec }) => control.createSecret(spec),
-    updateSecret: ({ id, version, spec, content }) => control.updateSecret(id, version, spec, content),
+    updateSecret: ({ id, version, spec, content }, { actor }) =>
+      control.updateSecret(id, version, spec, content, actor),
     removeSecret: ({ ref }) => done(control.removeSecret(ref)),
 
     listConfigs: () => parts(control.listConfigs(), (config) => config.spec.data.length),
     getConfig: ({ ref }) => control.getConfig(ref),
     createConfig: ({ spec }) => control.createConfig(spec),
-    updateConfig: ({ id, version, spec, content }) => control.updateConfig(id, version, spec, content),
+    updateConfig: ({ id, version, spec, content }, { actor }) =>
+      control.updateConfig(id, version, spec, content, actor),
     removeConfig: ({ ref }) => done(control.removeConfig(ref)),
 
     listVolumes: () => parts(control.listVolumes()),

@@ -3,7 +3,7 @@ import { must } from '#base/assert.js'
 import type { Network } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
-import { network, service, task } from '#test/support/objects.js'
+import { network, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
 import { CommittedState } from './committed-state.js'
 
 describe('the check of a simulated swarm’s state', () => {
@@ -30,5 +30,30 @@ describe('the check of a simulated swarm’s state', () => {
     await store.update((tx) => tx.create('service', service('web')))
     state.follow('n1', store, () => true)
     assert.deepEqual(violations, [])
+  })
+
+  it('finds a spec that was stored past the admission, and one that has lost what it needs', async () => {
+    const violations: string[] = []
+    const state = new CommittedState({
+      nowMs: () => 0,
+      log: () => undefined,
+      note: () => undefined,
+      violation: (what) => violations.push(what),
+    })
+    const { store } = createTestStore()
+    state.follow('n1', store, () => true)
+    const networks = [{ target: 'net', addresses: [], aliases: [], driverOptions: {} }]
+    await store.update((tx) => {
+      tx.create('network', network('net'))
+      tx.create('service', service('web', { spec: serviceSpec('web', { task: taskSpec({ networks }) }) }))
+    })
+    assert.equal(violations.length, 0)
+    await store.update((tx) => tx.remove('network', 'net'))
+    assert.deepEqual(violations.splice(0), ['the stored spec of web would not be admitted: network net not found'])
+    await store.update((tx) => {
+      const web = must(tx.get('service', 'web'), 'the service is there')
+      tx.update('service', { ...web, spec: serviceSpec('web', { labels: { 'skep.http': 'a.test' } }) })
+    })
+    assert.match(violations.join(), /^the stored spec of web would not be admitted: invalid HTTP route/)
   })
 })

@@ -1,5 +1,7 @@
 import { takenAttachments } from '#manager/allocator/stranded-addresses.js'
+import { faultsOf } from '#manager/specs/admit.js'
 import { movesConcerning } from '#manager/store/moving-volumes.js'
+import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
 import type { Config, Secret } from '#model/secret.js'
 import { TaskState, taskStateName } from '#model/task-state.js'
@@ -12,7 +14,7 @@ const restMsMin = 5_000
 
 /**
  * Checks each change of the cluster's state at the moment when the first manager applies it. Addresses and ports have
- * one owner, tasks only move forward on one node, and a task gets a node that may run it.
+ * one owner, tasks only move forward on one node, a task gets a node that may run it, and every spec would be admitted.
  */
 export class CommittedState {
   private index = 0
@@ -70,16 +72,25 @@ export class CommittedState {
     } else if (event.table === 'service') {
       this.changes++
       if (event.action === 'remove') this.release(event.object.id)
-      else this.serviceChanged(event.object, event.old)
+      else this.serviceChanged(store.view(), event.object, event.old)
     } else if (event.table === 'network' && event.action !== 'remove')
       this.networkChanged(store.view(), event.object.id)
     else if ((event.table === 'secret' || event.table === 'config') && event.action === 'remove')
       this.fileRemoved(store.view(), event.table, event.object)
+    if (['network', 'secret', 'config'].includes(event.table)) this.checkSpecs(store.view())
   }
 
-  private serviceChanged(service: Service, old: Service | undefined): void {
+  private serviceChanged(view: ReadTx, service: Service, old: Service | undefined): void {
     if (!old || describeService(old) !== describeService(service)) this.deps.note(describeService(service))
     this.claimForService(service)
+    if (!deepEqual(old?.spec, service.spec)) this.checkSpecs(view)
+  }
+
+  /** All of them, because one service's spec may break another's, and so may the removal of what a spec needs. */
+  private checkSpecs(view: ReadTx): void {
+    for (const service of view.list('service'))
+      for (const fault of faultsOf(view, service, this.deps.nowMs()))
+        this.deps.violation(`the stored spec of ${service.spec.name} would not be admitted: ${fault}`)
   }
 
   /** Users do not see earlier versions, so they cannot know that one is needed. */

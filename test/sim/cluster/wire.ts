@@ -135,7 +135,7 @@ export class SimWire {
     address: string,
     path: string,
     requests: AsyncIterable<EncodedMessage>,
-    { signal, timeoutMs, onBehalfOf, attempt }: TransportOptions,
+    { signal, timeoutMs, onBehalfOf, attempt, actor }: TransportOptions,
   ): AsyncGenerator<Uint8Array> {
     if (signal?.aborted) throw reasonOf(signal)
     const server = await this.reach(client, address, signal)
@@ -153,6 +153,7 @@ export class SimWire {
       remoteAddress: onBehalfOf?.remoteAddress ?? client.host,
       signal: gone.signal,
       forwardedBy: onBehalfOf ? client.caller.nodeId : undefined,
+      actor,
       attempt,
     }
     if (attempt?.write && this.latePercent > 0 && this.rng.below(100) < this.latePercent) {

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { scaleService } from '#manager/store/scale-service.js'
+import { scaleService } from '#manager/specs/scale-service.js'
 import { slotCountOf } from '#model/local-volumes.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
 import { runLine } from './support/run-line.js'

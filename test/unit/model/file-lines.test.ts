@@ -1,7 +1,8 @@
 import { strict as assert } from 'node:assert'
 import { validateConfig } from '#engine/containers/validate.js'
-import { validateContainer } from '#manager/control/container-validate.js'
+import { containerChecks } from '#manager/specs/container-validate.js'
 import { containerSpec } from '#model/container-spec.js'
+import { serviceSpec, taskSpec } from '#test/support/objects.js'
 
 describe('settings that are written into /etc/resolv.conf and /etc/hosts', () => {
   const refusal = /remove the line break or control character/
@@ -16,7 +17,11 @@ describe('settings that are written into /etc/resolv.conf and /etc/hosts', () =>
   it('cannot add lines there in a service', () => {
     for (const field of ['search', 'options']) {
       const dns = { nameservers: [], search: [], options: [], [field]: ['a\nnameserver 192.0.2.1'] }
-      assert.throws(() => validateContainer({ ...containerSpec.zero(), image: 'x', dns }), refusal, field)
+      const task = taskSpec({ container: { ...containerSpec.zero(), image: 'x', dns } })
+      const check = (): void => {
+        for (const one of containerChecks) for (const fault of one(serviceSpec('web', { task }), {})) throw fault
+      }
+      assert.throws(check, refusal, field)
     }
   })
 })

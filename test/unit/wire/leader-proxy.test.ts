@@ -5,9 +5,11 @@ import { nullLogger } from '#base/log.js'
 import { seededRng } from '#base/rng.js'
 import { Scope } from '#base/scope.js'
 import type { Control } from '#model/control.js'
+import type { Service } from '#model/service.js'
 import { systemClock } from '#sys/system-clock.js'
 import { controlClient } from '#wire/services/control-client.js'
 import { controlHandlers, controlService } from '#wire/services/control-service.js'
+import { serviceCodec } from '#wire/encoding/object-codecs.js'
 import { FinalAnswerError, NotAppliedError } from '#wire/grpc/error-status.js'
 import { ConnectionPool } from '#wire/grpc/grpc-client.js'
 import { GrpcServer } from '#wire/grpc/grpc-server.js'
@@ -124,6 +126,26 @@ describe('calls to the leader', () => {
     }
     const refused = following.over(scope.use(new ConnectionPool(worker, systemClock)))
     await assert.rejects(refused.getService('web'), { kind: 'forbidden' })
+  })
+
+  it('bring the actor to the leader, and its warnings back, in a form that older managers read', async () => {
+    const leading = await manager('m1', {
+      createService: async (_spec, actor) => ({ ...(service as Service), warnings: [JSON.stringify(actor ?? null)] }),
+    })
+    const following = await manager('m2', {})
+    leading.leadership.set({ self: true })
+    following.leadership.set(leading.leader())
+    const { spec } = service as Service
+    for (const control of [leading.own, following.own, following.over(leading.connections)])
+      for (const actor of [{ kind: 'tls', name: 'Zoë\n' }, { kind: 'socket' }, undefined] as const)
+        assert.deepStrictEqual(await control.createService(spec, actor), {
+          ...service,
+          warnings: [JSON.stringify(actor ?? null)],
+        })
+    const { response } = controlService.methods.createService
+    const written = response.encode({ ...(service as Service), warnings: ['a'] })
+    assert.deepStrictEqual(serviceCodec.decode(written), service)
+    assert.deepStrictEqual(response.decode(serviceCodec.encode(service as Service)), service)
   })
 
   it('wait for the next leader after the last one died', async () => {

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
 import { planDrainedTasks } from '#manager/moves/drained-tasks.js'
 import { planDrain } from '#manager/moves/plan.js'
-import { scaleService } from '#manager/store/scale-service.js'
+import { scaleService } from '#manager/specs/scale-service.js'
 import { TaskState } from '#model/task-state.js'
 import { MoveFixture, reserving } from './fixture.js'
 

@@ -418,7 +418,7 @@ describe('a rolling update', () => {
     await manager.updateSpec('web', toImage('b'))
     assert.equal(
       status(manager),
-      'paused: update paused due to failure or early termination of task X; the previous spec needs network gone, which was removed',
+      'paused: update paused due to failure or early termination of task X; it cannot be rolled back: its previous spec needs network gone, which was removed',
     )
   })
 
@@ -436,7 +436,10 @@ describe('a rolling update', () => {
     })
     manager.agent.behave = (task) => (task.spec.container?.image === 'b' ? 'reject' : 'run')
     await manager.updateSpec('web', (spec) => ({ ...toImage('b')(spec), labels: {} }))
-    assert.match(status(manager) ?? '', /^paused: .*; HTTP route a.test is already in use by service 'other'/)
+    assert.match(
+      status(manager) ?? '',
+      /^paused: .*; it cannot be rolled back: HTTP route a.test is already in use by service 'other'/,
+    )
   })
 
   it('pauses a rollback that fails', async () => {

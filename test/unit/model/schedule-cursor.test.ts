@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import fc from 'fast-check'
-import { moveCursor, mustMove, startCursor } from '#manager/schedules/cursor.js'
+import { moveCursor, mustMove, startCursor } from '#model/schedule-cursor.js'
 import type { ScheduleCursor } from '#model/job-runs.js'
 import { parseTimes } from '#model/job-schedule.js'
 

@@ -1,19 +1,21 @@
 import { invalid } from '#base/errors.js'
+import { atLargestScale } from '#model/autoscale.js'
 import { parseCopyLabels } from '#model/copy-labels.js'
 import type { ServiceId } from '#model/ids.js'
 import { slotCountOf } from '#model/local-volumes.js'
-import type { ServiceSpec } from '#model/service.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
 import { volumeOfMount } from '../store/backup-plans.js'
+import { forEach, type FormCheck } from './check.js'
 
-/** Throws `invalid` unless the standby copies that the labels of the spec's volumes ask for can be made. */
-export function checkCopyLabels(spec: ServiceSpec): void {
-  for (const mount of spec.task.container?.mounts ?? []) {
+/** The standby copies that the labels of the spec's volumes ask for can be made. */
+export const checkCopyLabels: FormCheck = forEach(
+  ({ task }) => task.container?.mounts,
+  (mount, spec) => {
     const name = mount.source || `at ${mount.target}`
-    if (parseCopyLabels(name, mount.volume?.labels) === undefined) continue
+    if (parseCopyLabels(name, mount.volume?.labels) === undefined) return
     const refuse = (reason: string): Error => invalid(`volume ${name}: ${reason}`)
     const volume = volumeOfMount({ id: 'new' as ServiceId, spec }, mount, 1)
-    const slots = slotCountOf(spec)
+    const slots = slotCountOf(atLargestScale(spec))
     if (!volume) throw refuse('only a local volume whose name stays the same from task to task can have a standby copy')
     if (slots === undefined) throw refuse('the tasks of a global service cannot go on with a copy on another node')
     if (slots > 1 && !volume.isPerSlot)
@@ -22,5 +24,5 @@ export function checkCopyLabels(spec: ServiceSpec): void {
       )
     if (volumePolicyOf(spec) === 'fresh')
       throw refuse('with the volume policy fresh, tasks do not follow a standby copy: use stay, or set copies=1')
-  }
-}
+  },
+)

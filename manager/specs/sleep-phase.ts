@@ -4,7 +4,7 @@ import type { Node } from '#model/node.js'
 import type { SleepPhase } from '#model/service.js'
 import { isAsleep, sleepStateOf } from '#model/sleep.js'
 import { scaleService } from './scale-service.js'
-import type { WriteTx } from './store.js'
+import type { WriteTx } from '../store/store.js'
 
 export function setSleepPhase(tx: WriteTx, serviceId: string, kind: SleepPhase['kind'] | undefined): void {
   const { sleep: _ended, ...service } = must(tx.get('service', serviceId), 'the service is there')
@@ -17,7 +17,7 @@ export function wakeService(tx: WriteTx, serviceId: string, node: Node, timeMs: 
   const autoscale = service && autoscaleOf(service.spec)
   if (!service || !autoscale || service.pendingDelete || sleepStateOf(service) !== 'asleep') return
   if (!isAsleep(service.spec)) return setSleepPhase(tx, serviceId, undefined)
-  setSleepPhase(tx, serviceId, 'waking')
   const reason = `woke for a request or connection at node ${node.description?.hostname ?? node.id}`
-  scaleService(tx, serviceId, awakeReplicasMin(autoscale), { timeMs, kind: 'wake', reason })
+  if (scaleService(tx, serviceId, awakeReplicasMin(autoscale), { timeMs, kind: 'wake', reason }))
+    setSleepPhase(tx, serviceId, 'waking')
 }

@@ -1,5 +1,5 @@
-import type { Schedule } from '#model/cron.js'
-import type { ScheduleCursor, TimeSpan } from '#model/job-runs.js'
+import type { Schedule } from './cron.js'
+import type { ScheduleCursor, TimeSpan } from './job-runs.js'
 
 /*
  * The cursor of a schedule. It normally moves forward, so a clock that is set back repeats nothing. But a clock may also

@@ -1,17 +1,14 @@
 import { invalid } from '#base/errors.js'
-import { atLargestScale, autoscaleLabel, fullUsageOf, parseAutoscale } from '#model/autoscale.js'
+import { autoscaleLabel, fullUsageOf, parseAutoscale } from '#model/autoscale.js'
 import { httpRoutesOf } from '#model/http-route.js'
 import type { ServiceId } from '#model/ids.js'
 import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
-import { Protocol, PublishMode, type ServiceSpec } from '#model/service.js'
+import { Protocol, PublishMode } from '#model/service.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
-import type { ReadTx } from '../store/store.js'
-import { checkBackupLabels } from './backups.js'
-import { checkCopyLabels } from './copies.js'
-import { withNetworks } from './service-conflicts.js'
+import { once, type FormCheck } from './check.js'
 
-/** Throws `invalid` unless the service can scale as its label asks. */
-export function checkAutoscale(tx: ReadTx, spec: ServiceSpec): void {
+/** The service can scale as its label asks. */
+export const checkAutoscale: FormCheck = once((spec) => {
   const text = spec.labels[autoscaleLabel]
   if (text === undefined) return
   const { min, max, targets } = parseAutoscale(text)
@@ -44,9 +41,4 @@ export function checkAutoscale(tx: ReadTx, spec: ServiceSpec): void {
     throw refuse(
       `up to ${max} replicas would write to the local volume ${shared.name}. Use max=1, put {{.Task.Slot}} into its name, or set --volume-policy fresh if it is a cache`,
     )
-  // Fixed addresses, backups and standby copies may need a single task too.
-  const largest = atLargestScale(spec)
-  withNetworks(tx, largest)
-  checkBackupLabels(tx, largest)
-  checkCopyLabels(largest)
-}
+})

@@ -6,9 +6,10 @@ import { httpRoutesOf } from '#model/http-route.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ReadTx } from '../store/store.js'
+import { once, type FormCheck } from './check.js'
 
-/** Throws `invalid` unless the service can have the canary that its label asks for. */
-export function checkCanary(spec: ServiceSpec): void {
+/** The service can have the canary that its label asks for. */
+export const checkCanary: FormCheck = once((spec) => {
   const text = spec.labels[canaryLabel]
   if (text === undefined) return
   const { weight, limits } = parseCanary(text)
@@ -18,7 +19,7 @@ export function checkCanary(spec: ServiceSpec): void {
     throw invalid(
       `the canary of service ${spec.name} needs an HTTP route for ${limits ? 'max-failures' : 'weight'}. Add one, such as --http app.example.com=3000, or give only the number of tasks, as in --update-canary 1`,
     )
-}
+})
 
 /** Gives `next`, which is `old` after an update, the canary that the update begins, replaces or keeps. */
 export function withCanary(tx: ReadTx, old: Service, next: Service, nowMs: number): Service {

@@ -15,53 +15,53 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from '#model/service.js'
-import { settingFaults } from '#model/settings/faults.js'
 import { validateAnnotations, validateChoice, validateWhole } from './annotations-validate.js'
-import { validateContainer } from './container-validate.js'
+import { forEach, once, type Check, type FormCheck } from './check.js'
+import { containerChecks } from './container-validate.js'
 import { validateResources } from './resources-validate.js'
 
 /** The most tasks that one service may have. */
 const replicasMax = 100_000
 const portMax = 65_535
 
-/**
- * Checks a service's spec by itself, as SwarmKit's control API does. Throws `invalid` for the first mistake. A service
- * keeps the name it has, which an older release may have accepted.
- */
-export function validateService(spec: ServiceSpec, present?: ServiceSpec): void {
-  if (spec.name !== present?.name) validateAnnotations(spec)
-  validateTask(spec.task)
-  validateMode(spec.mode)
-  if (isJobMode(spec.mode) && (spec.update || spec.rollback))
-    throw invalid('update and rollback configuration is not supported for jobs: leave it out')
-  if (
-    (spec.mode.kind === 'global' || spec.mode.kind === 'globalJob') &&
-    spec.task.placement &&
-    spec.task.placement.maxReplicas > 0
-  ) {
-    throw invalid(
-      'replicas-max-per-node can only be used with replicated or replicated-job mode: a global service has one task a node',
-    )
-  }
-  if (spec.update) validateUpdate('update', spec.update)
-  if (spec.rollback) validateUpdate('rollback', spec.rollback)
-  if (spec.endpoint) validateEndpoint(spec.endpoint)
-  const known = new Set(present && settingFaults(present).map(({ message }) => message))
-  for (const fault of settingFaults(spec)) if (!known.has(fault.message)) throw fault
-}
+/** A service keeps the name it has, which an older release may have accepted. */
+export const checkName: Check = once((spec, { present }) => {
+  if (spec.name !== present?.spec.name) validateAnnotations(spec)
+})
 
-function validateTask(task: TaskSpec): void {
+/** The checks of a service's spec by itself, as in SwarmKit's control API. */
+export const serviceChecks: readonly FormCheck[] = [
+  once(({ task }) => validateRuntime(task)),
+  once(({ task }) => task.resources && validateResources(task.resources)),
+  once(({ task }) => task.restart && validateRestart(task.restart)),
+  forEach(
+    ({ task }) => task.placement?.constraints,
+    (constraint) => parseConstraints([constraint]),
+  ),
+  once(({ task }) => task.placement && validateWhole('max replicas per node', task.placement.maxReplicas, 0)),
+  ...containerChecks,
+  once(({ mode }) => validateMode(mode)),
+  once(validateForMode),
+  once(({ update }) => update && validateUpdate('update', update)),
+  once(({ rollback }) => rollback && validateUpdate('rollback', rollback)),
+  once(({ endpoint }) => endpoint && validateEndpoint(endpoint)),
+]
+
+function validateRuntime(task: TaskSpec): void {
   if (task.runtime !== '' && task.runtime !== 'container') {
     throw new StatusError('unsupported', `the runtime "${task.runtime}" is not supported for services: use containers`)
   }
   if (!task.container) throw invalid('TaskSpec: missing runtime')
-  if (task.resources) validateResources(task.resources)
-  if (task.restart) validateRestart(task.restart)
-  if (task.placement) {
-    parseConstraints(task.placement.constraints)
-    validateWhole('max replicas per node', task.placement.maxReplicas, 0)
+}
+
+function validateForMode({ mode, task, update, rollback }: ServiceSpec): void {
+  if (isJobMode(mode) && (update || rollback))
+    throw invalid('update and rollback configuration is not supported for jobs: leave it out')
+  if ((mode.kind === 'global' || mode.kind === 'globalJob') && task.placement && task.placement.maxReplicas > 0) {
+    throw invalid(
+      'replicas-max-per-node can only be used with replicated or replicated-job mode: a global service has one task a node',
+    )
   }
-  validateContainer(task.container)
 }
 
 function validateRestart(policy: RestartPolicy): void {

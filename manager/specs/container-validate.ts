@@ -8,30 +8,40 @@ import {
   type MountSpec,
 } from '#model/container-spec.js'
 import { isImageReference } from '#model/image-reference.js'
+import { forEach, once, type FormCheck } from './check.js'
 import { validateTemplates } from './template-validate.js'
 
 const healthDurationNsMin = 1_000_000
 const mountTypes = ['bind', 'volume', 'tmpfs', 'cluster', 'image', 'npipe']
 
+const ofContainer = (check: (container: ContainerSpec) => unknown): FormCheck =>
+  once(({ task }) => task.container && check(task.container))
+
 /**
- * Checks a task's container. The messages are SwarmKit's, which users search for. Simple checks of one field are in
- * its declaration.
+ * The checks of a task's container. The messages are SwarmKit's, which users search for. Simple checks of one field are
+ * in its declaration.
  */
-export function validateContainer(spec: ContainerSpec): void {
-  if (spec.image === '') throw invalid('ContainerSpec: image reference must be provided')
-  if (!isImageReference(spec.image)) throw invalid(`ContainerSpec: "${spec.image}" is not a valid repository/tag`)
-  containerSpec.validate(spec)
-  requireSingleLines('DNS search domain', spec.dns?.search)
-  requireSingleLines('DNS option', spec.dns?.options)
-  validateMounts(spec.mounts)
-  if (spec.healthCheck) validateHealthCheck(spec.healthCheck)
-  for (const { name, soft, hard } of spec.ulimits) {
-    if (hard !== -1 && (soft === -1 || soft > hard))
-      throw invalid(`ContainerSpec: ulimit ${name}: soft limit ${soft} must be at most the hard limit ${hard}`)
-  }
-  validateReferences('secret', spec.secrets)
-  validateReferences('config', spec.configs)
-  validateTemplates(spec)
+export const containerChecks: readonly FormCheck[] = [
+  ofContainer(validateImage),
+  ofContainer((container) => containerSpec.validate(container)),
+  ofContainer(({ dns }) => requireSingleLines('DNS search domain', dns?.search)),
+  ofContainer(({ dns }) => requireSingleLines('DNS option', dns?.options)),
+  ofContainer(({ mounts }) => validateMounts(mounts)),
+  ofContainer(({ healthCheck }) => healthCheck && validateHealthCheck(healthCheck)),
+  forEach(({ task }) => task.container?.ulimits, validateUlimit),
+  ofContainer(({ secrets }) => validateReferences('secret', secrets)),
+  ofContainer(({ configs }) => validateReferences('config', configs)),
+  ofContainer(validateTemplates),
+]
+
+function validateImage({ image }: ContainerSpec): void {
+  if (image === '') throw invalid('ContainerSpec: image reference must be provided')
+  if (!isImageReference(image)) throw invalid(`ContainerSpec: "${image}" is not a valid repository/tag`)
+}
+
+function validateUlimit({ name, soft, hard }: ContainerSpec['ulimits'][number]): void {
+  if (hard !== -1 && (soft === -1 || soft > hard))
+    throw invalid(`ContainerSpec: ulimit ${name}: soft limit ${soft} must be at most the hard limit ${hard}`)
 }
 
 function validateMounts(mounts: readonly MountSpec[]): void {

@@ -1,0 +1,112 @@
+import type { StatusError } from '#base/errors.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { settingFaults } from '#model/settings/faults.js'
+import { lostSettings } from '#model/settings/lost.js'
+import { settingWarnings } from '#model/settings/warnings.js'
+import type { ReadTx } from '../store/store.js'
+import { checkAutoscale } from './autoscale.js'
+import { checkBackupLabels, checkBackupSecrets } from './backups.js'
+import { checkCanary } from './canaries.js'
+import type { Check, CheckContext, FormCheck } from './check.js'
+import { checkCopyLabels } from './copies.js'
+import { checkFeatures } from './features.js'
+import { routeFormChecks, routeSecretChecks } from './http-routes.js'
+import { networkChecks, withNetworkIds } from './networks.js'
+import { routeConflictChecks } from './route-conflicts.js'
+import { checkScheduleLabels, checkScheduleRemoval } from './schedule.js'
+import {
+  checkFilesExist,
+  checkIngress,
+  checkPorts,
+  checkRestoredReferences,
+  checkSameService,
+  checkStartOrder,
+} from './service-conflicts.js'
+import { checkName, serviceChecks } from './service-validate.js'
+
+/** Whether the spec makes sense by itself. */
+const formChecks: readonly FormCheck[] = [
+  ...serviceChecks,
+  settingFaults,
+  ...routeFormChecks,
+  checkAutoscale,
+  checkCanary,
+  checkBackupLabels,
+  checkCopyLabels,
+]
+
+/** Whether it fits the service that is to get it, and the rest of the swarm. */
+const fitChecks: readonly Check[] = [
+  checkSameService,
+  checkRestoredReferences,
+  ...networkChecks,
+  checkIngress,
+  checkPorts,
+  ...routeConflictChecks,
+  ...routeSecretChecks,
+  checkFilesExist,
+  checkBackupSecrets,
+  checkStartOrder,
+  checkScheduleRemoval,
+  checkFeatures,
+]
+
+/** Every spec passes these, in this order. */
+const checks: readonly Check[] = [checkName, ...formChecks, checkScheduleLabels, ...fitChecks]
+
+/** How many of a service's old faults one answer names. */
+const keptFaultsMax = 10
+
+export interface Candidate extends Omit<CheckContext, 'tx'> {
+  spec: ServiceSpec
+  /** For a `pre_start` job, the service from whose spec it is made. */
+  owner?: Service | undefined
+}
+
+export interface Admitted {
+  /** As it is stored: with ids for its networks. */
+  spec: ServiceSpec
+  /** The routes and protections that the service has, and the spec lacks. */
+  losses: string[]
+  /** The losses, and what else the user should know. */
+  warnings: string[]
+}
+
+/**
+ * Decides whether a service may have a spec. Throws the first fault that is new. One that the stored spec has too is only
+ * a warning: an older release has accepted it, or the swarm has changed since, and the service must stay manageable.
+ */
+export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): Admitted {
+  const context = { tx, ...rest }
+  const old = rest.present?.spec
+  const spec = withNetworkIds(tx, given)
+  const stored = old ?? owner?.spec
+  // The form of a restored or derived spec was accepted once, but its ports or secrets may be gone by now.
+  const isFormAccepted = rest.isRollback || owner !== undefined
+  const kept = new Set<string>()
+  for (const check of checks) {
+    let known: Set<string> | undefined
+    for (const fault of check(spec, context)) {
+      known ??= new Set(stored && messagesOf(check(stored, context)))
+      if (!known.has(fault.message) && !(isFormAccepted && !fitChecks.includes(check))) throw fault
+      if (kept.size < keptFaultsMax) kept.add(`service ${spec.name} keeps a fault that it had before: ${fault.message}`)
+    }
+  }
+  const losses = old ? lostSettings(old, spec) : []
+  return { spec, losses, warnings: [...losses, ...settingWarnings(spec), ...kept] }
+}
+
+/** Whether a spec can be read at all, for work that comes before its admission. */
+export function isWellFormed(spec: ServiceSpec): boolean {
+  return formChecks.every((check) => messagesOf(check(spec, undefined)).length === 0)
+}
+
+/** Why the spec that a service has would not be admitted today. */
+export function faultsOf(tx: ReadTx, present: Service, nowMs: number): string[] {
+  const context = { tx, nowMs, id: present.id, present, isRollback: false }
+  return checks.flatMap((check) => messagesOf(check(present.spec, context)))
+}
+
+function messagesOf(faults: Iterable<StatusError>): string[] {
+  return Array.from(faults, ({ message }) => message)
+}

@@ -1,0 +1,40 @@
+import { invalid, messageOf } from '#base/errors.js'
+import { atLargestScale } from '#model/autoscale.js'
+import { mountsWithBackups } from '#model/backup-labels.js'
+import { parseBackupLabels } from '#model/backup-settings.js'
+import type { MountSpec } from '#model/container-spec.js'
+import type { ServiceId } from '#model/ids.js'
+import { slotCountOf } from '#model/local-volumes.js'
+import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../store/backup-plans.js'
+import { forEach, listing, type Check, type FormCheck } from './check.js'
+
+const about = ({ source, target }: MountSpec, reason: string): string => `volume ${source || `at ${target}`}: ${reason}`
+
+/** The backups that the labels of the spec's volumes ask for can be made. */
+export const checkBackupLabels: FormCheck = forEach(
+  ({ task }) => mountsWithBackups(task),
+  (mount, spec) => {
+    parseBackupLabels(mount.source, mount.volume?.labels ?? {}, 'service')
+    const refuse = (reason: string): Error => invalid(about(mount, reason))
+    const volume = volumeOfMount({ id: 'new' as ServiceId, spec }, mount, 1)
+    const slots = slotCountOf(atLargestScale(spec))
+    if (!volume) throw refuse('only a local volume whose name stays the same from task to task can have backups')
+    if (slots === undefined)
+      throw refuse('a global service has one on each node: label each with "skep volume create" on its node instead')
+    if (slots > 1 && !volume.isPerSlot)
+      throw refuse(
+        `${slots} replicas have no single volume to back up: use one replica, or put {{.Task.Slot}} into its name`,
+      )
+  },
+)
+
+/** The secrets of those backups have credentials for their repositories. */
+export const checkBackupSecrets: Check = listing(function* (spec, { tx, id }) {
+  for (const { mount, settings } of scheduledMountsOf(tx, { id, spec })) {
+    try {
+      findBackupSecret(tx, settings)
+    } catch (thrown) {
+      yield about(mount, messageOf(thrown))
+    }
+  }
+})

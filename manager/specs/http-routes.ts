@@ -1,0 +1,70 @@
+import { rfc3339 } from '#base/clock.js'
+import { invalid, messageOf } from '#base/errors.js'
+import { httpLabel, httpRoutesOf, namesOf, routeAddress, type HttpRoute } from '#model/http-route.js'
+import type { SecretSpec } from '#model/secret.js'
+import type { ServiceSpec } from '#model/service.js'
+import { checkCoversName } from '#pki/own-certificate.js'
+import { backdateMs } from '#pki/root-ca.js'
+import { certificateIn, usersIn } from '../store/route-secrets.js'
+import { forEach, once, type Check, type FormCheck } from './check.js'
+
+const routesOf = ({ labels }: ServiceSpec): readonly HttpRoute[] => httpRoutesOf(labels)
+
+export const routeFormChecks: readonly FormCheck[] = [
+  once(({ task }) => {
+    if (task.container?.labels[httpLabel] !== undefined)
+      throw invalid(
+        `${httpLabel} is a label of services, not of containers: use --http, or in a stack file "x-http" or "deploy.labels"`,
+      )
+  }),
+  forEach(routesOf, checkWildcard),
+]
+
+/** The secrets of the routes have what the routes need. */
+export const routeSecretChecks: readonly Check[] = [
+  forEach(routesOf, (route, _spec, { tx }) => checkSecrets([route], (name) => tx.byName('secret', name)?.spec)),
+  forEach(routesOf, ({ certificateSecret: name }, _spec, { tx, nowMs }) => {
+    const secret = name === undefined ? undefined : tx.byName('secret', name)
+    if (secret) checkValidNow(secret.spec, nowMs)
+  }),
+]
+
+/** Browsers and OpenSSL match a wildcard in a certificate only if two labels follow it. */
+function checkWildcard({ name, https }: HttpRoute): void {
+  if (https !== 'off' && /^\*\.[^.]+$/.test(name))
+    throw invalid(
+      `clients accept no certificate for ${name}: use a longer name such as *.app${name.slice(1)}, list the names, or add https=off`,
+    )
+}
+
+/** An own certificate replaces the one in use on all nodes at once, so a file from last year would break a working site. */
+export function checkValidNow(secret: SecretSpec, nowMs: number): void {
+  const { notBeforeMs, notAfterMs } = certificateIn(secret)
+  if (nowMs + backdateMs >= notBeforeMs && nowMs < notAfterMs) return
+  throw invalid(
+    `the certificate in secret ${secret.name} is valid from ${rfc3339(notBeforeMs)} to ${rfc3339(notAfterMs)}, and it is ${rfc3339(nowMs)}: use a current one`,
+  )
+}
+
+/** Throws `invalid` if a route cannot use the content of one of its secrets. */
+export function checkSecrets(
+  routes: readonly HttpRoute[],
+  findSecret: (name: string) => SecretSpec | undefined,
+  checksNames = true,
+): void {
+  for (const route of routes) {
+    const useSecret = (name: string | undefined, use: (secret: SecretSpec) => void): void => {
+      const secret = name === undefined ? undefined : findSecret(name)
+      try {
+        if (secret) use(secret)
+      } catch (thrown) {
+        throw invalid(`HTTP route ${routeAddress(route)} cannot use secret ${name}: ${messageOf(thrown)}`, thrown)
+      }
+    }
+    useSecret(route.basicAuthSecret, usersIn)
+    useSecret(route.certificateSecret, (secret) => {
+      const { leaf } = certificateIn(secret)
+      if (checksNames) for (const name of namesOf(route)) checkCoversName(leaf, name)
+    })
+  }
+}

@@ -1,0 +1,107 @@
+import { addressesOf, httpRoutesOf, secretsOf, type HttpRoute } from '#model/http-route.js'
+import type { HttpSettings } from '#model/http-settings.js'
+import { isPredefinedNetwork } from '#model/network.js'
+import { isJobMode, Protocol, type PortConfig, type Service } from '#model/service.js'
+import { httpSettingsIn } from '../store/http-settings.js'
+import type { ReadTx } from '../store/store.js'
+import { listing, type Check } from './check.js'
+
+type ProxyPorts = Pick<HttpSettings, 'httpPort' | 'httpsPort'>
+
+/** The first service that publishes one of the ports, in either mode. It looks at every service. */
+export function publisherOf(
+  tx: ReadTx,
+  ports: ProxyPorts,
+  exceptId?: string,
+): { service: Service; port: number } | undefined {
+  for (const service of tx.list('service')) {
+    const port = proxyPortAmong(service.spec.endpoint?.ports, ports) ?? proxyPortAmong(service.endpoint?.ports, ports)
+    if (port !== undefined && service.id !== exceptId) return { service, port }
+  }
+  return undefined
+}
+
+const publishedProxyPort = listing(function* (spec, { tx, id: serviceId }) {
+  if (!spec.endpoint?.ports.length) return
+  const ports = httpSettingsIn(tx)
+  const port = proxyPortAmong(spec.endpoint.ports, ports)
+  if (port === undefined) return
+  const routed = httpRoutesOf(spec.labels).length > 0 ? spec : otherRoutedService(tx, serviceId)?.spec
+  if (!routed) return
+  yield `port '${port}' is already in use by the proxy for the HTTP routes of service '${routed.name}': publish another port, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
+})
+
+const unreachableTasks = listing(function* ({ name, labels, mode, task }, { tx }) {
+  if (httpRoutesOf(labels).length === 0) return
+  if (isJobMode(mode))
+    yield `job ${name} cannot have HTTP routes, because its tasks end: use the mode replicated or global`
+  for (const { target } of task.networks) {
+    const network = tx.get('network', target)
+    if (network && isPredefinedNetwork(network) && ['host', 'none'].includes(network.spec.name))
+      yield `service ${name} cannot have HTTP routes on network ${network.spec.name}, because its tasks have no address of their own: use an overlay network, or leave the network out`
+  }
+})
+
+const takenAddress = listing(function* (spec, { tx, id: serviceId }) {
+  const isOther = ({ id }: Service): boolean => id !== serviceId
+  const certificates = new Map<string, string>()
+  for (const route of httpRoutesOf(spec.labels)) {
+    for (const address of addressesOf(route)) {
+      const other = tx.servicesWithRoute('address', address).find(isOther)
+      if (other)
+        yield `HTTP route ${address} is already in use by service '${other.spec.name}' (${other.id}): choose another name or path, or remove the route there first`
+    }
+    if (route.certificateSecret === undefined) continue
+    const own = certificates.get(route.name) ?? route.certificateSecret
+    certificates.set(route.name, own)
+    const hasOtherCertificate = ({ name, certificateSecret }: HttpRoute): boolean =>
+      name === route.name && certificateSecret !== undefined && certificateSecret.toLowerCase() !== own.toLowerCase()
+    const other = hasOtherCertificate(route)
+      ? spec
+      : tx
+          .servicesWithRoute('certificate', route.name)
+          .find((service) => isOther(service) && httpRoutesOf(service.spec.labels).some(hasOtherCertificate))?.spec
+    if (other)
+      yield `${route.name} already has its certificate from another secret, by a route of service '${other.name}': give cert= in only one route of a name`
+  }
+})
+
+const missingSecret = listing(function* (spec, { tx }) {
+  for (const route of httpRoutesOf(spec.labels)) {
+    const missing = secretsOf(route).find((name) => tx.byName('secret', name)?.internal !== false)
+    if (missing !== undefined)
+      yield `secret not found: ${missing} (HTTP route ${route.name}${route.path}): create it with "skep secret create ${missing} FILE"`
+  }
+})
+
+/** Only the swarm's first route has to look at all services: from then on, none can publish the ports. */
+const takenProxyPort = listing(function* (spec, { tx, id: serviceId }) {
+  if (httpRoutesOf(spec.labels).length === 0 || tx.servicesWithRoute('any', '', 1).length > 0) return
+  const ports = httpSettingsIn(tx)
+  const found = publisherOf(tx, ports, serviceId)
+  if (!found) return
+  const { service, port } = found
+  yield `HTTP routes need port '${port}', which is already in use by service '${service.spec.name}' (${service.id}): remove the port there, or move the proxy with "skep swarm update ${flagOf(port, ports)} PORT"`
+})
+
+/** Whether the spec fits the swarm's HTTP routes. */
+export const routeConflictChecks: readonly Check[] = [
+  publishedProxyPort,
+  unreachableTasks,
+  takenAddress,
+  missingSecret,
+  takenProxyPort,
+]
+
+function otherRoutedService(tx: ReadTx, serviceId: string | undefined): Service | undefined {
+  return tx.servicesWithRoute('any', '', 2).find(({ id }) => id !== serviceId)
+}
+
+function proxyPortAmong(ports: readonly PortConfig[] = [], { httpPort, httpsPort }: ProxyPorts): number | undefined {
+  return ports.find(
+    ({ protocol, publishedPort }) =>
+      protocol === Protocol.tcp && (publishedPort === httpPort || publishedPort === httpsPort),
+  )?.publishedPort
+}
+
+const flagOf = (port: number, { httpPort }: ProxyPorts): string => (port === httpPort ? '--http-port' : '--https-port')

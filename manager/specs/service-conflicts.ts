@@ -1,0 +1,86 @@
+import { invalid, StatusError } from '#base/errors.js'
+import { PublishMode, type PortConfig, type Service } from '#model/service.js'
+import { forEach, listing, once, type Check } from './check.js'
+
+/** An update keeps the name and the mode. */
+export const checkSameService: Check = once(({ name, mode }, { present }) => {
+  if (!present) return
+  if (present.spec.mode.kind !== mode.kind)
+    throw new StatusError('unsupported', 'service mode change is not allowed: remove the service and create it again')
+  if (present.spec.name !== name)
+    throw new StatusError('unsupported', 'renaming services is not supported: create a new one and remove the old one')
+})
+
+/** The user did not name these networks, secrets and configs, so "not found" would not explain a refused rollback. */
+export const checkRestoredReferences: Check = listing(({ task: { networks, container } }, { tx, isRollback }) => {
+  if (!isRollback) return []
+  return [
+    ...networks.flatMap(({ target }) =>
+      tx.get('network', target)?.pendingDelete === false ? [] : `network ${target}`,
+    ),
+    ...(container?.secrets ?? []).flatMap(({ id, name }) => (tx.get('secret', id) ? [] : `secret ${name}`)),
+    ...(container?.configs ?? []).flatMap(({ id, name }) => (tx.get('config', id) ? [] : `config ${name}`)),
+  ].map((missing) => `its previous spec needs ${missing}, which was removed`)
+})
+
+/** The secrets and configs that the spec names by id exist. */
+export const checkFilesExist: Check = listing(function* ({ task: { container } }, { tx }) {
+  if (!container) return
+  for (const table of ['secret', 'config'] as const) {
+    const missing = container[`${table}s`].filter(({ id }) => !tx.get(table, id)).map(({ name }) => name)
+    if (missing.length > 0) yield `${table}${missing.length > 1 ? 's' : ''} not found: ${missing.join(', ')}`
+  }
+  const { credentialSpec } = container.privileges ?? {}
+  if (credentialSpec && credentialSpec.config !== '' && !tx.get('config', credentialSpec.config))
+    yield `config not found: ${credentialSpec.config} (the credential spec)`
+})
+
+/** Services must not wait for each other, or none of them starts. */
+export const checkStartOrder: Check = forEach(
+  ({ before }) => before?.dependsOn,
+  (dependency, spec, { tx }) => {
+    const seen = new Set<string>()
+    const visit = (name: string, path: readonly string[]): void => {
+      if (name === spec.name)
+        throw invalid(`dependency cycle detected: ${[...path, name].join(' -> ')}: none of them would start`)
+      if (seen.has(name)) return
+      seen.add(name)
+      for (const { service } of tx.byName('service', name)?.spec.before?.dependsOn ?? [])
+        visit(service, [...path, name])
+    }
+    if (dependency.service === '') throw invalid(`service ${spec.name} depends on a service without a name`)
+    visit(dependency.service, [spec.name])
+  },
+)
+
+/**
+ * No other service publishes the same port. An ingress port is taken on every node; in host mode, two services may
+ * publish the same port on different nodes.
+ */
+export const checkPorts: Check = listing(function* ({ endpoint }, { tx, id }) {
+  const wanted = (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0)
+  if (wanted.length === 0) return
+  for (const service of tx.list('service')) {
+    if (service.id === id) continue
+    for (const taken of portsOf(service))
+      for (const port of wanted) {
+        if (port.publishedPort !== taken.publishedPort || port.protocol !== taken.protocol) continue
+        const inUse = `port '${port.publishedPort}' is already in use by service '${service.spec.name}' (${service.id})`
+        if (taken.publishMode === PublishMode.ingress) yield `${inUse} as an ingress port`
+        else if (port.publishMode === PublishMode.ingress) yield `${inUse} as a host-published port`
+      }
+  }
+})
+
+/** Ports in the routing mesh need an ingress network. The words are SwarmKit's. */
+export const checkIngress: Check = once(({ endpoint }, { tx }) => {
+  if (!endpoint?.ports.some(({ publishMode }) => publishMode === PublishMode.ingress) || tx.ingressNetwork()) return
+  throw invalid(
+    'service needs ingress network, but no ingress network is present: make one with "network create --driver overlay --ingress NAME", or publish with mode=host',
+  )
+})
+
+/** The ports that the spec names, and those that the allocator chose. */
+function portsOf(service: Service): PortConfig[] {
+  return [...(service.spec.endpoint?.ports ?? []), ...(service.endpoint?.ports ?? [])]
+}

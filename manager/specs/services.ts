@@ -1,0 +1,40 @@
+import { invalid, StatusError } from '#base/errors.js'
+import { httpRoutesOf, routeAddress } from '#model/http-route.js'
+import type { ServiceId } from '#model/ids.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { limited } from '#model/settings/warnings.js'
+import type { WriteTx } from '../store/store.js'
+import { writeSpec, type Origin, type Written } from './write-spec.js'
+
+/*
+ * What users do to services, within a transaction. `service` is as the transaction has it. A refusal throws a
+ * `StatusError` and writes no service.
+ */
+
+/** For volumes that exist already, call `findPresentVolumes` before the transaction and `recordPresentVolumes` in it. */
+export function createService(tx: WriteTx, id: ServiceId, spec: ServiceSpec, origin: Origin): Written {
+  return writeSpec(tx, { cause: 'create', id, spec }, origin)
+}
+
+export function updateService(tx: WriteTx, service: Service, spec: ServiceSpec, origin: Origin): Written {
+  return writeSpec(tx, { cause: 'update', service, spec }, origin)
+}
+
+export function rollBackService(tx: WriteTx, service: Service, origin: Origin): Written {
+  const { name } = service.spec
+  if (!service.previousSpec) throw invalid(`service ${name} does not have a previous spec`)
+  try {
+    return writeSpec(tx, { cause: 'rollback', service }, origin)
+  } catch (thrown) {
+    if (!(thrown instanceof StatusError) || thrown.kind === 'outOfSequence') throw thrown
+    throw invalid(`service ${name} cannot be rolled back: ${thrown.message}`, thrown)
+  }
+}
+
+/** The warnings name the routes that go with the service. */
+export function removeService(tx: WriteTx, service: Service): Written {
+  tx.remove('service', service.id)
+  const { name, labels } = service.spec
+  const routes = httpRoutesOf(labels).map((route) => `the HTTP route ${routeAddress(route)}`)
+  return { service, warnings: limited(routes, 'routes').map((route) => `removing service ${name} removes ${route}`) }
+}

@@ -1,0 +1,169 @@
+import { must, unreachable } from '#base/assert.js'
+import { invalid, StatusError } from '#base/errors.js'
+import { describeActor, type Actor } from '#model/actor.js'
+import { withScaledReplicas } from '#model/autoscale.js'
+import type { ServiceId } from '#model/ids.js'
+import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
+import { recordDecision } from '../store/decisions.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { admit, type Admitted } from './admit.js'
+import { withCanary } from './canaries.js'
+import { useServiceFeatures } from './features.js'
+import { withScheduleIfValid } from './schedule.js'
+import { keepsPrevious } from './worked.js'
+
+/** A spec to write, and why. `service` is as the transaction has it, with the caller's changes to other fields. */
+export type SpecChange =
+  | { cause: 'create'; id: ServiceId; spec: ServiceSpec }
+  /** The job that runs a hook of `owner`. */
+  | { cause: 'pre-start'; id: ServiceId; spec: ServiceSpec; owner: Service }
+  | { cause: 'update'; service: Service; spec: ServiceSpec }
+  /** A secret or config has new content. */
+  | { cause: 'new-file'; service: Service; spec: ServiceSpec }
+  /** A dependency was updated. There is nothing to roll back to, so the previous spec stays. */
+  | { cause: 'restart'; service: Service; spec: ServiceSpec }
+  /** Autoscaling, sleep or a wake. No update starts, and versions and the status of the last update stay. */
+  | { cause: 'scale'; service: Service; spec: ServiceSpec }
+  | { cause: 'rollback'; service: Service }
+  /** An automatic rollback. `message` says what has failed. */
+  | { cause: 'failed-update'; service: Service; message: string }
+
+/** Who asks, and when. */
+export interface Origin {
+  actor: Actor
+  nowMs: number
+}
+
+export interface Written {
+  service: Service
+  /** For the answer to whoever asked. */
+  warnings: string[]
+}
+
+/** In the status of an automatic rollback, this comes before what it takes away. */
+export const lossesMark = '. Warning: '
+
+/**
+ * Admits a spec and stores it. Nothing else sets a service's `spec`, `previousSpec` or their versions. A spec that is not
+ * admitted throws a `StatusError` before anything is written, so the transaction can go on.
+ */
+export function writeSpec(tx: WriteTx, change: SpecChange, { actor, nowMs }: Origin): Written {
+  const [id, present] = 'service' in change ? [change.service.id, change.service] : [change.id, undefined]
+  const asked = 'spec' in change ? change.spec : previousSpecOf(change.service)
+  const admitted = admit(tx, {
+    id,
+    present,
+    nowMs,
+    spec: change.cause === 'scale' ? asked : withScaledReplicas(asked, present?.spec),
+    isRollback: !('spec' in change),
+    owner: 'owner' in change ? change.owner : undefined,
+  })
+  if ('service' in change)
+    tx.update('service', withScheduleIfValid(tx, changed(tx, change, admitted, nowMs), change.service, nowMs))
+  else tx.create('service', withScheduleIfValid(tx, created(id, admitted.spec, nowMs), undefined, nowMs))
+  useServiceFeatures(tx, admitted.spec)
+  // The answer reaches one client at most. Whoever else misses the route finds this in the events and in `inspect`.
+  if (admitted.losses.length > 0) {
+    const what = 'spec' in change ? 'update' : 'rollback'
+    const reason = `${what} by ${describeActor(actor)}: ${admitted.losses.join('; ')}`
+    recordDecision(tx, id, { timeMs: nowMs, kind: 'setting-removed', reason })
+  }
+  return { service: must(tx.get('service', id), 'a written service is there'), warnings: admitted.warnings }
+}
+
+function previousSpecOf({ previousSpec }: Service): ServiceSpec {
+  if (!previousSpec) throw invalid('there is no previous spec to roll back to')
+  return previousSpec
+}
+
+function created(id: ServiceId, spec: ServiceSpec, nowMs: number): Omit<Service, 'meta'> {
+  const jobStatus = { jobIteration: 0, lastExecutionMs: nowMs }
+  return { id, spec, specVersion: 0, pendingDelete: false, ...(isJobMode(spec.mode) && { jobStatus }) }
+}
+
+function changed(
+  tx: ReadTx,
+  change: Extract<SpecChange, { service: Service }>,
+  { spec, losses }: Admitted,
+  nowMs: number,
+): Service {
+  const { service } = change
+  switch (change.cause) {
+    case 'update':
+      return updated(tx, service, spec, nowMs)
+    case 'new-file':
+      // A job gets the new content with its next run: a changed file is no reason to repeat it.
+      return isJobMode(spec.mode) ? { ...service, spec } : updated(tx, service, spec, nowMs)
+    case 'restart':
+      return withNewVersion(tx, service, spec)
+    case 'scale':
+      return { ...service, spec }
+    case 'rollback': {
+      const hasFailed = service.canary !== undefined || service.updateStatus?.state === UpdateState.paused
+      return {
+        ...rolledBack(service, spec),
+        // A second rollback must not lead to a spec whose tasks failed, or that was never promoted.
+        ...(!hasFailed && { previousSpec: service.spec }),
+        updateStatus: {
+          state: UpdateState.rollbackStarted,
+          startedAtMs: nowMs,
+          message: 'manually requested rollback',
+        },
+      }
+    }
+    case 'failed-update': {
+      const message = losses.length > 0 ? change.message + lossesMark + losses.join('; ') : change.message
+      const updateStatus = { ...service.updateStatus, state: UpdateState.rollbackStarted, message }
+      return { ...rolledBack(service, spec), updateStatus }
+    }
+    default:
+      return unreachable(change)
+  }
+}
+
+/** The service with a new spec, which its orchestrator then rolls out. A job runs again. */
+function updated(tx: ReadTx, service: Service, spec: ServiceSpec, nowMs: number): Service {
+  const next = {
+    ...withNewVersion(tx, service, spec),
+    ...(keepsPrevious(tx, service, spec)
+      ? {}
+      : { previousSpec: service.spec, previousSpecVersion: service.specVersion }),
+    ...(isJobMode(spec.mode) && {
+      jobStatus: { jobIteration: (service.jobStatus?.jobIteration ?? 0) + 1, lastExecutionMs: nowMs },
+    }),
+  }
+  return withCanary(tx, service, next, nowMs)
+}
+
+/**
+ * The version is one that no spec of the service had before. It is lower than the version that the write gets, so that
+ * clients who have seen the write are known to have seen the spec.
+ */
+function withNewVersion(tx: ReadTx, { updateStatus: _, ...service }: Service, spec: ServiceSpec): Service {
+  const { meta, specVersion, previousSpecVersion = 0 } = service
+  // A write that is under way has no version yet.
+  const next = meta.version > 0 ? meta.version : Math.max(tx.index, specVersion + 1, previousSpecVersion + 1)
+  return { ...service, spec, specVersion: next }
+}
+
+function rolledBack({ previousSpec: _, canary: _ended, ...service }: Service, spec: ServiceSpec): Service {
+  return {
+    ...service,
+    spec,
+    specVersion: service.previousSpecVersion ?? 0,
+    // Tells clients that have seen the replaced spec from those that know this one.
+    previousSpecVersion: service.specVersion,
+    rollbackVersion: Math.max(0, service.meta.version),
+  }
+}
+
+/** As `writeSpec`, for a loop, which has nobody to throw at. Returns why the spec was refused, if it was. */
+export function tryWriteSpec(tx: WriteTx, change: SpecChange, origin: Origin): string | undefined {
+  try {
+    writeSpec(tx, change, origin)
+    return undefined
+  } catch (thrown) {
+    if (thrown instanceof StatusError && thrown.kind !== 'outOfSequence') return thrown.message
+    throw thrown
+  }
+}

@@ -1,0 +1,19 @@
+/** Who asks for a change, as far as a daemon can know. */
+export type Actor =
+  /** A client without a certificate: on the daemon's socket, also over ssh, or on plain TCP. */
+  | { kind: 'socket' }
+  /** A client with a TLS certificate, by its common name. */
+  | { kind: 'tls'; name: string }
+  /** One of the leader's loops. */
+  | { kind: 'loop'; name: string }
+  /** The request came through a manager of an older release. */
+  | { kind: 'unknown' }
+
+export const unknownActor: Actor = { kind: 'unknown' }
+
+/** For sentences such as `update by TLS client ci`. */
+export function describeActor(actor: Actor): string {
+  if (actor.kind === 'tls') return `TLS client ${actor.name}`
+  if (actor.kind === 'loop') return `the leader (${actor.name})`
+  return actor.kind === 'socket' ? "a client of the daemon's socket" : 'an unknown client'
+}
