@@ -3,6 +3,7 @@ import { SimCluster } from './cluster.js'
 import { promotesAfterStop, restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
 import { live, shortLife, shortSeeds } from './life.js'
 import { arrivesAfterRefusal, arrivesInLaterTerm, arrivesInSameTerm, repeatsAfterRemoval } from './repeated-writes.js'
+import { pausesAtTakenPort } from './refused-rollback.js'
 import { readsAtReplacedLeader } from './replaced-leader.js'
 import { allocatesAtNewLeader } from './reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from './slow-stops.js'
@@ -71,6 +72,8 @@ describe('a simulated swarm', () => {
   it('starts a task that follows a label only after the old one has stopped', followsLabel)
 
   it('fills a slot again only after its last task has stopped on another node', scalesDownAndUp)
+
+  it('pauses an update whose rollback needs a port that is taken', pausesAtTakenPort)
 
   it('lets released addresses rest under the next leader', allocatesAtNewLeader)
 

@@ -24,6 +24,7 @@ import { hostPortFilter } from '#manager/scheduler/filters/host-port.js'
 import { readyFilter } from '#manager/scheduler/filters/ready.js'
 import { GenericPool } from '#manager/scheduler/generic.js'
 import { NodeInfo } from '#manager/scheduler/node-info.js'
+import type { WriteTx } from '#manager/store/store.js'
 import { Transaction } from '#manager/store/transaction.js'
 import { VolumeHomes } from '#manager/store/volume-homes.js'
 import { LeaderTracker } from '#manager/leader-tracker.js'
@@ -41,6 +42,7 @@ import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
+import { pausesAtTakenPort } from '../cluster/refused-rollback.js'
 import { arrivesAfterRefusal, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
 import { allocatesAtNewLeader } from '../cluster/reused-addresses.js'
@@ -105,6 +107,21 @@ export const clusterFaults: readonly PlantedFault[] = [
     name: 'a port is published by two services',
     plant: () => replaceMethod(PortSpace.prototype, 'choose', () => () => 30_000),
     check: life(123),
+  },
+  {
+    name: 'an automatic rollback passes no admission',
+    plant: () =>
+      replaceMethod(
+        UpdateSupervisor.prototype,
+        'act',
+        (original) =>
+          function (this: unknown, tx: WriteTx, id: string, action: { kind: string }) {
+            if (action.kind !== 'rollback') return original.call(this, tx, id, action)
+            const failed = must(tx.get('service', id), 'the service is there')
+            return tx.update('service', { ...failed, spec: failed.previousSpec ?? failed.spec })
+          },
+      ),
+    check: pausesAtTakenPort,
   },
   {
     name: 'two networks have one VXLAN identifier',
