@@ -56,6 +56,8 @@ export class RepeatedWrite {
       if (kind !== 'deadline' && (this.isRecorded || guardedByNameOrVersion.test(this.method))) return
       throw this.unknownOutcome
     }
+    // A manager that was demoted meanwhile is refused before the leader looks for an earlier attempt.
+    if (kind === 'forbidden' || kind === 'unauthorized') throw this.unknownOutcome ?? failure
     // Without the record, an earlier attempt may have succeeded and caused this refusal.
     if (!this.isRecorded && (kind === 'outOfSequence' || kind === 'conflict')) throw this.unknownOutcome ?? failure
     throw failure
