@@ -1,5 +1,5 @@
 import type { HttpRoute } from '#model/http-route.js'
-import type { SleepState } from '#model/network-table.js'
+import type { OwnPorts, SleepState } from '#model/network-table.js'
 
 /**
  * Everything that a node's proxy serves. No part of it is changed in place. A list or map that is the same object as in
@@ -44,6 +44,7 @@ export interface ProxyTask {
   isServing: boolean
   /** Its share of the requests, relative to the other tasks of its service: 1 (the default) to 256. */
   weight?: number
+  ownPorts?: OwnPorts
 }
 
 export interface ProxyKeyPair {

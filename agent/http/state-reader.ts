@@ -74,8 +74,9 @@ export class ProxyStateReader {
     const local = service.preferLocal ? serving.filter(({ nodeId }) => nodeId === this.nodeId) : []
     const chosen = new Set(local.length > 0 ? local : preferReachable(serving, lost))
     const tasks = endpoints.flatMap((endpoint) => {
-      const [address] = endpoint.addresses
-      return address === undefined ? [] : [{ id: endpoint.taskId, address, isServing: chosen.has(endpoint) }]
+      const { taskId: id, addresses, ownPorts } = endpoint
+      const [address] = addresses
+      return address === undefined ? [] : [{ id, address, isServing: chosen.has(endpoint), ...(ownPorts && { ownPorts }) }]
     })
     const weighted = canaryRow === undefined ? tasks : withCanaryWeights(tasks, JSON.parse(canaryRow) as CanaryRow)
     return { service, endpoints, canaryRow, tasks: weighted }

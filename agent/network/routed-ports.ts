@@ -7,6 +7,7 @@ import type { ContainerInspectResponse } from '#model/engine-api/container.js'
 import { httpAddressOf, isHttpNetwork } from '#model/http-network.js'
 import { httpLabel, parseHttpRoutes } from '#model/http-route.js'
 import { mayBeAwaited } from '#model/sleep.js'
+import { portOfTask } from '#model/task-routes.js'
 import type { Task } from '#model/task.js'
 import type { ClusterTables } from './tables/cluster-tables.js'
 
@@ -112,9 +113,10 @@ export class RoutedPorts {
     const table = this.deps.tables.networks.get(
       networks.find(({ network }) => isHttpNetwork(network.spec))?.network.id ?? '',
     )
-    if (!table?.endpoints.has(id)) return undefined
+    const row = table?.endpoints.get(id)
+    if (!table || !row) return undefined
     const label = table.services.get(serviceId)?.http?.label
-    return label === undefined ? [] : [...new Set(parseHttpRoutes(label).map(({ port }) => port))]
+    return label === undefined ? [] : [...new Set(parseHttpRoutes(label).map(({ port }) => portOfTask(row.ownPorts, port)))]
   }
 
   private async findClosedPort(

@@ -1,4 +1,6 @@
 import { deepEqual } from '#model/equality.js'
+import { isHttpNetwork } from '#model/http-network.js'
+import { httpLabel } from '#model/http-route.js'
 import type { NetworkId, NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import {
@@ -12,6 +14,7 @@ import { valueOf } from '#model/settings/setting.js'
 import { NodeState, type Node } from '#model/node.js'
 import { EndpointMode, type Service } from '#model/service.js'
 import { sleepStateOf } from '#model/sleep.js'
+import { ownPortsOf } from '#model/task-routes.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
@@ -99,9 +102,8 @@ export class NetworkTables {
         return network ? this.setNetwork(network) : this.dropNetwork(id)
       }
       case 'service': {
-        const { id, spec } = event.object
-        const isNews = event.old && listsStartingTasks(event.old.spec.labels) !== listsStartingTasks(spec.labels)
-        const tasks = isNews ? tx.tasksByService(id) : []
+        const { id } = event.object
+        const tasks = event.old && concernsTaskRows(event.old, event.object) ? tx.tasksByService(id) : []
         return [...this.setService(id, tx.get('service', id)), ...tasks.flatMap((one) => this.setTask(tx, one.id, one))]
       }
       case 'task':
@@ -215,6 +217,7 @@ export class NetworkTables {
     const away = task?.spec.attachment !== undefined && isDown(tx.get('node', task.nodeId))
     const endpoints = task && !away ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
     if (task && isListedAsStarting(tx, task)) for (const row of endpoints) row.starting = true
+    if (task) addOwnPorts(tx, task, endpoints)
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )
@@ -294,6 +297,20 @@ function stepOf<Row extends NetworkEndpoint | NetworkService>(
   if (!before) return serves(after) ? undefined : 'added'
   if (!after) return 'serving' in before ? 'ended' : undefined
   return serves(after) ? 'serving' : undefined
+}
+
+/** Whether the rows of a service's tasks may differ after this change of the service. */
+function concernsTaskRows(old: Service, next: Service): boolean {
+  if (listsStartingTasks(old.spec.labels) !== listsStartingTasks(next.spec.labels)) return true
+  return old.specVersion !== next.specVersion && next.spec.labels[httpLabel] !== undefined
+}
+
+function addOwnPorts(tx: ReadTx, task: Task, rows: NetworkEndpoint[]): void {
+  const networkId = task.networks.find(({ network }) => isHttpNetwork(network.spec))?.network.id
+  const row = rows.find((one) => one.networkId === networkId)
+  const service = row && tx.get('service', task.serviceId)
+  const ownPorts = service && ownPortsOf(service, task)
+  if (row && ownPorts) row.ownPorts = ownPorts
 }
 
 /** Whether a change concerns a task on some network. */

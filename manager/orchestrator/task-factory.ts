@@ -2,11 +2,12 @@ import type { IdSource } from '#base/id.js'
 import type { Cluster } from '#model/cluster.js'
 import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import { canJoinHttpNetwork, httpAddressOf } from '#model/http-network.js'
-import { httpRoutesOf } from '#model/http-route.js'
+import { httpLabel, httpRoutesOf } from '#model/http-route.js'
 import type { TaskId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
-import { mayStart, UpdateState, type Service, type TaskSpec } from '#model/service.js'
+import { mayStart, UpdateState, type Service, type ServiceSpec, type TaskSpec } from '#model/service.js'
+import { routeLabelsOf } from '#model/task-routes.js'
 import { TaskState } from '#model/task-state.js'
 import { pendingScheduling, type Task } from '#model/task.js'
 import { matchesPlacement } from './placement.js'
@@ -109,16 +110,26 @@ export function serviceForReplacement(service: Service, task: Task): Service {
 export function serviceForEmptySlot(service: Service): Service {
   const { canary, previousSpec: stable, previousSpecVersion = 0 } = service
   if (!canary || !stable) return service
-  const { endpoint: _, ...rest } = service.spec
-  const spec = { ...rest, task: stable.task, ...(stable.endpoint && { endpoint: stable.endpoint }) }
-  return { ...service, spec, specVersion: previousSpecVersion }
+  return inVersion(service, stable, previousSpecVersion)
 }
 
 /** The service with the spec that the task was made from. */
 export function serviceInVersionOf(service: Service, task: Task): Service {
   const endpoint = task.endpoint?.spec ?? service.spec.endpoint
-  const spec = { ...service.spec, task: task.spec, ...(endpoint && { endpoint }) }
-  return { ...service, spec, specVersion: task.specVersion }
+  const labels = routeLabelsOf(service, task)
+  return inVersion(service, { task: task.spec, labels, ...(endpoint && { endpoint }) }, task.specVersion)
+}
+
+/** The service with the container and the ports of another version. Its other settings hold for all of its tasks. */
+function inVersion(
+  service: Service,
+  { task, endpoint, labels: { [httpLabel]: routes } }: Pick<ServiceSpec, 'task' | 'endpoint' | 'labels'>,
+  specVersion: number,
+): Service {
+  const { endpoint: _, ...rest } = service.spec
+  const keepsLabels = routes === undefined || routes === rest.labels[httpLabel]
+  const labels = keepsLabels ? rest.labels : { ...rest.labels, [httpLabel]: routes }
+  return { ...service, spec: { ...rest, labels, task, ...(endpoint && { endpoint }) }, specVersion }
 }
 
 /** Whether the task got its networks before its service had a route. */

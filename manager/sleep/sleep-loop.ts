@@ -138,16 +138,16 @@ class Sleep implements LoopHandler {
     this.wake()
   }
 
-  private async measure({ id, spec, sleep }: Service, tasks: readonly Task[], watch: Watch): Promise<void> {
+  private async measure(service: Service, tasks: readonly Task[], watch: Watch): Promise<void> {
+    const { id, sleep } = service
     const { clock, log, waitForNodes } = this.deps
     const { signal } = this.stopping
     const askedAtMs = clock.monotonicMs() - watch.sinceMs
-    const ports = watchedPortsOf(spec)
     let idleMs: number | undefined
     watch.isMeasuring = true
     try {
       if (sleep) await waitForNodes(signal)
-      const answers = await Promise.all(tasks.map((task) => this.questions.run(() => this.ask(task, ports), signal)))
+      const answers = await Promise.all(tasks.map((task) => this.questions.run(() => this.ask(service, task), signal)))
       idleMs = answers.reduce((least, answer) => Math.min(least, answer))
     } catch (err) {
       log.debug('cannot find out whether a service is idle', { service: id, err })
@@ -157,7 +157,9 @@ class Sleep implements LoopHandler {
     if (!signal.aborted) this.revisit(id)
   }
 
-  private async ask({ id, nodeId }: Task, ports: number[]): Promise<number> {
+  private async ask(service: Service, task: Task): Promise<number> {
+    const { id, nodeId } = task
+    const ports = watchedPortsOf(service, task)
     using limit = new TimeLimit(this.deps.clock, answerTimeoutMs, () => unavailable(`node ${nodeId} does not answer`))
     const idleMs = await this.deps.askIdleMs(nodeId, { taskId: id, ports }, limit.signal)
     return Number.isFinite(idleMs) ? idleMs : 0

@@ -29,6 +29,13 @@ export interface NetworkEndpoint {
   starting?: boolean
   /** Absent: derived from the IPv4 address. */
   macAddress?: string
+  /** Only on the network of the HTTP proxies, and only if a route has got another port since the task's version. */
+  ownPorts?: OwnPorts
+}
+
+/** The ports on which a task of an earlier version listens. */
+export interface OwnPorts {
+  byRoutePort: Record<string, number>
 }
 
 /** A service on one network. */

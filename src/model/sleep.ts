@@ -2,6 +2,7 @@ import { autoscaleOf, awakeReplicasMin } from './autoscale.js'
 import { httpRoutesOf } from './http-route.js'
 import type { SleepState } from './network-table.js'
 import type { Service, ServiceSpec } from './service.js'
+import { routeLabelsOf } from './task-routes.js'
 import type { Task } from './task.js'
 
 /** Asks a node how long a task has had no connection. The answer is JSON: the milliseconds, 0 while one is open. */
@@ -45,8 +46,9 @@ export function sleepStateOf({ spec, sleep, runs }: Service): SleepState | undef
   return sleep?.kind === 'dozing' ? 'asleep' : 'awake'
 }
 
-/** The tasks' ports whose connections keep the service awake. */
-export function watchedPortsOf({ labels, endpoint }: ServiceSpec): number[] {
-  const published = (endpoint?.ports ?? []).filter(({ protocol }) => protocol === 'tcp')
+/** The task's ports whose connections keep its service awake. */
+export function watchedPortsOf(service: Service, task: Task): number[] {
+  const labels = routeLabelsOf(service, task)
+  const published = (service.spec.endpoint?.ports ?? []).filter(({ protocol }) => protocol === 'tcp')
   return [...new Set([...httpRoutesOf(labels).map(({ port }) => port), ...published.map((one) => one.targetPort)])]
 }

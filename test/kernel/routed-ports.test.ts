@@ -15,6 +15,7 @@ import { createNetns, deleteNetns, inNetns } from '#engine/kernel/netns.js'
 import { openSocket } from '#engine/kernel/socket.js'
 import type { ContainerSpec } from '#model/container-spec.js'
 import { httpNetworkName, internalLabel } from '#model/http-network.js'
+import type { NetworkEndpoint } from '#model/network-table.js'
 import { taskOf } from '#test/support/agent-task.js'
 import { eventually } from '#test/support/eventually.js'
 import { FakeEngine } from '#test/support/fake-engine.js'
@@ -72,11 +73,11 @@ describe('a task with routes', () => {
     rmSync(folder, { recursive: true })
   })
 
-  const route = (label: string): void =>
+  const route = (label: string, own: Partial<NetworkEndpoint> = {}): void =>
     void tables.apply('complete', [
       { action: 'update', network },
       { action: 'update', service: serviceRow(network.id, 'web-id', '', { http: { label, createdAtMs: 0 } }) },
-      { action: 'update', endpoint: endpointRow(network.id, 't', taskAddress, { serving: false }) },
+      { action: 'update', endpoint: endpointRow(network.id, 't', taskAddress, { serving: false, ...own }) },
     ])
 
   const listen = async (address: string, port: number): Promise<void> => {
@@ -165,6 +166,12 @@ describe('a task with routes', () => {
     assert.match((await reasonAfter(5_000)) ?? '', /^waiting for port 80: the program listens on 3000: correct/)
     route('a.test=3000')
     await started
+  })
+
+  it('waits for its own port if the route has got another one since its version', async () => {
+    route('a.test=8080', { ownPorts: { byRoutePort: { 8080: 80 } } })
+    await listen('0.0.0.0', 80)
+    await (await start()).started
   })
 
   it('waits without a limit for the routes, which a restarted daemon lacks', async () => {

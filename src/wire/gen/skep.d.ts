@@ -18175,6 +18175,9 @@ export namespace skep {
             /** NetworkEndpoint starting. */
             starting?: (boolean|null);
 
+            /** NetworkEndpoint ownPorts. */
+            ownPorts?: (skep.v1.OwnPorts.$Properties|null);
+
             /**
              * Creates a new NetworkEndpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -18240,12 +18243,80 @@ export namespace skep {
                 /** NetworkEndpoint starting */
                 starting?: (boolean|null);
 
+                /** NetworkEndpoint ownPorts */
+                ownPorts?: (skep.v1.OwnPorts.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NetworkEndpoint. */
             type $Shape = skep.v1.NetworkEndpoint.$Properties;
+        }
+
+        /**
+         * Properties of an OwnPorts.
+         * @deprecated Use skep.v1.OwnPorts.$Properties instead.
+         */
+        interface IOwnPorts extends skep.v1.OwnPorts.$Properties {
+        }
+
+        /** Represents an OwnPorts. */
+        class OwnPorts {
+
+            /**
+             * Constructs a new OwnPorts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.OwnPorts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OwnPorts byRoutePort. */
+            byRoutePort: { [k: string]: number };
+
+            /**
+             * Creates a new OwnPorts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OwnPorts instance
+             */
+            static create(properties: skep.v1.OwnPorts.$Shape): skep.v1.OwnPorts & skep.v1.OwnPorts.$Shape;
+            static create(properties?: skep.v1.OwnPorts.$Properties): skep.v1.OwnPorts;
+
+            /**
+             * Encodes the specified OwnPorts message. Does not implicitly {@link skep.v1.OwnPorts.verify|verify} messages.
+             * @param message OwnPorts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.OwnPorts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OwnPorts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.OwnPorts & skep.v1.OwnPorts.$Shape} OwnPorts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnPorts & skep.v1.OwnPorts.$Shape;
+        }
+
+        namespace OwnPorts {
+
+            /** Properties of an OwnPorts. */
+            interface $Properties {
+
+                /** OwnPorts byRoutePort */
+                byRoutePort?: ({ [k: string]: number }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OwnPorts. */
+            type $Shape = skep.v1.OwnPorts.$Properties;
         }
 
         /**

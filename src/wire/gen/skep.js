@@ -27621,6 +27621,7 @@ export const skep = $root.skep = (() => {
             NetworkEndpoint.prototype.serving = false;
             NetworkEndpoint.prototype.macAddress = null;
             NetworkEndpoint.prototype.starting = null;
+            NetworkEndpoint.prototype.ownPorts = null;
 
             let $oneOfFields;
 
@@ -27671,6 +27672,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(82).string(message.macAddress);
                 if (message.starting != null)
                     writer.uint32(88).bool(message.starting);
+                if (message.ownPorts != null)
+                    $root.skep.v1.OwnPorts.encode(message.ownPorts, writer.uint32(98).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27797,6 +27800,12 @@ export const skep = $root.skep = (() => {
                             message._starting = "starting";
                             continue;
                         }
+                    case 12: {
+                            if (wireType !== 2)
+                                break;
+                            message.ownPorts = $root.skep.v1.OwnPorts.decode(reader, reader.size(), $undefined, _depth + 1, message.ownPorts);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -27815,6 +27824,121 @@ export const skep = $root.skep = (() => {
             };
 
             return NetworkEndpoint;
+        })();
+
+        v1.OwnPorts = (function() {
+
+            const OwnPorts = function (properties) {
+                this.byRoutePort = {};
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            OwnPorts.prototype.byRoutePort = $util.emptyObject;
+
+            OwnPorts.create = function(properties) {
+                return new OwnPorts(properties);
+            };
+
+            OwnPorts.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.byRoutePort != null)
+                    for (let keys = $Object.keys(message.byRoutePort), i = 0; i < keys.length; ++i)
+                        writer.uint32(10).fork().uint32(10).string(keys[i]).uint32(16).uint32(message.byRoutePort[keys[i]]).ldelim();
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            OwnPorts.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, key, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.OwnPorts();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.byRoutePort === $util.emptyObject)
+                                message.byRoutePort = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = 0;
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 0)
+                                        break;
+                                    value = reader.uint32();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.byRoutePort, key);
+                            message.byRoutePort[key] = value;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return OwnPorts;
         })();
 
         v1.NetworkService = (function() {

@@ -1,5 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { must } from '#base/assert.js'
+import { serversOf } from '#agent/http/proxy-backends.js'
 import type { ProxyState } from '#agent/http/proxy-state.js'
 import { ProxyStateReader } from '#agent/http/state-reader.js'
 import { ClusterTables, type TableRow } from '#agent/network/tables/cluster-tables.js'
@@ -58,6 +59,15 @@ describe("the proxy's state from the network tables", () => {
     assert.equal(after.routes, before.routes)
     assert.equal(after.tasks.get('api'), before.tasks.get('api'))
     assert.deepEqual(serving(after), ['w'])
+  })
+
+  it('sends the requests of a route to the own port of a task that has one', () => {
+    const old = endpointRow('net', 'old', '10.0.1.6', { serviceId: 'web' as ServiceId, ownPorts: { byRoutePort: { 8080: 80 } } })
+    const { tasks } = read(service('web', 'a.test=8080'), task('new', 'web', 'n1'), { action: 'update', endpoint: old })
+    const targetsOf = (port: number) =>
+      [...serversOf({ slot: 0, serviceId: 'web', port, usesHttp2: false }, tasks.get('web') ?? []).values()].map(({ target }) => target.split(' ')[0])
+    assert.deepEqual(targetsOf(8080), ['10.0.1.5:8080', '10.0.1.6:80'])
+    assert.deepEqual(targetsOf(9000), ['10.0.1.5:9000', '10.0.1.6:9000'])
   })
 
   it('avoids tasks on lost nodes while others serve', () => {

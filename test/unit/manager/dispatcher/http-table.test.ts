@@ -6,7 +6,7 @@ import type { ServiceId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { settle } from '#test/support/manual-clock.js'
 import { httpNetworkRow } from '#test/support/network-rows.js'
-import { service, serviceSpec, task } from '#test/support/objects.js'
+import { containerSpec, service, serviceSpec, task, taskSpec } from '#test/support/objects.js'
 import { dispatcherFixture, Reader } from './fixture.js'
 
 describe("the table of the HTTP proxies' network", () => {
@@ -83,6 +83,26 @@ describe("the table of the HTTP proxies' network", () => {
     }
     await old.read()
     assert.equal(old.tables.networks.size, 0)
+  })
+
+  it('names the own port of a task while its service has a newer container with another port', async () => {
+    const { tables, read } = await follow('n1')
+    await setRoutes('app.test=80')
+    await createNetwork()
+    await assignTask('n2')
+    const first = must(fixture.store.view().get('service', 'web'), 'the service is there').spec
+    const ownPortsAfter = async (spec: typeof first) => {
+      await fixture.store.update((tx) => {
+        const old = must(tx.get('service', 'web'), 'the service is there')
+        tx.update('service', { ...old, spec, previousSpec: old.spec, specVersion: old.specVersion + 1 })
+      })
+      await read()
+      return tables.http?.endpoints.get('t1')?.ownPorts?.byRoutePort
+    }
+    const labels = { 'skep.http': 'app.test=8080' }
+    const newer = taskSpec({ container: containerSpec({ image: 'newer' }) })
+    assert.deepEqual(await ownPortsAfter({ ...first, labels, task: newer }), { 8080: 80 })
+    assert.equal(await ownPortsAfter(first), undefined)
   })
 
   it("follows changes of routes and of the proxies' settings, but sends nothing for other settings", async () => {
