@@ -56,7 +56,10 @@ export function assignPools(
 export function serversOf({ port, usesHttp2 }: Pool, tasks: readonly ProxyTask[]): Servers {
   const serving = tasks.filter(({ id, address, isServing }) => isServing && /^[\w-]+$/.test(id) && familyOf(address))
   return new Map(
-    serving.map(({ id, address, ownPorts, weight = 1 }) => [id, { target: serverArguments(address, portOfTask(ownPorts, port), usesHttp2), weight }]),
+    serving.map(({ id, address, ownPorts, weight = 1 }) => [
+      id,
+      { target: serverArguments(address, portOfTask(ownPorts, port), usesHttp2), weight },
+    ]),
   )
 }
 

@@ -76,7 +76,9 @@ export class ProxyStateReader {
     const tasks = endpoints.flatMap((endpoint) => {
       const { taskId: id, addresses, ownPorts } = endpoint
       const [address] = addresses
-      return address === undefined ? [] : [{ id, address, isServing: chosen.has(endpoint), ...(ownPorts && { ownPorts }) }]
+      return address === undefined
+        ? []
+        : [{ id, address, isServing: chosen.has(endpoint), ...(ownPorts && { ownPorts }) }]
     })
     const weighted = canaryRow === undefined ? tasks : withCanaryWeights(tasks, JSON.parse(canaryRow) as CanaryRow)
     return { service, endpoints, canaryRow, tasks: weighted }

@@ -116,7 +116,9 @@ export class RoutedPorts {
     const row = table?.endpoints.get(id)
     if (!table || !row) return undefined
     const label = table.services.get(serviceId)?.http?.label
-    return label === undefined ? [] : [...new Set(parseHttpRoutes(label).map(({ port }) => portOfTask(row.ownPorts, port)))]
+    return label === undefined
+      ? []
+      : [...new Set(parseHttpRoutes(label).map(({ port }) => portOfTask(row.ownPorts, port)))]
   }
 
   private async findClosedPort(

@@ -134,7 +134,8 @@ export class Dispatcher {
     listNeeds: async ({ volumes }, call) => serviceNeeds(this.deps.store.view(), this.nodeOf(call), volumes),
     wakeService: async ({ serviceId }, call) => {
       const node = this.nodeOf(call)
-      await this.deps.store.update((tx) => wakeService(tx, serviceId, node, this.deps.clock.nowMs()))
+      const cause = `a request or connection at node ${node.description?.hostname ?? node.id}`
+      await this.deps.store.update((tx) => wakeService(tx, serviceId, cause, this.deps.clock.nowMs()))
       return {}
     },
     reportDataPath: (request, call) => this.reportDataPath(request, call),

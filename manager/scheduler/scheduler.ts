@@ -13,6 +13,7 @@ import {
 } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
 import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
+import { dependenciesToWake, isAboutToWake, waitForWake } from '../store/sleeping-dependencies.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
@@ -131,6 +132,8 @@ export class Scheduler implements LoopHandler {
         this.retry(hasLocalVolumes)
       // It may have become its turn.
       if (spec.before) this.retry(({ serviceId }) => serviceId === id)
+      if (isAboutToWake(change.old ?? change.object) && (change.action === 'remove' || !isAboutToWake(change.object)))
+        this.retry((task) => this.dependsOn(task, spec.name))
     }
   }
 
@@ -230,8 +233,15 @@ export class Scheduler implements LoopHandler {
     const service = task.serviceId === '' ? undefined : view.get('service', task.serviceId)
     // Without its service, the task no longer stays with its volume, and would start elsewhere with an empty one.
     if (!service && task.serviceId !== '' && localVolumeMounts(task.spec).length > 0) return 'its service was removed'
-    if (!service || mayStart(service, task.specVersion)) return waitForMove(view, task)
-    return service.startOrder?.waitsFor || 'waits for other services'
+    if (service && !mayStart(service, task.specVersion))
+      return service.startOrder?.waitsFor || 'waits for other services'
+    return (service && waitForWake(view, service)) ?? waitForMove(view, task)
+  }
+
+  private dependsOn({ serviceId }: Task, name: string): boolean {
+    const view = this.deps.store.view()
+    const service = view.get('service', serviceId)
+    return service !== undefined && dependenciesToWake(view, service).includes(name)
   }
 
   private postpone(task: Task): Decision {

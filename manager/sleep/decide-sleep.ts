@@ -8,6 +8,8 @@ import { findImageVolume, type Task, type TaskStatus } from '#model/task.js'
 export interface SleepInput {
   service: Service
   tasks: readonly Task[]
+  /** The name of a service that depends on this one and has tasks. */
+  neededBy?: string | undefined
   /** For how long this leader has seen the service in its phase, with its spec and its serving tasks. */
   steadyMs: number
   /** The last answer of the tasks' nodes within that time. */
@@ -25,6 +27,7 @@ export interface Measurement {
 export type SleepStep =
   | { kind: 'wait'; forMs: number }
   | { kind: 'measure' | 'doze' | 'end-phase' }
+  | { kind: 'wake'; cause: string }
   | { kind: 'sleep' | 'sleep-held' | 'wake-failed'; reason: string }
 
 /** A node watches a task's connections from the first question on. The pause keeps that work out of a wake's way. */
@@ -43,14 +46,15 @@ export const isServing = ({ status, desiredState }: Task): boolean =>
 
 /** The next step of a service on its way to sleep, or while it wakes. */
 export function decideSleep(input: SleepInput): SleepStep {
-  const { service, tasks, steadyMs, measurement } = input
+  const { service, tasks, neededBy, steadyMs, measurement } = input
   const { spec, sleep, specVersion } = service
   const idleMs = service.runs ? undefined : autoscaleOf(spec)?.idleMs
   const rest = sleep ? endPhase : waitForChange
   if (idleMs === undefined) return rest
   if (isAsleep(spec)) {
     const isRefusing = sleep?.kind === 'failed' && sleep.specVersion === specVersion && steadyMs < refuseForMs
-    return isRefusing ? { kind: 'wait', forMs: refuseForMs - steadyMs } : rest
+    if (isRefusing) return { kind: 'wait', forMs: refuseForMs - steadyMs }
+    return sleep || neededBy === undefined ? rest : { kind: 'wake', cause: `${neededBy}, which depends on it` }
   }
   const isServed = tasks.some(isServing)
   if (!isServed && sleep?.kind === 'waking') return watchWake(input)
@@ -59,7 +63,12 @@ export function decideSleep(input: SleepInput): SleepStep {
   if (hasCompleted(tasks)) return { kind: 'sleep', reason: 'went to sleep because its program has ended' }
   if (!isServed) return rest
   const volumePath = findImageVolume(tasks.filter(isServing))
-  if (volumePath !== undefined) return sleep ? endPhase : holdSleep(service, volumePath)
+  if (volumePath !== undefined)
+    return holdSleep(
+      service,
+      `sleep would delete the data in its image's volume at ${volumePath}: mount a named volume there, or an anonymous one if the data may go`,
+    )
+  if (neededBy !== undefined) return holdSleep(service, `${neededBy} depends on it`)
   if (!sleep) return watchIdleness(input, idleMs)
   if (sleep.kind !== 'dozing' || sleep.specVersion !== specVersion) return endPhase
   if (!measurement) return { kind: 'measure' }
@@ -67,8 +76,9 @@ export function decideSleep(input: SleepInput): SleepStep {
   return { kind: 'sleep', reason: `went to sleep after ${goDuration(idleMs * 1e6)} without a request or connection` }
 }
 
-function holdSleep({ decisions }: Service, volumePath: string): SleepStep {
-  const reason = `stays awake, because sleep would delete the data in its image's volume at ${volumePath}: mount a named volume there, or an anonymous one if the data may go`
+function holdSleep({ sleep, decisions }: Service, cause: string): SleepStep {
+  if (sleep) return endPhase
+  const reason = `stays awake, because ${cause}`
   return decisions?.recent.some((one) => one.reason === reason) ? waitForChange : { kind: 'sleep-held', reason }
 }
 

@@ -6,10 +6,11 @@ import { maySleep, watchedPortsOf, type TaskIdleQuestion } from '#model/sleep.js
 import type { Task } from '#model/task.js'
 import { recordDecision } from '../store/decisions.js'
 import { scaleService } from '../specs/scale-service.js'
-import { setSleepPhase } from '../specs/sleep-phase.js'
+import { setSleepPhase, wakeService } from '../specs/sleep-phase.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { decideSleep, isServing, type Measurement } from './decide-sleep.js'
+import { Dependents } from './dependents.js'
 
 export interface SleepLoopDeps extends LoopDeps {
   askIdleMs: (nodeId: string, question: TaskIdleQuestion, signal: AbortSignal) => Promise<number>
@@ -32,13 +33,14 @@ const questionsAtOnce = 16
 const answerTimeoutMs = 5_000
 
 /**
- * Puts idle services to sleep, and gives up wakes that fail. It asks the tasks' nodes only when a service could have
- * been idle for long enough. A sleeping service has no timer.
+ * Puts idle services to sleep, wakes those that others need, and gives up wakes that fail. It asks the tasks' nodes only
+ * when a service could have been idle for long enough. A sleeping service has no timer.
  */
 class Sleep implements LoopHandler {
   readonly name = 'sleep'
   private readonly watches = new Map<string, Watch>()
   private readonly dirty = new Set<string>()
+  private readonly dependents = new Dependents()
   private readonly questions = new Semaphore(questionsAtOnce)
   private stopping = new AbortController()
 
@@ -50,6 +52,7 @@ class Sleep implements LoopHandler {
   reset(tx: ReadTx): void {
     this.stop()
     this.stopping = new AbortController()
+    this.dependents.reset(tx)
     for (const service of tx.list('service')) {
       if (!usesSleep(service)) continue
       this.dirty.add(service.id)
@@ -60,6 +63,11 @@ class Sleep implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
+    const view = this.deps.store.view()
+    for (const name of this.dependents.observe(view, change)) {
+      const needed = view.byName('service', name)
+      if (needed && usesSleep(needed)) this.dirty.add(needed.id)
+    }
     if (change.table === 'task' && this.watches.has(change.object.serviceId)) this.dirty.add(change.object.serviceId)
     if (change.table !== 'service') return
     const { object, old } = change
@@ -110,7 +118,8 @@ class Sleep implements LoopHandler {
     const tasks = tx.tasksByService(id)
     const watch = this.watch(service, tasks)
     const steadyMs = clock.monotonicMs() - watch.sinceMs
-    const step = decideSleep({ service, tasks, steadyMs, measurement: watch.measurement })
+    const neededBy = this.dependents.findUser(tx, service)
+    const step = decideSleep({ service, tasks, neededBy, steadyMs, measurement: watch.measurement })
     switch (step.kind) {
       case 'wait':
         // Timers take at most 24 days.
@@ -124,6 +133,8 @@ class Sleep implements LoopHandler {
       case 'doze':
       case 'end-phase':
         return setSleepPhase(tx, id, step.kind === 'doze' ? 'dozing' : undefined)
+      case 'wake':
+        return wakeService(tx, id, step.cause, clock.nowMs())
       case 'sleep-held':
         return recordDecision(tx, id, { timeMs: clock.nowMs(), ...step })
       case 'sleep':

@@ -1,6 +1,5 @@
 import { must } from '#base/assert.js'
 import { autoscaleOf, awakeReplicasMin } from '#model/autoscale.js'
-import type { Node } from '#model/node.js'
 import type { SleepPhase } from '#model/service.js'
 import { isAsleep, sleepStateOf } from '#model/sleep.js'
 import { scaleService } from './scale-service.js'
@@ -11,13 +10,13 @@ export function setSleepPhase(tx: WriteTx, serviceId: string, kind: SleepPhase['
   tx.update('service', kind ? { ...service, sleep: { kind, specVersion: service.specVersion } } : service)
 }
 
-/** Wakes a service for which the node holds a request. Does nothing unless it sleeps or is about to. */
-export function wakeService(tx: WriteTx, serviceId: string, node: Node, timeMs: number): void {
+/** Wakes a service for `cause`, such as a request that a node holds. Does nothing unless it sleeps or is about to. */
+export function wakeService(tx: WriteTx, serviceId: string, cause: string, timeMs: number): void {
   const service = tx.get('service', serviceId)
   const autoscale = service && autoscaleOf(service.spec)
   if (!service || !autoscale || service.pendingDelete || sleepStateOf(service) !== 'asleep') return
   if (!isAsleep(service.spec)) return setSleepPhase(tx, serviceId, undefined)
-  const reason = `woke for a request or connection at node ${node.description?.hostname ?? node.id}`
+  const reason = `woke for ${cause}`
   if (scaleService(tx, serviceId, awakeReplicasMin(autoscale), { timeMs, kind: 'wake', reason }))
     setSleepPhase(tx, serviceId, 'waking')
 }

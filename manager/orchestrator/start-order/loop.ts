@@ -1,12 +1,13 @@
 import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isPlaced } from '#model/task.js'
 import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
-import { hookOf, jobName, jobSpec, outcomeOf, ownerOf } from './pre-start.js'
+import { hookOf, jobName, jobSpec, outcomeOf } from './pre-start.js'
 
 /**
  * Decides when the tasks of services that depend on others may start, and writes it into the service. The scheduler
@@ -47,7 +48,7 @@ class StartOrderLoop implements LoopHandler {
   }
 
   private noteService(service: Service, removed: boolean): void {
-    const owner = ownerOf(service) as ServiceId | undefined
+    const owner = preStartOwnerOf(service) as ServiceId | undefined
     if (owner !== undefined) this.dirty.add(owner)
     const { dependsOn = [], preStart = [] } = service.spec.before ?? {}
     if (!removed && !service.pendingDelete && dependsOn.length + preStart.length > 0)
@@ -120,7 +121,7 @@ class StartOrderLoop implements LoopHandler {
       next = at + 1
     }
     // A user's service may have the name by chance.
-    if (job && ownerOf(job) !== service.id) {
+    if (job && preStartOwnerOf(job) !== service.id) {
       this.write(tx, service, { ...order, waitsFor: `waits until there is no other service ${job.spec.name}` })
       return false
     }
@@ -137,7 +138,7 @@ class StartOrderLoop implements LoopHandler {
   }
 
   private removeJobOf(tx: WriteTx, id: ServiceId): void {
-    for (const job of tx.list('service')) if (ownerOf(job) === id) tx.remove('service', job.id)
+    for (const job of tx.list('service')) if (preStartOwnerOf(job) === id) tx.remove('service', job.id)
   }
 
   /** The versions of the services whose updates replace the tasks of this one. */

@@ -2,17 +2,12 @@ import type { ContainerSpec } from '#model/container-spec.js'
 import { isSameImageName } from '#model/fixed-image.js'
 import { isScheduleLabel } from '#model/job-schedule.js'
 import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/service.js'
-import { PreStartLabel } from '#model/settings/own-labels.js'
+import { PreStartLabel, preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isInherited } from '#model/settings/settings.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 
 const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
-
-/** The id of the service that a job belongs to. Undefined for other services. */
-export function ownerOf({ spec }: Pick<Service, 'spec'>): string | undefined {
-  return spec.labels[ownerLabel]
-}
 
 export function jobName(service: Pick<Service, 'spec'>): string {
   return `${service.spec.name}_pre-start`
@@ -21,7 +16,7 @@ export function jobName(service: Pick<Service, 'spec'>): string {
 /** The number of the hook that a job runs. Undefined if it is for another version of the service. */
 export function hookOf(job: Service, service: Service): number | undefined {
   const { [versionLabel]: version, [hookLabel]: hook } = job.spec.labels
-  return ownerOf(job) === service.id && version === String(service.specVersion) ? Number(hook) : undefined
+  return preStartOwnerOf(job) === service.id && version === String(service.specVersion) ? Number(hook) : undefined
 }
 
 /** The service's fixed image does not hold for a hook with another image. */

@@ -1,4 +1,5 @@
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../kept-volume.js'
+import type { Service } from '../service.js'
 import { awaitedLabel } from '../sleep.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../volume-backup.js'
 import type { Carrier, DeclaredLabel } from './setting.js'
@@ -9,6 +10,11 @@ export const PreStartLabel = {
   version: 'skep.pre-start.version',
   hook: 'skep.pre-start.hook',
 } as const
+
+/** The id of the service whose `pre_start` a job runs. Undefined for other services. */
+export function preStartOwnerOf({ spec }: Pick<Service, 'spec'>): string | undefined {
+  return spec.labels[PreStartLabel.owner]
+}
 
 const own = (label: string, on: Carrier, since: string, help: string): DeclaredLabel => ({ label, on, since, help })
 

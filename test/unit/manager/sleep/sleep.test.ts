@@ -42,10 +42,10 @@ class Swarm implements AsyncDisposable {
   }
 
   /** A short request, which wakes the service as a node would. */
-  async request(nodeId = 'n2'): Promise<void> {
+  async request(): Promise<void> {
     const { store, clock } = this.manager
     if (sleepStateOf(this.web) === 'awake') this.activeAtMs = clock.monotonicMs()
-    await store.update((tx) => wakeService(tx, 'web', tx.get('node', nodeId)!, clock.nowMs()))
+    await store.update((tx) => wakeService(tx, 'web', 'a request or connection at node n2', clock.nowMs()))
     await this.manager.quiet()
   }
 
@@ -205,6 +205,61 @@ describe('a service that may sleep', () => {
       '300 failed 0: cannot wake: no task runs after 5m0s: no suitable node (scheduling constraints not satisfied on 3 nodes)',
       '300 asleep 0',
     ])
+  })
+
+  describe('and that others depend on', () => {
+    const dependsOn = [{ service: 'web', condition: 'service_healthy', restart: false, optional: false } as const]
+    const before = { dependsOn, preStart: [] }
+    const wokeForFront = 'waking 1: woke for front, which depends on it'
+    const untimed = ({ transcript }: Swarm): string[] => transcript.map((line) => line.replace(/^\S+ /, ''))
+
+    it('wakes before their tasks start, and stays awake while they have any', async () => {
+      await using swarm = await Swarm.start(0)
+      const { manager } = swarm
+      const labels = { 'skep.autoscale': 'min=0,idle=30s', 'skep.http': 'front.test=80' }
+      await manager.create('front', { labels, before, mode: { kind: 'replicated', replicas: 0 } })
+      assert.deepEqual(swarm.transcript, [])
+      manager.agent.behave = ({ serviceId }) => (serviceId === 'web' ? 'hang' : 'run')
+      await manager.store.update((tx) => wakeService(tx, 'front', 'a test', manager.clock.nowMs()))
+      await swarm.changeLeader()
+      assert.deepEqual(
+        manager.tasks('front').map(({ status }) => status.err),
+        ['waits until web is awake'],
+      )
+      manager.agent.behave = () => 'run'
+      await manager.agent.poke()
+      await swarm.pass(28)
+      assert.deepEqual([manager.running('front').length, manager.running('web').length], [1, 1])
+      assert.equal(swarm.web.decisions?.recent.at(-1)?.reason, 'stays awake, because front depends on it')
+      await swarm.pass(5)
+      assert.deepEqual([manager.tasks('front'), manager.tasks('web')], [[], []])
+      assert(untimed(swarm).includes(wokeForFront))
+    })
+
+    it('wakes for their `pre_start`', async () => {
+      await using swarm = await Swarm.start(0)
+      const awakeAtHook = new Set<number>()
+      swarm.manager.agent.behave = ({ jobIteration }) => {
+        if (jobIteration !== undefined) awakeAtHook.add(swarm.manager.running('web').length)
+        return jobIteration === undefined ? 'run' : 'complete'
+      }
+      const hook = { command: ['one'], user: '', privileged: false, dir: '', env: [], image: '', perReplica: false }
+      await swarm.manager.create('front', {
+        before: { dependsOn, preStart: [hook] },
+        mode: { kind: 'replicated', replicas: 0 },
+      })
+      await swarm.pass(12)
+      assert.deepEqual([[...awakeAtHook], untimed(swarm)], [[1], [wokeForFront, 'awake 1', 'dozing 1', slept]])
+    })
+
+    it('lets them start if it cannot wake', async () => {
+      await using swarm = await Swarm.start(0)
+      swarm.manager.agent.behave = ({ serviceId }) => (serviceId === 'web' ? 'reject' : 'run')
+      await swarm.manager.create('front', { before })
+      assert.equal(swarm.manager.running('front').length, 0)
+      await swarm.pass(20)
+      assert.deepEqual([swarm.web.sleep?.kind, swarm.manager.running('front').length], ['failed', 1])
+    })
   })
 
   it('is not woken without the label', async () => {
