@@ -67,7 +67,8 @@ export class Forecast {
     const { service, started, stopped, replaced } = tasks
     let problem = this.addresses.addService(service)
     for (const task of stopped) this.end(task)
-    for (const where of started) problem ||= await this.place(serviceForEmptySlot(service), where)
+    for (const where of started)
+      problem ||= await this.place(service.canary ? serviceForEmptySlot(this.after, service) : service, where)
     const wantsStartFirst = rolloutConfigOf(service).order === UpdateOrder.startFirst
     let lacksRoom = false
     for (const slot of replaced) {

@@ -1,9 +1,12 @@
 import type { Timer } from '#base/clock.js'
+import { hasActivity, obstacleTo } from '#model/activity.js'
 import { autoscaleOf, awakeReplicasMin, type Autoscale } from '#model/autoscale.js'
-import { isUpdateOver, mayStart, type Service } from '#model/service.js'
+import { replicasBesideCanary } from '#model/canary.js'
+import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { findImageVolume, type Task } from '#model/task.js'
+import { findImageVolume, waitsForStartOrder, type Task } from '#model/task.js'
 import { isWanted, statusTimeMs } from '../orchestrator/slots.js'
+import { findFallback } from '../specs/worked.js'
 import { recordDecision } from '../store/decisions.js'
 import { scaleService } from '../specs/scale-service.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
@@ -126,9 +129,10 @@ class Autoscaler implements LoopHandler {
 
   private measure(
     view: ReadTx,
-    { id, spec, move }: Service,
+    service: Service,
     requests: RequestsView | undefined,
   ): Omit<ScalingInput, 'autoscale' | 'sinceFailureMs'> {
+    const { id, spec, move } = service
     const { current } = this.deps.usage
     // A figure is the mean of a period, and is up to a period old.
     const measuredAfterMs = 2 * current.periodMs + reportDelayMs
@@ -137,7 +141,7 @@ class Autoscaler implements LoopHandler {
     let perSecond = 0
     for (const task of view.tasksByService(id)) {
       perSecond += requests?.ofTask(task.id).perSecond ?? 0
-      if (!isWanted(task)) continue
+      if (!isWanted(task) || task.status.message === waitsForStartOrder) continue
       if (task.status.state === TaskState.pending && task.status.err !== '') unplaced++
       if (task.status.state !== TaskState.running) continue
       const ageMs = this.ageOf(task)
@@ -148,7 +152,10 @@ class Autoscaler implements LoopHandler {
     const isComplete = requests !== undefined && requests.hasReports && requests.missingNodes.length === 0
     const replicas = spec.mode.kind === 'replicated' ? spec.mode.replicas : 0
     const open = requests?.ofService(id).open ?? 0
-    return { task: spec.task, replicas, running, unplaced, requests: { perSecond, open, isComplete } }
+    const fallback = findFallback(view, service)
+    const lacksVersion = !fallback && (hasActivity(service, 'held') || hasActivity(service, 'failed'))
+    const { task } = fallback?.spec ?? spec
+    return { task, replicas, running, unplaced, lacksVersion, requests: { perSecond, open, isComplete } }
   }
 
   /** A service that was written since the decision gets a new one in the next pass. */
@@ -170,13 +177,13 @@ class Autoscaler implements LoopHandler {
 const hasFailed = ({ status }: Task): boolean =>
   status.state === TaskState.failed || status.state === TaskState.rejected
 
-/** The settings of a service that has room to scale, is awake, and has no update that is under way or paused. */
+/** The settings of a service that has room to scale and may do so now. Beside a canary, a stable task remains. */
 function activeSettingsOf(service: Service): Autoscale | undefined {
-  const { spec, updateStatus, runs, sleep, pendingDelete } = service
+  const { spec, canary, runs, pendingDelete } = service
   const autoscale = autoscaleOf(spec)
   if (!autoscale || awakeReplicasMin(autoscale) === autoscale.max || runs || pendingDelete) return undefined
-  if (spec.mode.kind !== 'replicated' || spec.mode.replicas === 0 || sleep) return undefined
-  return isUpdateOver(updateStatus?.state) && mayStart(service, service.specVersion) ? autoscale : undefined
+  if (obstacleTo('scaling', service)) return undefined
+  return canary ? { ...autoscale, min: replicasBesideCanary(spec, autoscale) } : autoscale
 }
 
 /** The loop for services that scale by themselves. Start it while leading. */

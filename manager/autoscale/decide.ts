@@ -5,6 +5,8 @@ import { recommend, steadyAfterMs, type ServiceLoad } from './recommend.js'
 export interface ScalingInput extends ServiceLoad {
   /** The tasks for which the scheduler has found no node. */
   unplaced: number
+  /** Whether its version is held or has failed, and no other can take its place. */
+  lacksVersion?: boolean
   /** The time since a task last failed. */
   sinceFailureMs: number
 }
@@ -50,10 +52,12 @@ function stepUp(input: ScalingInput, wanted: number, cause: string): ScalingStep
 }
 
 /** More replicas may end the crashes of an overloaded service, so it may grow, but only as far as its tasks stay up. */
-function findLimit({ autoscale, replicas, running, unplaced, sinceFailureMs }: ScalingInput): {
+function findLimit({ autoscale, replicas, running, unplaced, lacksVersion, sinceFailureMs }: ScalingInput): {
   limit: number
   obstacle: string
 } {
+  if (lacksVersion)
+    return { limit: replicas, obstacle: 'its update is held or paused, and no earlier version can start' }
   if (unplaced > 0) return { limit: replicas, obstacle: `no node can take ${unplaced} of its tasks` }
   if (sinceFailureMs >= steadyAfterMs) return { limit: Infinity, obstacle: '' }
   const steady = running.filter(({ ageMs }) => ageMs >= steadyAfterMs).length

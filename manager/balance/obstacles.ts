@@ -1,7 +1,8 @@
+import { obstacleTo } from '#model/activity.js'
 import type { MountSpec } from '#model/container-spec.js'
 import { localVolumeMounts } from '#model/local-volumes.js'
 import { rebalanceLabel, rebalanceModeOf, type MoveFailures } from '#model/rebalance.js'
-import { mayStart, RestartCondition, UpdateState, type Service, type TaskSpec } from '#model/service.js'
+import { RestartCondition, type Service, type TaskSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
 import { TaskState } from '#model/task-state.js'
 import { findImageVolume, mayHaveImageVolume, type Task } from '#model/task.js'
@@ -74,11 +75,8 @@ function findMountObstacle(task: TaskSpec, mount: MountSpec): string | undefined
 
 /** Whether an update, a canary or a rollback has begun and not ended, or a task awaits one. */
 export function isUpdating(tx: ReadTx, service: Service, wanted: readonly Task[]): boolean {
-  if (service.canary) return true
-  const state = service.updateStatus?.state
-  if (state !== undefined && state !== UpdateState.completed && state !== UpdateState.rollbackCompleted) return true
   return (
-    !mayStart(service, service.specVersion) ||
+    obstacleTo('move', service) !== undefined ||
     wanted.some((task) => isTaskDirty(service, task, tx.get('node', task.nodeId)))
   )
 }
@@ -90,6 +88,7 @@ function findTemporaryObstacle(
   { nowMs, request }: Occasion,
 ): string | undefined {
   if (isUpdating(tx, service, wanted)) return 'its update has not ended'
+  if (obstacleTo('rebalance', service)) return 'another of its tasks is moving'
   const isSettled =
     new Set(wanted.map(({ slot }) => slot)).size === wanted.length &&
     wanted.every(({ status, rejection }) => status.state === TaskState.running && !rejection)

@@ -5,6 +5,7 @@ import type { ServiceNeeds } from '#model/service-needs.js'
 import { isUpdateOver, type ServiceSpec } from '#model/service.js'
 import type { TaskTemplateValues } from '#model/task-template.js'
 import { isPlaced } from '#model/task.js'
+import { workedOf } from '#model/worked.js'
 import type { ReadTx } from '../store/store.js'
 
 /** Each number is tried in each template. Names that are left over count as needed. */
@@ -28,9 +29,11 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
   for (const service of tx.list('service')) {
     if (service.pendingDelete) continue
     const { spec, previousSpec } = service
+    // Tasks of the previous version may start without a rollback.
+    const isOpen = !isUpdateOver(service.updateStatus?.state) || !workedOf(service).current
     for (const one of previousSpec ? [spec, previousSpec] : [spec]) {
       const { image, mounts = [] } = one.task.container ?? {}
-      if (image !== undefined && (one === spec || !isUpdateOver(service.updateStatus?.state))) images.add(image)
+      if (image !== undefined && (one === spec || isOpen)) images.add(image)
       for (const id of fixedIdsOf(one.task)) images.add(id)
       for (const { type, source } of mounts) {
         if (type === 'image') images.add(source)

@@ -51,7 +51,7 @@ export interface ActContext {
 export function act(tx: WriteTx, step: Step, { cluster, service, factory, restarts }: ActContext): void {
   switch (step.kind) {
     case 'create': {
-      const version = step.old ? serviceForReplacement(service, step.old) : serviceForEmptySlot(service)
+      const version = step.old ? serviceForReplacement(tx, service, step.old) : serviceForEmptySlot(tx, service)
       return restarts.create(tx, newTask(factory, cluster, version, step.place))
     }
     case 'restart': {

@@ -16,7 +16,7 @@ import { fitsSameTasks } from './placement.js'
 import { act, describeStep, raiseDesired, type ActContext, type Plan, type ServiceView, type Step } from './plan.js'
 import { isGivenUpEarly, SpareRoom } from './restart/early-replacement.js'
 import { RestartSupervisor } from './restart/supervisor.js'
-import { isJob, isWanted, statusTimeMs } from './slots.js'
+import { isJob, isOver, isWanted, statusTimeMs } from './slots.js'
 import { neighbouringIds, type TaskFactory } from './task-factory.js'
 import { UpdateSupervisor } from './update/supervisor.js'
 
@@ -212,6 +212,8 @@ export class ServiceLoop implements LoopHandler {
     const view = this.deps.store.view()
     const service = view.get('service', serviceId)
     if (service && this.verdict(view, service, task) !== 'keep') this.changedTasks.add(task.id)
+    // A canary may be waiting for this task, which has met an obstacle.
+    if (service?.canary?.isWaiting === false && (task.status.err !== '' || isOver(task))) this.dirty.add(serviceId)
     // After a failure that an update tolerated, a later attempt has got its image. A rollout has to stop the old task.
     const isPrepared = task.desiredState === TaskState.ready && task.status.state === TaskState.ready
     if (isPrepared && !this.updates.isReplacing(serviceId, task) && wantedBeside(view, task).length > 0)

@@ -1,4 +1,5 @@
 import type { IdSource } from '#base/id.js'
+import { obstacleTo } from '#model/activity.js'
 import type { Cluster } from '#model/cluster.js'
 import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import { canJoinHttpNetwork, httpAddressOf } from '#model/http-network.js'
@@ -6,10 +7,12 @@ import { httpLabel, httpRoutesOf } from '#model/http-route.js'
 import type { TaskId } from '#model/ids.js'
 import type { Node } from '#model/node.js'
 import type { Annotations } from '#model/object.js'
-import { mayStart, UpdateState, type Service, type ServiceSpec, type TaskSpec } from '#model/service.js'
+import type { Service, ServiceSpec, TaskSpec } from '#model/service.js'
 import { routeLabelsOf } from '#model/task-routes.js'
 import { TaskState } from '#model/task-state.js'
-import { pendingScheduling, type Task } from '#model/task.js'
+import { clusterMounts, pendingScheduling, writtenSources, type Task } from '#model/task.js'
+import { findFallback } from '../specs/worked.js'
+import type { ReadTx } from '../store/store.js'
 import { matchesPlacement } from './placement.js'
 import { deepEqual, taskSpecsEqual } from '#model/equality.js'
 import { isJob, runState } from './slots.js'
@@ -95,22 +98,22 @@ function needsAllocation({ spec, endpoint }: Service): boolean {
 }
 
 /**
- * The service whose task replaces `task`. While an update is paused, its version has failed, so a task of the version
- * before is replaced by one like it: a node that restarts must not spread the failed version. So it is while the new
- * version waits for other services, which may take for ever. During a canary, each slot keeps its version.
+ * The service whose task replaces `task`. While a version is held, has failed or is a canary, each slot keeps its own: a
+ * node that restarts must not spread it. Only a task that fails goes back to the version that worked.
  */
-export function serviceForReplacement(service: Service, task: Task): Service {
-  const state = service.updateStatus?.state
-  const isPaused = state === UpdateState.paused || state === UpdateState.rollbackPaused
-  const keepsVersion = isPaused || service.canary !== undefined || !mayStart(service, service.specVersion)
-  return keepsVersion ? serviceInVersionOf(service, task) : service
+export function serviceForReplacement(tx: ReadTx, service: Service, task: Task): Service {
+  if (!obstacleTo('update', service)) return service
+  const hasFailed = task.status.state === TaskState.failed || task.status.state === TaskState.rejected
+  // The older program may not understand what the newer one has written. Whether to risk that is for a rollback to say.
+  const hasData = writtenSources(task).length > 0 || clusterMounts(task).length > 0
+  const fallback = hasFailed && !hasData && !service.canary ? findFallback(tx, service) : undefined
+  return fallback ? inVersion(service, fallback.spec, fallback.specVersion) : serviceInVersionOf(service, task)
 }
 
-/** The service whose task fills an empty slot: during a canary, the stable version. */
-export function serviceForEmptySlot(service: Service): Service {
-  const { canary, previousSpec: stable, previousSpecVersion = 0 } = service
-  if (!canary || !stable) return service
-  return inVersion(service, stable, previousSpecVersion)
+/** The service whose task fills an empty slot, for a wake, a scheduled run, a new replica or a new node. */
+export function serviceForEmptySlot(tx: ReadTx, service: Service): Service {
+  const fallback = findFallback(tx, service)
+  return fallback ? inVersion(service, fallback.spec, fallback.specVersion) : service
 }
 
 /** The service with the spec that the task was made from. */

@@ -8,7 +8,8 @@ import { exclusionReason } from '../orchestrator/global/reconcile.js'
 import { raiseDesired } from '../orchestrator/plan.js'
 import { taskToAwait } from '../orchestrator/restart/predecessors.js'
 import { isGlobal, isInvalidNode, isOver, isWanted } from '../orchestrator/slots.js'
-import { newTask, type TaskFactory } from '../orchestrator/task-factory.js'
+import { newTask, serviceForEmptySlot, type TaskFactory } from '../orchestrator/task-factory.js'
+import { recordWorked } from '../specs/worked.js'
 import { staysForMove, stopsForMove } from '../store/moving-volumes.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { planRun, runRestartPolicy } from './run-plan.js'
@@ -65,11 +66,14 @@ export function advanceRun(
   run: JobRun,
   { schedule, factory, budget }: { schedule: JobSchedule; factory: TaskFactory; budget: Budget },
 ): number {
-  const service = getScheduled(tx, id)
+  const service = serviceForEmptySlot(tx, getScheduled(tx, id))
   const nowMs = factory.nowMs()
   const tasks = tx.tasksByService(id).filter(({ jobIteration }) => jobIteration === run.number)
   const plan = planRun({ service, schedule, tasks, nodes: isGlobal(service) ? tx.list('node') : [], nowMs })
-  if (plan.outcome) endRun(tx, id, run, plan.outcome, nowMs)
+  if (plan.outcome) {
+    recordWorked(tx, id, nowMs)
+    endRun(tx, id, run, plan.outcome, nowMs)
+  }
   let { wakeAtMs } = plan
   // A node that is cut off restarts containers by itself, within this policy.
   const spec = { ...service.spec.task, restart: runRestartPolicy(service) }

@@ -1,13 +1,19 @@
 import { goDuration } from '#base/human-duration.js'
+import { hasActivity, obstacleTo } from '#model/activity.js'
 import { autoscaleOf } from '#model/autoscale.js'
-import { isUpdateOver, type Service } from '#model/service.js'
+import { defaults } from '#model/defaults.js'
+import { taskSpecsEqual } from '#model/equality.js'
+import { FailureAction, isUpdateOver, type Service } from '#model/service.js'
 import { isAsleep } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import { findImageVolume, type Task, type TaskStatus } from '#model/task.js'
+import { workedOf, type ServiceVersion } from '#model/worked.js'
 
 export interface SleepInput {
   service: Service
   tasks: readonly Task[]
+  /** The version that its new tasks get, if that is not the current one. */
+  fallback?: ServiceVersion | undefined
   /** The name of a service that depends on this one and has tasks. */
   neededBy?: string | undefined
   /** For how long this leader has seen the service in its phase, with its spec and its serving tasks. */
@@ -26,7 +32,9 @@ export interface Measurement {
 
 export type SleepStep =
   | { kind: 'wait'; forMs: number }
-  | { kind: 'measure' | 'doze' | 'end-phase' }
+  | { kind: 'measure' | 'doze' | 'end-phase' | 'pass-trial' }
+  /** `because` follows "update paused". */
+  | { kind: 'fail-trial'; because: string }
   | { kind: 'wake'; cause: string }
   | { kind: 'sleep' | 'sleep-held' | 'wake-failed'; reason: string }
 
@@ -57,9 +65,9 @@ export function decideSleep(input: SleepInput): SleepStep {
     return sleep || neededBy === undefined ? rest : { kind: 'wake', cause: `${neededBy}, which depends on it` }
   }
   const isServed = tasks.some(isServing)
+  if (sleep?.kind === 'waking' && isOnTrial(service)) return watchTrial(input)
   if (!isServed && sleep?.kind === 'waking') return watchWake(input)
-  // A paused update counts, because the next wake would start the version that has failed.
-  if (!isUpdateOver(service.updateStatus?.state)) return rest
+  if (obstacleTo('sleep', service) || !wakesAsItIs(input)) return rest
   if (hasCompleted(tasks)) return { kind: 'sleep', reason: 'went to sleep because its program has ended' }
   if (!isServed) return rest
   const volumePath = findImageVolume(tasks.filter(isServing))
@@ -74,6 +82,47 @@ export function decideSleep(input: SleepInput): SleepStep {
   if (!measurement) return { kind: 'measure' }
   if ((measurement.idleMs ?? 0) < idleMs) return endPhase
   return { kind: 'sleep', reason: `went to sleep after ${goDuration(idleMs * 1e6)} without a request or connection` }
+}
+
+/** Whether a wake would bring back the version that serves now. If not, it might start an older one on newer data. */
+function wakesAsItIs({ service, tasks, fallback }: SleepInput): boolean {
+  if (!hasActivity(service, 'held') && !hasActivity(service, 'failed')) return true
+  return fallback !== undefined && tasks.filter(isServing).every(({ spec }) => taskSpecsEqual(spec, fallback.spec.task))
+}
+
+/** Whether the service was updated in its sleep, so that no rollout has watched the tasks of this version. */
+function isOnTrial(service: Service): boolean {
+  const { current, previous } = workedOf(service)
+  if (current || !previous || service.spec.update?.failureAction === FailureAction.continue) return false
+  return isUpdateOver(service.updateStatus?.state) && !hasActivity(service, 'held')
+}
+
+/** Judges the first wake of a version as a rollout would: no task may end within the update's monitor time. */
+function watchTrial(input: SleepInput): SleepStep {
+  const { service, tasks, steadyMs } = input
+  const failed = triesOf(input).find(
+    ({ status: { state } }) =>
+      state > TaskState.running && state !== TaskState.shutdown && state !== TaskState.orphaned,
+  )
+  if (failed) {
+    const { err } = failed.status
+    return {
+      kind: 'fail-trial',
+      because: `due to failure or early termination of task ${failed.id}${err && `: ${err}`}`,
+    }
+  }
+  if (tasks.some(isServing)) {
+    const leftMs = (service.spec.update?.monitorNs ?? defaults.monitorNs) / 1e6 - steadyMs
+    return leftMs > 0 ? { kind: 'wait', forMs: leftMs } : { kind: 'pass-trial' }
+  }
+  const step = watchWake(input)
+  return step.kind === 'wake-failed' ? { kind: 'fail-trial', because: `because it ${step.reason}` } : step
+}
+
+/** The tasks of a wake. Those from before the sleep are being removed. */
+export function triesOf({ service, tasks, fallback }: Pick<SleepInput, 'service' | 'tasks' | 'fallback'>): Task[] {
+  const { specVersion } = fallback ?? service
+  return tasks.filter((task) => task.desiredState < TaskState.remove && task.specVersion === specVersion)
 }
 
 function holdSleep({ sleep, decisions }: Service, cause: string): SleepStep {
@@ -101,9 +150,9 @@ function watchIdleness({ steadyMs, measurement }: SleepInput, idleMs: number): S
   return missingMs > 0 ? measureAt(measurement.answeredAtMs + Math.max(missingMs, measurePauseMs)) : { kind: 'doze' }
 }
 
-function watchWake({ service, tasks, steadyMs }: SleepInput): SleepStep {
-  // The tasks from before the sleep are being removed.
-  const tries = tasks.filter((task) => task.desiredState < TaskState.remove && task.specVersion === service.specVersion)
+function watchWake(input: SleepInput): SleepStep {
+  const { service, steadyMs } = input
+  const tries = triesOf(input)
   const ended = tries.filter(({ status }) => status.state > TaskState.running)
   const limitMs = wakeWithinMs + (service.spec.task.container?.healthCheck?.startPeriodNs ?? 0) / 1e6
   const fail = (cause: string, candidates: readonly Task[]): SleepStep => {

@@ -4,6 +4,7 @@ import { Semaphore } from '#base/semaphore.js'
 import type { Service } from '#model/service.js'
 import { maySleep, watchedPortsOf, type TaskIdleQuestion } from '#model/sleep.js'
 import type { Task } from '#model/task.js'
+import { findFallback, recordWorked } from '../specs/worked.js'
 import { recordDecision } from '../store/decisions.js'
 import { scaleService } from '../specs/scale-service.js'
 import { setSleepPhase, wakeService } from '../specs/sleep-phase.js'
@@ -11,6 +12,7 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { decideSleep, isServing, type Measurement } from './decide-sleep.js'
 import { Dependents } from './dependents.js'
+import { failTrial } from './fail-trial.js'
 
 export interface SleepLoopDeps extends LoopDeps {
   askIdleMs: (nodeId: string, question: TaskIdleQuestion, signal: AbortSignal) => Promise<number>
@@ -100,9 +102,9 @@ class Sleep implements LoopHandler {
     this.watches.delete(id)
   }
 
-  private watch({ id, sleep, specVersion, spec }: Service, tasks: readonly Task[]): Watch {
+  private watch({ id, sleep, specVersion, spec, updateStatus }: Service, tasks: readonly Task[]): Watch {
     const serving = tasks.filter(isServing).map((task) => task.id)
-    const key = [sleep?.kind, specVersion, maySleep(spec), ...serving.sort()].join()
+    const key = [sleep?.kind, specVersion, updateStatus?.state === 'paused', maySleep(spec), ...serving.sort()].join()
     const known = this.watches.get(id)
     known?.timer?.cancel()
     if (known?.key === key) return known
@@ -119,7 +121,8 @@ class Sleep implements LoopHandler {
     const watch = this.watch(service, tasks)
     const steadyMs = clock.monotonicMs() - watch.sinceMs
     const neededBy = this.dependents.findUser(tx, service)
-    const step = decideSleep({ service, tasks, neededBy, steadyMs, measurement: watch.measurement })
+    const fallback = findFallback(tx, service)
+    const step = decideSleep({ service, tasks, fallback, neededBy, steadyMs, measurement: watch.measurement })
     switch (step.kind) {
       case 'wait':
         // Timers take at most 24 days.
@@ -133,6 +136,11 @@ class Sleep implements LoopHandler {
       case 'doze':
       case 'end-phase':
         return setSleepPhase(tx, id, step.kind === 'doze' ? 'dozing' : undefined)
+      case 'pass-trial':
+        recordWorked(tx, id, clock.nowMs())
+        return setSleepPhase(tx, id, undefined)
+      case 'fail-trial':
+        return failTrial(tx, service, step.because, clock.nowMs())
       case 'wake':
         return wakeService(tx, id, step.cause, clock.nowMs())
       case 'sleep-held':

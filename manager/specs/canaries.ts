@@ -1,12 +1,20 @@
 import { invalid } from '#base/errors.js'
-import { canaryLabel, canarySettingsOf, hasCanaryFailed, parseCanary, type Canary } from '#model/canary.js'
-import { emptyEndpointOf } from '#model/empty-endpoint.js'
-import { deepEqual, taskSpecsEqual } from '#model/equality.js'
+import { autoscaleOf, withReplicas } from '#model/autoscale.js'
+import {
+  canaryLabel,
+  canarySettingsOf,
+  hasCanaryFailed,
+  parseCanary,
+  replicasBesideCanary,
+  type Canary,
+} from '#model/canary.js'
+import { deepEqual } from '#model/equality.js'
 import { httpRoutesOf } from '#model/http-route.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ReadTx } from '../store/store.js'
 import { once, type FormCheck } from './check.js'
+import { makesSameTasks } from './worked.js'
 
 /** The service can have the canary that its label asks for. */
 export const checkCanary: FormCheck = once((spec) => {
@@ -39,17 +47,18 @@ export function withCanary(tx: ReadTx, old: Service, next: Service, nowMs: numbe
   const isRetried = old.updateStatus?.state === UpdateState.paused && !canarySettingsOf(old.spec)
   if ((isSameVersion && !isRetried) || !keepsTasks(tx, next)) return plain
   const version = isSameVersion ? old.specVersion : next.specVersion
-  return { ...plain, updateStatus, canary: newCanary(version, version) }
+  return { ...plain, spec: withStableReplica(next.spec), updateStatus, canary: newCanary(version, version) }
 }
 
 function newCanary(firstVersion: number, version: number): Canary {
   return { firstVersion, version, isWaiting: false, obstacle: '', requests: 0, failures: 0, watchedMs: 0 }
 }
 
-/** A change of placement alone moves tasks, and brings no version to try. */
-function makesSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
-  const portsOf = (spec: ServiceSpec) => emptyEndpointOf({ spec }).spec
-  return taskSpecsEqual(a.task, b.task) && deepEqual(portsOf(a), portsOf(b))
+/** A service that scales by itself may have so few replicas just now that the canary would get all requests. */
+function withStableReplica(spec: ServiceSpec): ServiceSpec {
+  const autoscale = autoscaleOf(spec)
+  if (!autoscale || spec.mode.kind !== 'replicated') return spec
+  return withReplicas(spec, Math.max(spec.mode.replicas, replicasBesideCanary(spec, autoscale)))
 }
 
 function keepsTasks(tx: ReadTx, { id, spec: { mode } }: Service): boolean {

@@ -1,5 +1,6 @@
 import { invalid, StatusError } from '#base/errors.js'
-import { PublishMode, type PortConfig, type Service } from '#model/service.js'
+import { PublishMode, type PortConfig, type Service, type TaskSpec } from '#model/service.js'
+import type { ReadTx } from '../store/store.js'
 import { forEach, listing, once, type Check } from './check.js'
 
 /** An update keeps the name and the mode. */
@@ -12,16 +13,22 @@ export const checkSameService: Check = once(({ name, mode }, { present }) => {
 })
 
 /** The user did not name these networks, secrets and configs, so "not found" would not explain a refused rollback. */
-export const checkRestoredReferences: Check = listing(({ task: { networks, container } }, { tx, isRollback }) => {
-  if (!isRollback) return []
+export const checkRestoredReferences: Check = listing(({ task }, { tx, isRollback }) =>
+  isRollback
+    ? missingReferences(tx, task).map((missing) => `its previous spec needs ${missing}, which was removed`)
+    : [],
+)
+
+/** The objects of a stored spec that were removed since, such as `secret db_password`. */
+export function missingReferences(tx: ReadTx, { networks, container }: TaskSpec): string[] {
   return [
     ...networks.flatMap(({ target }) =>
       tx.get('network', target)?.pendingDelete === false ? [] : `network ${target}`,
     ),
     ...(container?.secrets ?? []).flatMap(({ id, name }) => (tx.get('secret', id) ? [] : `secret ${name}`)),
     ...(container?.configs ?? []).flatMap(({ id, name }) => (tx.get('config', id) ? [] : `config ${name}`)),
-  ].map((missing) => `its previous spec needs ${missing}, which was removed`)
-})
+  ]
+}
 
 /** The secrets and configs that the spec names by id exist. */
 export const checkFilesExist: Check = listing(function* ({ task: { container } }, { tx }) {

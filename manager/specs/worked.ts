@@ -1,31 +1,97 @@
+import { hasActivity } from '#model/activity.js'
+import { defaults } from '#model/defaults.js'
+import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/equality.js'
-import { isJobMode, type Service, type ServiceSpec, type TaskSpec } from '#model/service.js'
+import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
+import { isAsleep } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
-import type { ReadTx } from '../store/store.js'
+import type { Task } from '#model/task.js'
+import { fallbackOf, workedOf, type ServiceVersion } from '#model/worked.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { missingReferences } from './service-conflicts.js'
+
+/*
+ * The record of the last version that worked. Tasks are the evidence, so it is brought up to date before they may go: at
+ * each change of the spec, and at the end of a rollout, of a scheduled run, and of a version's first wake.
+ */
+
+/** The service with what its tasks show about its current version. */
+export function withWorked(tx: ReadTx, service: Service, nowMs: number): Service {
+  const { current, previous } = workedOf(service)
+  return { ...service, worked: { current: current || hasWorkingTask(tx, service, nowMs), previous } }
+}
+
+export function recordWorked(tx: WriteTx, serviceId: string, nowMs: number): void {
+  const service = tx.get('service', serviceId)
+  if (!service || workedOf(service).current) return
+  if (hasWorkingTask(tx, service, nowMs))
+    tx.update('service', { ...service, worked: { ...workedOf(service), current: true } })
+}
+
+/** What `service` keeps of its history when an update gives it `spec` as `specVersion`. */
+export function historyAfterUpdate(
+  tx: ReadTx,
+  service: Service,
+  { spec, specVersion }: ServiceVersion,
+): Partial<Service> {
+  const { current, previous } = workedOf(service)
+  const isSame = makesSameTasks(service.spec, spec) && deepEqual(service.spec.task.placement, spec.task.placement)
+  const keeps = keepsPrevious(tx, service, spec)
+  // Other services have tasks that show the start order that nothing is to be rolled out.
+  const staysReady = isSame && (isAsleep(spec) || service.runs !== undefined) && !hasActivity(service, 'held')
+  const startOrder = { followed: {}, ...service.startOrder, waitsFor: '', readyVersion: specVersion }
+  return {
+    ...(!keeps && { previousSpec: service.spec, previousSpecVersion: service.specVersion }),
+    worked: { current: current && isSame, previous: keeps ? previous : current },
+    ...(staysReady && spec.before && { startOrder }),
+  }
+}
+
+/** As `fallbackOf`, unless a user has removed a network, secret or config of that version. */
+export function findFallback(tx: ReadTx, service: Service): ServiceVersion | undefined {
+  const fallback = fallbackOf(service)
+  return fallback && (service.canary || missingReferences(tx, fallback.spec.task).length === 0) ? fallback : undefined
+}
+
+/** A change of placement alone moves tasks, and brings no version to try. */
+export function makesSameTasks(a: ServiceSpec, b: ServiceSpec): boolean {
+  const portsOf = (spec: ServiceSpec) => emptyEndpointOf({ spec }).spec
+  return taskSpecsEqual(a.task, b.task) && deepEqual(portsOf(a), portsOf(b))
+}
 
 /**
  * Whether an update to `next` leaves the spec that a rollback restores as it is: nothing changes, or the current spec
  * did not work. So a rollback leads to the last version that worked, however many attempts followed it.
  */
-export function keepsPrevious(tx: ReadTx, service: Service, next: ServiceSpec): boolean {
+function keepsPrevious(tx: ReadTx, service: Service, next: ServiceSpec): boolean {
   if (!service.previousSpec) return false
   const toComparable = (spec: ServiceSpec): ServiceSpec => ({ ...spec, task: withoutCredentials(spec.task) })
-  return deepEqual(toComparable(service.spec), toComparable(next)) || !hasWorked(tx, service)
+  if (deepEqual(toComparable(service.spec), toComparable(next))) return true
+  if (service.canary || service.updateStatus?.state === UpdateState.paused) return true
+  const { current, previous } = workedOf(service)
+  if (current || previous) return !current
+  // Nothing is known of the previous version, whose tasks may have been down when it was replaced. This one is on trial.
+  return (
+    hasActivity(service, 'held') ||
+    tx.tasksByService(service.id).some(({ desiredState }) => desiredState <= TaskState.running)
+  )
 }
 
-/**
- * Whether the current spec was rolled out, or runs somewhere at least. An update that is paused has failed, and a
- * canary has yet to be promoted.
- */
-function hasWorked(tx: ReadTx, { id, spec, updateStatus, canary }: Service): boolean {
-  if (canary || updateStatus?.state === 'paused') return false
-  if (isJobMode(spec.mode) || (updateStatus && updateStatus.state !== 'updating')) return true
-  const wanted = tx.tasksByService(id).filter((task) => task.desiredState <= TaskState.running)
-  // Tasks of one version have one spec, so each version is compared once.
-  const running = new Map(
-    wanted.filter((task) => task.status.state === TaskState.running).map((task) => [task.specVersion, task.spec]),
-  )
-  // A changed placement replaces no task whose node still fits.
-  const isCurrent = (task: TaskSpec): boolean => taskSpecsEqual(task, spec.task)
-  return wanted.length === 0 || [...running.values()].some(isCurrent)
+/** An update that is paused has failed, and a canary has yet to be promoted, whatever their tasks do. */
+function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number): boolean {
+  if (service.canary || hasActivity(service, 'failed')) return false
+  const { id, spec, specVersion } = service
+  const tasks = tx
+    .tasksByService(id)
+    .filter((task) => task.specVersion === specVersion || taskSpecsEqual(spec.task, task.spec))
+  // A program that crashes soon after each start runs now and then.
+  const hasCrashed = tasks.some(({ status }) => status.state === TaskState.failed)
+  const monitorMs = hasCrashed ? (spec.update?.monitorNs ?? defaults.monitorNs) / 1e6 : -Infinity
+  const works = ({ jobIteration, status: { state, appliedAtMs, timestampMs } }: Task): boolean =>
+    jobIteration === undefined
+      ? state === TaskState.running && nowMs - (appliedAtMs ?? timestampMs) >= monitorMs
+      : state === TaskState.complete
+  // Older tasks count unless they are being replaced, as for a constraint that no node may meet.
+  const isRollingOut = service.updateStatus?.state === UpdateState.updating
+  return tasks.some((task) => works(task) && (task.specVersion === specVersion || !isRollingOut))
 }

@@ -4,13 +4,14 @@ import { describeActor, type Actor } from '#model/actor.js'
 import { withScaledReplicas } from '#model/autoscale.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, UpdateState, type Service, type ServiceSpec } from '#model/service.js'
+import { workedOf } from '#model/worked.js'
 import { recordDecision } from '../store/decisions.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { admit, type Admitted } from './admit.js'
 import { withCanary } from './canaries.js'
 import { useServiceFeatures } from './features.js'
 import { withScheduleIfValid } from './schedule.js'
-import { keepsPrevious } from './worked.js'
+import { historyAfterUpdate, withWorked } from './worked.js'
 
 /** A spec to write, and why. `service` is as the transaction has it, with the caller's changes to other fields. */
 export type SpecChange =
@@ -78,7 +79,8 @@ function previousSpecOf({ previousSpec }: Service): ServiceSpec {
 
 function created(id: ServiceId, spec: ServiceSpec, nowMs: number): Omit<Service, 'meta'> {
   const jobStatus = { jobIteration: 0, lastExecutionMs: nowMs }
-  return { id, spec, specVersion: 0, pendingDelete: false, ...(isJobMode(spec.mode) && { jobStatus }) }
+  const worked = { current: false, previous: false }
+  return { id, spec, specVersion: 0, worked, pendingDelete: false, ...(isJobMode(spec.mode) && { jobStatus }) }
 }
 
 function changed(
@@ -87,7 +89,7 @@ function changed(
   { spec, losses }: Admitted,
   nowMs: number,
 ): Service {
-  const { service } = change
+  const service = withWorked(tx, change.service, nowMs)
   switch (change.cause) {
     case 'update':
       return updated(tx, service, spec, nowMs)
@@ -123,11 +125,10 @@ function changed(
 
 /** The service with a new spec, which its orchestrator then rolls out. A job runs again. */
 function updated(tx: ReadTx, service: Service, spec: ServiceSpec, nowMs: number): Service {
+  const versioned = withNewVersion(tx, service, spec)
   const next = {
-    ...withNewVersion(tx, service, spec),
-    ...(keepsPrevious(tx, service, spec)
-      ? {}
-      : { previousSpec: service.spec, previousSpecVersion: service.specVersion }),
+    ...versioned,
+    ...historyAfterUpdate(tx, service, versioned),
     ...(isJobMode(spec.mode) && {
       jobStatus: { jobIteration: (service.jobStatus?.jobIteration ?? 0) + 1, lastExecutionMs: nowMs },
     }),
@@ -146,11 +147,14 @@ function withNewVersion(tx: ReadTx, { updateStatus: _, ...service }: Service, sp
   return { ...service, spec, specVersion: next }
 }
 
-function rolledBack({ previousSpec: _, canary: _ended, ...service }: Service, spec: ServiceSpec): Service {
+function rolledBack(present: Service, spec: ServiceSpec): Service {
+  const { previousSpec: _, canary: _ended, ...service } = present
+  const { current, previous } = workedOf(present)
   return {
     ...service,
     spec,
     specVersion: service.previousSpecVersion ?? 0,
+    worked: { current: previous, previous: current },
     // Tells clients that have seen the replaced spec from those that know this one.
     previousSpecVersion: service.specVersion,
     rollbackVersion: Math.max(0, service.meta.version),

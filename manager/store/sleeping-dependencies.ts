@@ -1,13 +1,14 @@
 import { StartCondition, type Service } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isAsleep, maySleep } from '#model/sleep.js'
+import { fallbackOf } from '#model/worked.js'
 import type { ReadTx } from './store.js'
 
 /** The names of the services that have to be awake while this one has tasks. A `pre_start` job needs those of its owner. */
 export function dependenciesToWake(tx: ReadTx, service: Service): string[] {
   const ownerId = preStartOwnerOf(service)
-  const { spec } = (ownerId !== undefined && tx.get('service', ownerId)) || service
-  const { dependsOn = [] } = spec.before ?? {}
+  const owner = (ownerId !== undefined && tx.get('service', ownerId)) || service
+  const dependsOn = [owner, fallbackOf(owner)].flatMap((version) => version?.spec.before?.dependsOn ?? [])
   return dependsOn.flatMap(({ service: name, condition }) => (condition === StartCondition.completed ? [] : name))
 }
 

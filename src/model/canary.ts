@@ -1,5 +1,7 @@
 import { invalid } from '#base/errors.js'
 import { parseDurationMs, parsePercent } from '#base/values.js'
+import { hasActivity } from './activity.js'
+import { awakeReplicasMin, type Autoscale } from './autoscale.js'
 import type { Service, ServiceSpec } from './service.js'
 import { settingsLabel } from './settings-label.js'
 import type { Task } from './task.js'
@@ -59,8 +61,14 @@ export function isCanaryTask({ canary }: Pick<Service, 'canary'>, task: Pick<Tas
 }
 
 /** Whether the update is paused because the canary did not start, or cannot be rolled back. */
-export function hasCanaryFailed({ canary, updateStatus }: Pick<Service, 'canary' | 'updateStatus'>): boolean {
-  return canary?.isWaiting === false && updateStatus?.state === 'paused'
+export function hasCanaryFailed(service: Service): boolean {
+  return service.canary !== undefined && hasActivity(service, 'failed')
+}
+
+/** The fewest replicas of a service that scales by itself, while it has a canary: one is stable, if `max` allows it. */
+export function replicasBesideCanary(spec: Pick<ServiceSpec, 'labels'>, autoscale: Autoscale): number {
+  const count = canarySettingsOf(spec)?.count ?? 0
+  return Math.max(awakeReplicasMin(autoscale), Math.min(autoscale.max, count + 1))
 }
 
 const canaryParser = settingsLabel('canary', readSettings)

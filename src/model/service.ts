@@ -321,6 +321,8 @@ export interface Service {
   /** The version of the service when `spec` was last changed. Tasks record the one that they were created for. */
   specVersion: number
   previousSpecVersion?: number
+  /** Absent if a manager of 0.2.0 has written the service last: read it with `workedOf`. */
+  worked?: Worked
   /** The version that the last rollback replaced, or 0 if a write was under way. */
   rollbackVersion?: number
   endpoint?: Endpoint
@@ -340,6 +342,15 @@ export interface Service {
   sleep?: SleepPhase
   /** Set while the service's tasks are stopped before its removal. */
   pendingDelete: boolean
+}
+
+/**
+ * Whether a task of `spec`, and one of `previousSpec`, is known to have worked. Until `spec` has, updates leave a
+ * `previousSpec` that has in its place. So one of the two is the last version that worked.
+ */
+export interface Worked {
+  current: boolean
+  previous: boolean
 }
 
 /** A phase between awake and asleep. */

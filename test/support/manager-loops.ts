@@ -133,7 +133,7 @@ export class TestManager implements AsyncDisposable {
     await this.store.update((tx) => {
       const old = tx.get('service', name)
       if (!old) throw new Error(`no service ${name}`)
-      const { updateStatus: _, ...rest } = old
+      const { updateStatus: _, worked: _unknown, ...rest } = old
       const jobStatus = old.jobStatus && {
         jobIteration: old.jobStatus.jobIteration + 1,
         lastExecutionMs: this.clock.nowMs(),

@@ -124,7 +124,7 @@ const layers: Record<string, readonly string[]> = {
     'manager/usage',
   ],
   'manager/schedules': ['src/model', 'src/base', 'manager/store', 'manager/specs', 'manager/orchestrator'],
-  'manager/sleep': ['src/model', 'src/base', 'manager/store', 'manager/specs'],
+  'manager/sleep': ['src/model', 'src/base', 'manager/store', 'manager/specs', 'manager/orchestrator'],
   'manager/scheduler': ['src/model', 'src/base', 'manager/store'],
   'manager/allocator': ['src/model', 'src/base', 'manager/store'],
   'manager/restore': [

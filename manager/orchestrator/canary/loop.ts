@@ -1,12 +1,6 @@
 import type { Timer } from '#base/clock.js'
-import {
-  canarySettingsOf,
-  hasCanaryFailed,
-  isCanaryTask,
-  type Canary,
-  type CanaryFigures,
-  type CanaryLimits,
-} from '#model/canary.js'
+import { obstacleTo } from '#model/activity.js'
+import { canarySettingsOf, isCanaryTask, type Canary, type CanaryFigures, type CanaryLimits } from '#model/canary.js'
 import { taskSpecsEqual } from '#model/equality.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -152,7 +146,7 @@ class Canaries implements LoopHandler {
 }
 
 function limitsOf(service: Service): CanaryLimits | undefined {
-  const isOpen = service.canary && !service.pendingDelete && !hasCanaryFailed(service)
+  const isOpen = service.canary && !service.pendingDelete && !obstacleTo('canary', service)
   return isOpen ? canarySettingsOf(service.spec)?.limits : undefined
 }
 

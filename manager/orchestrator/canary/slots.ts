@@ -1,3 +1,4 @@
+import { autoscaleOf } from '#model/autoscale.js'
 import { canarySettingsOf, isCanaryTask } from '#model/canary.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -6,6 +7,18 @@ import type { Plan } from '../plan.js'
 import { isWanted, slotKey } from '../slots.js'
 
 type Slots = Plan['update']
+
+/**
+ * Whether the canary would take the last stable tasks that run, although autoscaling has added one that is still
+ * starting. It does not wait for a task that has met an obstacle: the update may be the remedy.
+ */
+export function awaitsStableTask(service: Service, tasks: readonly Task[], added: Slots): boolean {
+  if (!autoscaleOf(service.spec) || added.length === 0) return false
+  const keys = new Set(added.map(({ key }) => key))
+  const stable = tasks.filter((task) => !keys.has(slotKey(service, task)) && !isCanaryTask(service, task))
+  const others = stable.filter(({ desiredState }) => desiredState < TaskState.remove)
+  return others.length > 0 && others.every(({ status }) => status.state < TaskState.running && status.err === '')
+}
 
 /**
  * The slots of a service's canary: those that have it already, and those to add so that it has its number. `tasks` are

@@ -128,7 +128,7 @@ export class RestartSupervisor {
     const replacement = newTask(
       this.factory,
       cluster,
-      hasSuccessor ? serviceInVersionOf(service, task) : serviceForReplacement(service, task),
+      hasSuccessor ? serviceInVersionOf(service, task) : serviceForReplacement(tx, service, task),
       place,
       delayMs === 0 && !waits ? runState(service) : TaskState.ready,
     )

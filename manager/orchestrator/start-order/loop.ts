@@ -3,6 +3,7 @@ import type { ServiceId } from '#model/ids.js'
 import { isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
 import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isPlaced } from '#model/task.js'
+import { fallbackOf } from '#model/worked.js'
 import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
@@ -89,8 +90,10 @@ class StartOrderLoop implements LoopHandler {
   }
 
   /** The versions that have run may start again, also those from before the service depended on anything. */
-  private orderOf(tx: ReadTx, { id, specVersion, startOrder = { waitsFor: '', followed: {} } }: Service): StartOrder {
-    let readyVersion = startOrder.readyVersion ?? -1
+  private orderOf(tx: ReadTx, service: Service): StartOrder {
+    const { id, specVersion, startOrder = { waitsFor: '', followed: {} } } = service
+    const fallback = fallbackOf(service)?.specVersion ?? -1
+    let readyVersion = Math.max(startOrder.readyVersion ?? -1, fallback < specVersion ? fallback : -1)
     for (const task of tx.tasksByService(id))
       if (task.specVersion < specVersion && isPlaced(task)) readyVersion = Math.max(readyVersion, task.specVersion)
     return readyVersion < 0 ? startOrder : { ...startOrder, readyVersion }

@@ -159,7 +159,9 @@ export class Rollout {
     const actions: RolloutAction[] = []
     if (this.withoutNode === undefined) {
       this.withoutNode = view.withoutNode()
-      if (this.all.size === 0) return this.end(this.inProgress() ? [this.lastAction()] : [])
+      // A service that sleeps has no slots, but its update is not complete while it is held.
+      if (this.all.size === 0 && !(this.inProgress() && view.mustWait()))
+        return this.end(this.inProgress() ? [this.lastAction()] : [])
       if (this.service.updateStatus === undefined) actions.push({ kind: 'begin', message: 'update in progress' })
     }
     if (view.mustWait()) return this.holdBack(view, actions)

@@ -1,6 +1,7 @@
 import { unreachable } from '#base/assert.js'
 import type { Clock, Timer } from '#base/clock.js'
 import type { Logger } from '#base/log.js'
+import { obstacleTo } from '#model/activity.js'
 import { withScaledReplicas } from '#model/autoscale.js'
 import type { Cluster } from '#model/cluster.js'
 import type { ServiceId } from '#model/ids.js'
@@ -8,11 +9,12 @@ import { runsAtLeast } from '#model/release.js'
 import { mayStart, UpdateState, type Service, type UpdateStatus } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { preparesAheadSince, type Task } from '#model/task.js'
+import { recordWorked } from '../../specs/worked.js'
 import { awaitDecision, resumeCanary } from '../../store/canary-phases.js'
 import { othersInSlot } from '../../store/slot-tasks.js'
 import type { WriteTx } from '../../store/store.js'
 import { deepEqual } from '#model/equality.js'
-import { chooseCanarySlots } from '../canary/slots.js'
+import { awaitsStableTask, chooseCanarySlots } from '../canary/slots.js'
 import { raiseDesired, type Plan } from '../plan.js'
 import { isAwaitable } from '../restart/predecessors.js'
 import type { RestartSupervisor } from '../restart/supervisor.js'
@@ -64,7 +66,8 @@ export class UpdateSupervisor {
     if (service.canary) return this.updateCanary(tx, service, slots)
     const running = this.rollouts.get(service.id)?.rollout
     const state = service.updateStatus?.state
-    const paused = state === UpdateState.paused || state === UpdateState.rollbackPaused
+    // A rollout that is held begins all the same, so that users see what it waits for.
+    const paused = obstacleTo('update', service) === 'failed'
     const dirty = paused
       ? []
       : slots.filter(({ tasks }) => tasks.length > 1 || tasks.some((task) => this.isDirty(tx, service, task)))
@@ -95,11 +98,13 @@ export class UpdateSupervisor {
     }
     this.cancel(service.id)
     const isDirty = (task: Task): boolean => this.isDirty(tx, service, task)
-    const { kept, added } = chooseCanarySlots(service, tx.tasksByService(service.id), slots, isDirty)
+    const tasks = tx.tasksByService(service.id)
+    const { kept, added } = chooseCanarySlots(service, tasks, slots, isDirty)
     if (paused) {
       if (service.canary?.isWaiting && added.length > 0) resumeCanary(tx, service)
       return
     }
+    if (kept.length === 0 && awaitsStableTask(service, tasks, added)) return
     const keys = [...kept, ...added].map(({ key }) => key)
     this.rollouts.set(service.id, { rollout: new Rollout(service, keys, new Set(keys)) })
     this.ready.add(service.id)
@@ -250,7 +255,7 @@ export class UpdateSupervisor {
         return service && awaitDecision(tx, service, this.clock.nowMs())
       }
       case 'complete':
-        return this.setStatus(tx, serviceId, (old) => {
+        this.setStatus(tx, serviceId, (old) => {
           // The rest of an update that had ended is done. Its status stays.
           if (!old || old.state === UpdateState.completed || old.state === UpdateState.rollbackCompleted)
             return undefined
@@ -263,6 +268,7 @@ export class UpdateSupervisor {
             completedAtMs: this.clock.nowMs(),
           }
         })
+        return recordWorked(tx, serviceId, this.clock.nowMs())
       case 'pause':
         this.log.info('update paused', { service: serviceId, reason: action.message })
         return this.setStatus(tx, serviceId, (old) => {

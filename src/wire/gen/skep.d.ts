@@ -11531,6 +11531,9 @@ export namespace skep {
             /** Service sleep. */
             sleep?: (skep.v1.SleepPhase.$Properties|null);
 
+            /** Service worked. */
+            worked?: (skep.v1.Worked.$Properties|null);
+
             /**
              * Creates a new Service instance using the specified properties.
              * @param [properties] Properties to set
@@ -11617,12 +11620,86 @@ export namespace skep {
                 /** Service sleep */
                 sleep?: (skep.v1.SleepPhase.$Properties|null);
 
+                /** Service worked */
+                worked?: (skep.v1.Worked.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Service. */
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        /**
+         * Properties of a Worked.
+         * @deprecated Use skep.v1.Worked.$Properties instead.
+         */
+        interface IWorked extends skep.v1.Worked.$Properties {
+        }
+
+        /** Represents a Worked. */
+        class Worked {
+
+            /**
+             * Constructs a new Worked.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Worked.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Worked current. */
+            current: boolean;
+
+            /** Worked previous. */
+            previous: boolean;
+
+            /**
+             * Creates a new Worked instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Worked instance
+             */
+            static create(properties: skep.v1.Worked.$Shape): skep.v1.Worked & skep.v1.Worked.$Shape;
+            static create(properties?: skep.v1.Worked.$Properties): skep.v1.Worked;
+
+            /**
+             * Encodes the specified Worked message. Does not implicitly {@link skep.v1.Worked.verify|verify} messages.
+             * @param message Worked message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Worked.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Worked message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Worked & skep.v1.Worked.$Shape} Worked
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Worked & skep.v1.Worked.$Shape;
+        }
+
+        namespace Worked {
+
+            /** Properties of a Worked. */
+            interface $Properties {
+
+                /** Worked current */
+                current?: (boolean|null);
+
+                /** Worked previous */
+                previous?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Worked. */
+            type $Shape = skep.v1.Worked.$Properties;
         }
 
         /**

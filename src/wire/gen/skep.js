@@ -17402,6 +17402,7 @@ export const skep = $root.skep = (() => {
             Service.prototype.moveFailures = null;
             Service.prototype.canary = null;
             Service.prototype.sleep = null;
+            Service.prototype.worked = null;
 
             let $oneOfFields;
 
@@ -17464,6 +17465,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.TaskMove.encode(message.move, writer.uint32(242).fork(), _depth + 1).ldelim();
                 if (message.moveFailures != null)
                     $root.skep.v1.MoveFailures.encode(message.moveFailures, writer.uint32(250).fork(), _depth + 1).ldelim();
+                if (message.worked != null)
+                    $root.skep.v1.Worked.encode(message.worked, writer.uint32(258).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null)
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -17616,6 +17619,12 @@ export const skep = $root.skep = (() => {
                             message.sleep = $root.skep.v1.SleepPhase.decode(reader, reader.size(), $undefined, _depth + 1, message.sleep);
                             continue;
                         }
+                    case 32: {
+                            if (wireType !== 2)
+                                break;
+                            message.worked = $root.skep.v1.Worked.decode(reader, reader.size(), $undefined, _depth + 1, message.worked);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -17634,6 +17643,104 @@ export const skep = $root.skep = (() => {
             };
 
             return Service;
+        })();
+
+        v1.Worked = (function() {
+
+            const Worked = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Worked.prototype.current = false;
+            Worked.prototype.previous = false;
+
+            Worked.create = function(properties) {
+                return new Worked(properties);
+            };
+
+            Worked.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.current != null && message.current !== false)
+                    writer.uint32(8).bool(message.current);
+                if (message.previous != null && message.previous !== false)
+                    writer.uint32(16).bool(message.previous);
+                if (message.$unknowns != null)
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Worked.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Worked();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.current = value;
+                            else
+                                delete message.current;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.previous = value;
+                            else
+                                delete message.previous;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Worked;
         })();
 
         v1.SleepPhase = (function() {

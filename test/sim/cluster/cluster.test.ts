@@ -1,6 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { SimCluster } from './cluster.js'
 import { promotesAfterStop, restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from './cut-off-node.js'
+import { servesAfterFailedChanges } from './failed-changes.js'
 import { live, shortLife, shortSeeds } from './life.js'
 import { arrivesAfterRefusal, arrivesInLaterTerm, arrivesInSameTerm, repeatsAfterRemoval } from './repeated-writes.js'
 import { pausesAtTakenPort } from './refused-rollback.js'
@@ -56,6 +57,8 @@ describe('a simulated swarm', () => {
   it('decides once and rightly about each canary, while leaders die', async () => {
     await live(1, { turns: 8, managers: 3, canaries: true })
   })
+
+  it('serves again after any row of failed changes and a rollback', () => servesAfterFailedChanges())
 
   it('promotes a copy by itself only after the node that is cut off has stopped its task', promotesAfterStop)
 

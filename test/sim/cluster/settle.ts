@@ -152,7 +152,7 @@ async function settleRoles(cluster: SimCluster): Promise<void> {
 }
 
 /** Repeats what an operator does until it succeeds, with the newest state each time. */
-async function ask(cluster: SimCluster, what: string, work: (control: Control) => Promise<void>): Promise<void> {
+export async function ask(cluster: SimCluster, what: string, work: (control: Control) => Promise<void>): Promise<void> {
   let done = false
   let failure = ''
   const attempt = (): void => {

@@ -36,11 +36,13 @@ import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { ManagerRole } from '#node/manager-role.js'
 import type { NewTask } from '#manager/orchestrator/task-factory.js'
+import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
+import { servesAfterFailedChanges } from '../cluster/failed-changes.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
 import { pausesAtTakenPort } from '../cluster/refused-rollback.js'
 import { arrivesAfterRefusal, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
@@ -387,6 +389,23 @@ export const clusterFaults: readonly PlantedFault[] = [
     name: 'a leader serves a write that was sent in an earlier term',
     plant: () => replaceMethod(LeaderTracker.prototype, 'term', () => () => 1),
     check: arrivesAfterRefusal,
+  },
+  {
+    name: 'each version counts as one that has worked',
+    plant: () =>
+      replaceMethod(
+        Transaction.prototype,
+        'update',
+        (original) =>
+          function (this: Transaction, table: string, object: Service) {
+            original.call(
+              this,
+              table,
+              table === 'service' ? { ...object, worked: { current: true, previous: true } } : object,
+            )
+          },
+      ),
+    check: servesAfterFailedChanges,
   },
   {
     name: 'a promoted node does not become a manager',

@@ -210,15 +210,53 @@ describe('automatic scaling', () => {
     assert.match((await swarm.pass(40, 0)).join(), /^70s scaled from 6 to 2/)
   })
 
-  it('rests while an update is paused, and goes on after the rollback', async () => {
+  it('adds tasks of the version that worked while an update is paused', async () => {
     await using swarm = await Swarm.with(byCpu)
-    swarm.manager.agent.behave = ({ spec }) => (spec.container?.image === 'bad' ? 'fail' : 'run')
+    await swarm.pass(70, 0.1)
+    swarm.manager.agent.behave = ({ spec }) => (spec.container?.image === 'bad' ? 'reject' : 'run')
+    const good = swarm.web.spec.task.container?.image
     await swarm.update(swarm.withImage('bad'))
-    assert.deepEqual(await swarm.pass(30, 0.3), [])
+    await swarm.pass(80, 0.3)
     assert.equal(swarm.web.updateStatus?.state, 'paused')
-    await swarm.update({}, swarm.web, true)
-    await swarm.pass(30)
-    assert.equal(swarm.running.length, 6)
+    assert.deepEqual(
+      swarm.running.map(({ spec }) => spec.container?.image),
+      Array(6).fill(good),
+    )
+  })
+
+  it('says why it does not grow while an update is paused and no version has worked', async () => {
+    await using swarm = await Swarm.with(byCpu)
+    await swarm.manager.store.update((tx) =>
+      tx.update('service', { ...swarm.web, updateStatus: { state: 'paused', message: '' } }),
+    )
+    assert.match(
+      (await swarm.pass(20, 0.3)).join(),
+      /^\ds stays at 2: .*, but its update is held or paused, and no earlier version can start$/,
+    )
+  })
+
+  it('adds a stable task before a canary takes the only one, and keeps it while the canary waits', async () => {
+    const labels = { 'skep.canary': '1' }
+    await using swarm = await Swarm.with('min=1,max=4,cpu=50%,down-after=5s', { labels })
+    const { agent } = swarm.manager
+    const good = swarm.web.spec.task.container?.image
+    const images = () =>
+      swarm.running
+        .map(({ spec }) => spec.container?.image)
+        .filter((image) => image !== good)
+        .concat(`${swarm.running.length} in all`)
+    agent.behave = ({ slot }) => (slot === 2 ? 'hang' : 'run')
+    await swarm.update(swarm.withImage('v2'))
+    await swarm.pass(10)
+    assert.deepEqual(images(), ['1 in all'])
+    agent.behave = () => 'run'
+    await agent.poke()
+    await swarm.pass(40)
+    assert.deepEqual([images(), swarm.web.canary?.isWaiting], [['v2', '2 in all'], true])
+    await swarm.pass(20, 0.2)
+    assert.deepEqual(images(), ['v2', '4 in all'])
+    await swarm.pass(30, 0)
+    assert.deepEqual(images(), ['v2', '2 in all'])
   })
 
   it('starts no update, and keeps its replicas through a stale update and both kinds of rollback', async () => {

@@ -101,13 +101,17 @@ describe('the old tasks of an update', () => {
     await using manager = await TestManager.lead(2)
     await manager.create('web', { mode: { kind: 'replicated', replicas: 3 }, task, update: update() })
     await behave(manager, { b: 'fail' })
-    for (let attempt = 1; attempt <= 3; attempt++) {
-      await manager.updateSpec('web', toImage('b'))
+    // With data, the slot that fails keeps the new version.
+    const mounts = [{ type: 'bind', source: '/data', target: '/data', readOnly: false, consistency: '' } as const]
+    const container = containerSpec({ image: 'b', mounts })
+    const attempt = () => manager.updateSpec('web', (spec) => ({ ...spec, task: { ...task, container } }))
+    for (let count = 1; count <= 3; count++) {
+      await attempt()
       await manager.pass(3_000, 500)
       assert.deepEqual([state(manager), images(manager)], ['paused', 'a a'])
     }
     await behave(manager, {})
-    await manager.updateSpec('web', toImage('b'))
+    await attempt()
     await manager.pass(3_000, 500)
     assert.deepEqual([state(manager), images(manager)], ['completed', 'b b b'])
   })
@@ -121,7 +125,8 @@ describe('the old tasks of an update', () => {
     const before = ids(manager)
     await manager.updateSpec('web', toImage('b'))
     await manager.pass(3_000, 500)
-    assert.deepEqual([state(manager), ids(manager)], ['paused', before])
+    assert.deepEqual([state(manager), images(manager)], ['paused', 'a a'])
+    assert(before.every((id) => ids(manager).includes(id)))
   })
 
   it('run on if there is no node for the new ones, and a rollback leaves them alone', async () => {

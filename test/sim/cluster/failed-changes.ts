@@ -1,0 +1,99 @@
+import { defaultUpdateConfig } from '#model/defaults.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { isAsleep } from '#model/sleep.js'
+import { TaskState } from '#model/task-state.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { SimCluster } from './cluster.js'
+import { ask } from './settle.js'
+
+const name = 'shop'
+const good = 'app:0'
+
+const withImage = (spec: ServiceSpec, image: string): ServiceSpec => ({
+  ...spec,
+  task: { ...spec.task, container: containerSpec({ image, stopGracePeriodNs: 1e9 }) },
+})
+
+/** Each makes a version that cannot serve out of the one that can. */
+const mistakes: ((spec: ServiceSpec, tag: number) => ServiceSpec)[] = [
+  (spec, tag) => withImage(spec, `crash:${tag}`),
+  (spec, tag) => withImage(spec, `missing:${tag}`),
+  (spec, tag) => {
+    const placement = { constraints: [`node.hostname==gone${tag}`], preferences: [], maxReplicas: 0, platforms: [] }
+    return { ...spec, task: { ...spec.task, placement } }
+  },
+  (spec, tag) => {
+    const dependsOn = [{ service: 'absent', condition: 'service_started', restart: false, optional: false } as const]
+    return { ...withImage(spec, `app:${tag}`), before: { dependsOn, preStart: [] } }
+  },
+]
+
+/** Throws unless a service that once worked serves after a row of failed changes and a rollback, for each seed. */
+export async function servesAfterFailedChanges(seeds: readonly number[] = [1, 2, 3, 4]): Promise<void> {
+  for (const seed of seeds) {
+    const cluster = new SimCluster(seed)
+    try {
+      await cluster.found(1, 1)
+      await failAndRollBack(cluster, seed % 2 === 0)
+    } finally {
+      cluster.end()
+    }
+  }
+}
+
+async function failAndRollBack(cluster: SimCluster, sleeps: boolean): Promise<void> {
+  const { rng, hosts } = cluster
+  const find = (): Service | undefined => cluster.leader?.store.view().byName('service', name)
+  const tasks = () => cluster.leader?.store.view().tasksByService(find()?.id ?? '') ?? []
+  const wake = (): void => void hosts[0]?.wakeService(find()?.id ?? '').catch(() => undefined)
+  const write = (spec: ServiceSpec, isRollback: boolean): Promise<void> =>
+    ask(cluster, 'a change of the service', async (control) => {
+      const { id, meta } = await control.getService(name)
+      await control.updateService(id, meta.version, spec, isRollback)
+    })
+  const serves = (): boolean =>
+    tasks().some(
+      ({ spec, status, desiredState }) =>
+        spec.container?.image === good && status.state === TaskState.running && desiredState === TaskState.running,
+    )
+
+  const port = { name: '', protocol: 'tcp', targetPort: 80, publishedPort: 7_070, publishMode: 'ingress' } as const
+  const failureAction = cluster.pick(['pause', 'continue', 'rollback'] as const) ?? 'pause'
+  const order = cluster.pick(['stop-first', 'start-first'] as const) ?? 'stop-first'
+  const first = withImage(
+    serviceSpec(name, {
+      labels: sleeps ? { 'skep.autoscale': 'min=0,idle=2s' } : {},
+      task: taskSpec(),
+      update: { ...defaultUpdateConfig, failureAction, order },
+      endpoint: { mode: 'vip', ports: [port] },
+    }),
+    good,
+  )
+  await ask(cluster, 'the creation of the service', async (control) => {
+    await control.createService(first)
+  })
+  await cluster.until('the first version serves', 30_000, serves)
+  if (sleeps) await cluster.until('the service sleeps', 30_000, () => isAsleep(find()?.spec ?? first))
+
+  for (let tag = 1, count = 2 + rng.below(3); tag <= count; tag++) {
+    await write(cluster.pick(mistakes)?.(first, tag) ?? first, false)
+    if (sleeps && rng.below(2) === 0) wake()
+    // Long enough for a program that crashes to have done so.
+    await cluster.run(15_000 + rng.below(10_000))
+    if (rng.below(3) > 0) continue
+    hosts[0]?.kill()
+    await cluster.run(rng.below(2_000))
+    hosts[0]?.start()
+  }
+
+  await cluster.until('a leader', 30_000, () => find() !== undefined)
+  // An automatic rollback leaves nothing to roll back.
+  if (find()?.previousSpec) await write(first, true)
+  await cluster.run(5_000)
+  if (sleeps) wake()
+  const isRestored = (): boolean => {
+    const { task, before } = find()?.spec ?? {}
+    return task?.container?.image === good && !task.placement?.constraints.length && !before?.dependsOn.length
+  }
+  await cluster.until('the version that worked is restored and serves', 60_000, () => isRestored() && serves())
+}
