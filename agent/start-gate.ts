@@ -1,5 +1,5 @@
 import { isTerminal, TaskState } from '#model/task-state.js'
-import { fillIn, taskTemplateValues } from '#model/task-template-values.js'
+import { storageOf } from '#model/task-storage.js'
 import { taskName, type Task } from '#model/task.js'
 
 /** A task that has not ended, with the things that it must not have together with a task that stops. */
@@ -67,31 +67,16 @@ function staysBeside(task: Task, other: Task): boolean {
   return !isStopping(other) && (!isSameSlot || other.status.state === TaskState.running)
 }
 
-/** All tasks here have the same node, so its real values would tell no two sources apart. */
-const anyNode = { id: 'node', hostname: 'host', platform: { os: 'os', architecture: 'architecture' } }
-
 function claimsOf(task: Task): Map<string, string> {
   const claims = new Map<string, string>()
   if (task.serviceId === '') return claims
-  for (const { type, source, target, readOnly } of task.spec.container?.mounts ?? []) {
-    if (readOnly || source === '') continue
-    const name = filledIn(source, task)
-    if (type === 'volume') claims.set(`volume ${name}`, `the volume ${name}`)
-    // Unrelated services bind the same sockets and directories. A service that is created again has its old name.
-    else if (type === 'bind') claims.set(`bind ${task.serviceAnnotations.name} ${name}`, `the path ${name}`)
-    else if (type === 'cluster') {
-      const chosen = task.volumes?.attachments.find((one) => one.source === source && one.target === target)
-      if (chosen) claims.set(`cluster ${chosen.id}`, `the cluster volume ${source}`)
-    }
+  for (const mount of task.spec.container?.mounts ?? []) {
+    const storage = mount.readOnly ? undefined : storageOf(task, mount)
+    if (!storage) continue
+    // The source of a cluster volume may name a group.
+    const chosen = task.volumes?.attachments.find((one) => one.source === mount.source && one.target === mount.target)
+    if (mount.type !== 'cluster') claims.set(storage.key, storage.title)
+    else if (chosen) claims.set(`cluster ${chosen.id}`, storage.title)
   }
   return claims.set(`slot ${task.serviceId} ${task.slot}`, 'its slot')
-}
-
-function filledIn(source: string, task: Task): string {
-  try {
-    return fillIn(source, taskTemplateValues(task, anyNode))
-  } catch {
-    // The task is rejected for this when its container is created.
-    return source
-  }
 }

@@ -22,6 +22,7 @@ import type { LeaderLoop } from './leader.js'
 import type { LogBroker } from './logbroker/log-broker.js'
 import { failoverLoop } from './moves/failover-loop.js'
 import { moveLoop } from './moves/move-loop.js'
+import { oneOffLoop } from './one-offs/loop.js'
 import { canaryLoop } from './orchestrator/canary/loop.js'
 import { constraintEnforcerLoop } from './orchestrator/constraint-enforcer.js'
 import { cutOffTasksLoop } from './orchestrator/cut-off-tasks.js'
@@ -135,6 +136,7 @@ export function leaderLoops({
     replicatedLoop(orchestration),
     globalLoop(orchestration),
     ...jobLoops(orchestration),
+    oneOffLoop(orchestration),
     scheduleLoop(orchestration),
     balanceLoop(orchestration),
     sleepLoop({

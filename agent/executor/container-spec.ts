@@ -13,6 +13,7 @@ import type {
   PortMap,
 } from '#model/engine-api/container.js'
 import type { Driver } from '#model/object.js'
+import { isOneOff } from '#model/one-off.js'
 import { parseCdiDeviceName } from '#model/cdi-device-name.js'
 import { deviceResource, isPartOf } from '#model/device-resource.js'
 import { gpuResource, type GenericResource, type ResourceRequirements } from '#model/resources.js'
@@ -84,6 +85,8 @@ export function containerRequest(
     ...(spec.user !== '' && { User: spec.user }),
     Tty: spec.tty,
     OpenStdin: spec.openStdin,
+    // The command's input ends with that of its only client.
+    ...(spec.openStdin && isOneOff(task.serviceAnnotations) && { StdinOnce: true }),
     ...(spec.stopSignal !== '' && { StopSignal: spec.stopSignal }),
     ...(spec.stopGracePeriodNs !== undefined && { StopTimeout: Math.ceil(spec.stopGracePeriodNs / nsPerSecond) }),
     ...(spec.healthCheck && { Healthcheck: healthConfig(spec.healthCheck) }),
@@ -98,7 +101,8 @@ function taskLabels(task: Task, node: TemplateNode): Record<string, string> {
   return {
     [TaskLabel.nodeId]: node.id,
     [TaskLabel.serviceId]: task.serviceId,
-    [TaskLabel.serviceName]: task.serviceAnnotations.name,
+    // Tools that find a service's containers by its name must not send traffic to a one-off.
+    [TaskLabel.serviceName]: (isOneOff(task.serviceAnnotations) ? task.annotations : task.serviceAnnotations).name,
     [TaskLabel.task]: '',
     [TaskLabel.taskId]: task.id,
     [TaskLabel.taskName]: containerName(task),

@@ -1,4 +1,4 @@
-import type { Task, TaskStatus } from '#model/task.js'
+import { nonZeroExit, type Task, type TaskStatus } from '#model/task.js'
 
 /** The task cannot continue. It is rejected before its container started, and failed afterwards. */
 export class TaskError extends Error {
@@ -13,7 +13,7 @@ export class ExitError extends TaskError {
     /** The reason, if the engine knows more than the code. */
     reason = '',
   ) {
-    super(`task: non-zero exit (${exitCode})${reason === '' ? '' : `: ${reason}`}`)
+    super(`${nonZeroExit} (${exitCode})${reason === '' ? '' : `: ${reason}`}`)
   }
 }
 

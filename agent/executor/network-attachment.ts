@@ -1,6 +1,7 @@
 import type { EndpointSettings } from '#model/engine-api/network.js'
 import { isHttpNetwork } from '#model/http-network.js'
 import type { Network } from '#model/network.js'
+import { isOneOff } from '#model/one-off.js'
 import type { NetworkAttachment, Task } from '#model/task.js'
 import { TaskError } from './controller.js'
 
@@ -59,8 +60,8 @@ function endpointSettings(task: Task, attachment: NetworkAttachment): EndpointSe
   const plain = addresses.map((address) => address.split('/')[0] as string)
   const ipv4 = plain.find((address) => !address.includes(':'))
   const ipv6 = plain.find((address) => address.includes(':'))
-  const names =
-    task.serviceAnnotations.name === '' || isHttpNetwork(attachment.network.spec) ? [] : [task.serviceAnnotations.name]
+  const service = task.serviceAnnotations
+  const names = service.name === '' || isOneOff(service) || isHttpNetwork(attachment.network.spec) ? [] : [service.name]
   return {
     ...((ipv4 ?? ipv6) !== undefined && {
       IPAMConfig: {

@@ -1,7 +1,9 @@
+import { unknownActor } from '#model/actor.js'
 import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { planRebalance, requestRebalance } from '../balance/requests.js'
 import { planDrain } from '../moves/plan.js'
+import { createOneOff, renewOneOff } from '../one-offs/requests.js'
 import { resolve } from '../store/resolve.js'
 import { setScheduleHold } from '../store/schedule-hold.js'
 import { recordBackup } from './backups.js'
@@ -48,6 +50,9 @@ export function createControl(deps: ControlDeps): Control {
     promoteService: (ref) => services.promote(ref),
     runService: (ref) => services.run(ref),
     removeService: async (ref) => services.remove(ref),
+    createOneOff: (request, actor = unknownActor) =>
+      deps.store.update((tx) => createOneOff(tx, { ids: deps.ids, nowMs: () => deps.clock.nowMs() }, request, actor)),
+    renewOneOff: (id, start) => deps.store.update((tx) => renewOneOff(tx, id, start)),
     serviceStatuses: (ids) => services.statuses(ids),
 
     askNode: async (ref, kind, body, signal) => deps.askNode(nodes.get(ref).id, kind, body, signal),

@@ -1,6 +1,7 @@
 import type { Control } from '#model/control.js'
 import { httpRoutesSince } from '#model/http-route.js'
 import { schedulesSince } from '#model/job-runs.js'
+import { oneOffFeature, oneOffsSince } from '#model/one-off.js'
 import { rebalanceSince } from '#model/rebalance.js'
 import type { ServiceSpec } from '#model/service.js'
 import { isSizeRequest } from '#model/subnet.js'
@@ -35,6 +36,10 @@ export function withFeatureChecks(control: Control, store: Store): Control {
     async planRebalance() {
       checkManagersHave(store.view(), rebalanceSince, rebalanceCommand)
       return control.planRebalance()
+    },
+    async createOneOff(request, actor) {
+      checkManagersHave(store.view(), oneOffsSince, oneOffFeature)
+      return control.createOneOff(request, actor)
     },
     async createNetwork(spec) {
       if (spec.ipam?.configs.some(({ subnet }) => isSizeRequest(subnet)))

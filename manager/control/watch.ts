@@ -9,6 +9,7 @@ import { isEarlierVersion } from '#model/file-version.js'
 import { fallbackCertificateName } from '#model/http-secret-rows.js'
 import { certificateEventsOf, failureEventsOf } from '#model/http-status.js'
 import type { Node } from '#model/node.js'
+import { isOneOff } from '#model/one-off.js'
 import type { Service } from '#model/service.js'
 import { standbyEventsOf } from '#model/standby-status.js'
 import { moveEvents } from '../moves/events.js'
@@ -69,6 +70,8 @@ function clusterEvent(event: StoreEvent, nowMs: number): ClusterEvent | undefine
         event.old ? nodeChange(event.old, event.object) : {},
       )
     case 'service':
+      // Its client renews it every few seconds.
+      if (event.old && isOneOff(event.object.spec)) return undefined
       return eventOf(
         event,
         event.table,

@@ -12,6 +12,7 @@ import {
 import { serviceSettings } from '#model/settings/service-settings.js'
 import { valueOf } from '#model/settings/setting.js'
 import { NodeState, type Node } from '#model/node.js'
+import { isOneOff } from '#model/one-off.js'
 import { EndpointMode, type Service } from '#model/service.js'
 import { sleepStateOf } from '#model/sleep.js'
 import { ownPortsOf } from '#model/task-routes.js'
@@ -383,6 +384,7 @@ export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] 
 /** A service's rows, one per cluster network. */
 export function servicesOf(service: Service): NetworkService[] {
   const { id, spec, endpoint } = service
+  if (isOneOff(spec)) return []
   const sleep = sleepStateOf(service)
   const mode = endpoint?.spec.mode ?? spec.endpoint?.mode ?? EndpointMode.vip
   const configs = spec.task.networks.length > 0 ? spec.task.networks : spec.networks

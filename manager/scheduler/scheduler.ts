@@ -22,6 +22,7 @@ import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
 import { volumesFilter } from './filters/volumes.js'
 import type { NodeInfo } from './node-info.js'
+import { OneOffWaits } from './one-off-waits.js'
 import { NodeSet } from './node-set.js'
 import { defaultFilters } from './pipeline.js'
 import { confirm, place, type Decision } from './place.js'
@@ -55,6 +56,7 @@ export class Scheduler implements LoopHandler {
   private readonly stuck = new Map<string, Task>()
   /** Tasks with a decision that has not come back from the store yet. */
   private readonly decided = new Set<string>()
+  private oneOffs = new OneOffWaits()
   private filters: readonly Filter[] = []
   /** Counts changes that may make room for tasks that fit on no node. */
   private changes = 0
@@ -76,6 +78,7 @@ export class Scheduler implements LoopHandler {
     this.stop()
     this.returning = this.newReturning()
     this.nodes = new NodeSet()
+    this.oneOffs = new OneOffWaits()
     this.volumes = this.newVolumes()
     this.filters = [...defaultFilters, volumesFilter(this.volumes)]
     this.queue.clear()
@@ -200,7 +203,7 @@ export class Scheduler implements LoopHandler {
     if (waits && known) this.stuck.set(task.id, task)
     else if (waits) this.queue.set(task.id, task)
     else this.stuck.delete(task.id)
-    if (freed) this.retry()
+    if (this.oneOffs.noteTask(task) || freed) this.retry()
   }
 
   private dropTask(task: Task): void {
@@ -208,7 +211,8 @@ export class Scheduler implements LoopHandler {
     this.queue.delete(task.id)
     this.stuck.delete(task.id)
     this.volumes.removeTask(task.id)
-    if (this.nodes.removeTask(task)) this.retry()
+    const wasAwaited = this.oneOffs.noteTask(task, true)
+    if (this.nodes.removeTask(task) || wasAwaited) this.retry()
   }
 
   /** The scheduler can only fail for nodes that it chose itself. */
@@ -235,7 +239,7 @@ export class Scheduler implements LoopHandler {
     if (!service && task.serviceId !== '' && localVolumeMounts(task.spec).length > 0) return 'its service was removed'
     if (service && !mayStart(service, task.specVersion))
       return service.startOrder?.waitsFor || 'waits for other services'
-    return (service && waitForWake(view, service)) ?? waitForMove(view, task)
+    return (service && waitForWake(view, service)) ?? waitForMove(view, task) ?? this.oneOffs.obstacle(view, task)
   }
 
   private dependsOn({ serviceId }: Task, name: string): boolean {

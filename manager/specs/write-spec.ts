@@ -16,8 +16,8 @@ import { historyAfterUpdate, withWorked } from './worked.js'
 /** A spec to write, and why. `service` is as the transaction has it, with the caller's changes to other fields. */
 export type SpecChange =
   | { cause: 'create'; id: ServiceId; spec: ServiceSpec }
-  /** The job that runs a hook of `owner`. */
-  | { cause: 'pre-start'; id: ServiceId; spec: ServiceSpec; owner: Service }
+  /** The job that runs a hook of `owner`, or a user's command with its settings. */
+  | { cause: 'pre-start' | 'one-off'; id: ServiceId; spec: ServiceSpec; owner: Service }
   | { cause: 'update'; service: Service; spec: ServiceSpec }
   /** A secret or config has new content. */
   | { cause: 'new-file'; service: Service; spec: ServiceSpec }

@@ -8,6 +8,7 @@ import {
   type VolumeUser,
 } from '#model/local-volumes.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
+import { oneOffServiceId } from '#model/one-off.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
@@ -87,7 +88,10 @@ export class VolumeHomes {
     return service && volumePolicyOf(service.spec) !== 'fresh' ? service : undefined
   }
 
-  private lookUp(task: VolumeUser): { home: VolumeHome | undefined; excluded?: VolumeHome | undefined }[] {
+  private lookUp(user: VolumeUser): { home: VolumeHome | undefined; excluded?: VolumeHome | undefined }[] {
+    // A one-off finds its volumes as a task of its service would.
+    const ownerId = oneOffServiceId(user.serviceAnnotations)
+    const task = ownerId === undefined ? user : { ...user, serviceId: ownerId }
     const service = this.serviceOf(task)
     if (!service) return []
     return boundVolumes(this.view, service, task).flatMap((volume) => {

@@ -82,14 +82,14 @@ export interface ParsedWords<T extends FlagTable> {
   help: boolean
 }
 
-/**
- * Parses the words. With `interspersed` false, everything from the first argument on is an argument. Throws
- * `UsageError` with Docker's text.
- */
+/** Whether flags may follow arguments. If not, everything from the first or second argument on is an argument. */
+export type Interspersed = boolean | 'untilSecondArgument'
+
+/** Parses the words. Throws `UsageError` with Docker's text. */
 export function parseFlags<T extends FlagTable>(
   table: T,
   words: readonly string[],
-  interspersed: boolean,
+  interspersed: Interspersed,
 ): ParsedWords<T> {
   const values: Record<string, unknown> = {}
   for (const [name, spec] of Object.entries(table)) values[name] = initialValue(spec)
@@ -143,7 +143,7 @@ export function parseFlags<T extends FlagTable>(
       continue
     }
     args.push(word)
-    if (!interspersed) {
+    if (!interspersed || (interspersed === 'untilSecondArgument' && args.length === 2)) {
       args.push(...words.slice(i + 1))
       break
     }

@@ -1,6 +1,6 @@
 import type { Context } from './context.js'
 import { flagHelp } from '#base/flag-help.js'
-import { parseFlags, UsageError, type FlagTable, type FlagValues } from '#base/flags.js'
+import { parseFlags, UsageError, type FlagTable, type FlagValues, type Interspersed } from '#base/flags.js'
 import { unsupportedFlag } from './unsupported.js'
 import { suggestion } from './suggest.js'
 
@@ -30,7 +30,7 @@ export interface Verb {
   readonly maxArgs: number
   readonly flags: FlagTable
   /** False: everything after the first argument belongs to the program that is run. */
-  readonly interspersed: boolean
+  readonly interspersed: Interspersed
   readonly hidden: boolean
   invoke(context: Context, words: readonly string[], path: string): Promise<number>
 }
@@ -58,7 +58,7 @@ export interface VerbOptions<T extends FlagTable> {
   minArgs?: number
   maxArgs?: number
   flags: T
-  interspersed?: boolean
+  interspersed?: Interspersed
   hidden?: boolean
   /** Returns the exit code. 0 if it returns nothing. */
   run(invocation: Invocation<T>): Promise<number | void>

@@ -1,7 +1,9 @@
-import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { MergedLogJson } from '#model/engine-api/merged-logs.js'
+import type { OneOffCreateRequest, OneOffCreateResponse } from '#model/engine-api/one-off.js'
 import type { ServiceRun, SwarmService } from '#model/engine-api/extensions.js'
 import type { ServiceCreateResponse, ServiceSpec, ServiceUpdateResponse } from '#model/engine-api/swarm.js'
+import { oneOffFeature, oneOffsSince } from '#model/one-off.js'
 import type { LogsQuery } from './containers.js'
 import { jsonLines, outputOf, type Output } from './streams.js'
 import type { Client } from './client.js'
@@ -46,6 +48,25 @@ export class ServicesClient {
   /** Not in Docker's API: starts a run of a service that has a schedule. */
   run(ref: string): Promise<ServiceRun> {
     return this.client.json('POST', `/skep/v1${at(ref)}/run`)
+  }
+
+  /** Not in Docker's API: prepares a task for a command. Throws `unsupported` for an older daemon. */
+  async createOneOff(ref: string, body: OneOffCreateRequest): Promise<OneOffCreateResponse> {
+    if (ref === '') throw invalid('invalid service name or ID: value is empty')
+    try {
+      return await this.client.json('POST', `/skep/v1${at(ref)}/one-off`, { body })
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'notFound' || !messageOf(thrown).includes('page not found')) throw thrown
+      throw new StatusError(
+        'unsupported',
+        `this daemon cannot run ${oneOffFeature}: upgrade the managers to skep ${oneOffsSince} or later, or use "skep service exec"`,
+      )
+    }
+  }
+
+  /** Not in Docker's API: keeps the job of `createOneOff` from expiring. `start` starts its prepared task. */
+  renewOneOff(id: string, query: { start?: boolean } = {}): Promise<void> {
+    return this.client.json('POST', `/skep/v1/one-offs/${encodeURIComponent(id)}/renew`, { query })
   }
 
   /** Not in Docker's API: lets an update go on from its canary. */

@@ -5,6 +5,7 @@ import type { ChangePlan, ChangeRequest } from './change-plan.js'
 import type { Cluster, ClusterSpec } from './cluster.js'
 import type { Network, NetworkSpec } from './network.js'
 import type { Node, NodeSpec } from './node.js'
+import type { OneOff, OneOffRequest } from './one-off.js'
 import type { RebalancePlan } from './rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
@@ -49,6 +50,10 @@ export interface Control {
   ): Promise<WrittenService>
   /** Starts a run of a service that has a schedule. It is the last one in the result's `runs`. */
   runService(ref: string): Promise<Service>
+  /** See one-off.ts. `removeService` with the id of its job ends it. */
+  createOneOff(request: OneOffRequest, actor?: Actor): Promise<OneOff>
+  /** Keeps a one-off from expiring. With `start`, its prepared task starts. */
+  renewOneOff(id: string, start: boolean): Promise<void>
   /** Lets an update go on from its canary. */
   promoteService(ref: string): Promise<void>
   removeService(ref: string): Promise<void>

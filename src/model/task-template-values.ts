@@ -2,6 +2,7 @@ import { invalid } from '#base/errors.js'
 import type { TemplateFunction } from '#base/template/functions.js'
 import { TemplateError } from '#base/template/parse.js'
 import { compileTemplate } from '#base/template/template.js'
+import { oneOffServiceId } from './one-off.js'
 import type { TaskTemplateValues } from './task-template.js'
 import { taskName, type Task } from './task.js'
 
@@ -18,7 +19,7 @@ export function taskTemplateValues(
 ): TaskTemplateValues {
   return {
     Service: {
-      ID: task.serviceId,
+      ID: oneOffServiceId(task.serviceAnnotations) ?? task.serviceId,
       Name: task.serviceAnnotations.name,
       Labels: new Map(Object.entries(task.serviceAnnotations.labels)),
     },

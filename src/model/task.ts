@@ -70,6 +70,9 @@ export const preparesAheadSince = '0.2.0'
 /** Its message if something else has to happen before it starts. The error says what. */
 export const waitsForStartOrder = 'waiting for its turn to start'
 
+/** The beginning of its error if its program has run, and ended with another code than 0. */
+export const nonZeroExit = 'task: non-zero exit'
+
 /** The beginning of its error if a subnet is full. */
 export const noFreeAddressIn = (subnet: string): string => `no address is free in subnet ${subnet}`
 

@@ -3,6 +3,7 @@ import { TimeLimit, type Clock } from '#base/clock.js'
 import { kindOf, messageOf, notFound, StatusError, unavailable } from '#base/errors.js'
 import type { ApiUser } from '#model/api-user.js'
 import { nodeName, NodeState } from '#model/node.js'
+import { isOneOff } from '#model/one-off.js'
 import { runsAtLeast } from '#model/release.js'
 import { isTerminal, TaskState, taskStateName } from '#model/task-state.js'
 import { taskName, type Task } from '#model/task.js'
@@ -47,11 +48,12 @@ export function locateTask(tx: ReadTx, ownNodeId: string, ref: string): LocatedT
     return undefined
   }
   const { state, container } = task.status
-  const isStarted = state === TaskState.starting || state === TaskState.running
+  // The client of a one-off attaches before the start.
+  const firstState = isOneOff(task.serviceAnnotations) ? TaskState.ready : TaskState.starting
   return {
     task,
     container:
-      state < TaskState.starting ? undefined : container?.containerId || (isStarted ? containerName(task) : undefined),
+      state < firstState ? undefined : container?.containerId || (isTerminal(state) ? undefined : containerName(task)),
     isLocal: task.nodeId === ownNodeId,
     describe: () => describeTask(tx, task),
   }

@@ -1,9 +1,10 @@
 import { strict as assert } from 'node:assert'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { must } from '#base/assert.js'
 import type { LabHost } from '../lab/lab-host.js'
 import type { Lab } from '../lab/lab.js'
+import { programsFolder } from '../lab/lab-paths.js'
 import { eventually } from '../support/eventually.js'
 import { converged, spread, startSwarm, tasks } from './support.js'
 
@@ -47,6 +48,45 @@ describe('services with local volumes in a swarm', function () {
     const update = await manager.trySkep('service', 'update', '-d', '--volume-policy', 'fresh', 'db')
     assert.match(update.stderr, /may start without the data of the volume db/)
     assert.notEqual(await hostOf('db'), home)
+  })
+
+  it('runs a command beside a service on another node, and gives it the volume only at 0 replicas or on request', async () => {
+    await manager.docker('network', 'create', '-d', 'overlay', 'back')
+    writeFileSync(join(lab.folder, 'key'), 'hush')
+    await manager.docker('secret', 'create', 'key', join(lab.folder, 'key'))
+    await manager.docker(
+      ...create(
+        'app',
+        '--constraint',
+        'node.hostname==h2',
+        '--network',
+        'back',
+        '--secret',
+        'key',
+        '-e',
+        'WHO={{.Service.Name}}',
+      ),
+    )
+    await hostOf('app')
+    await manager.skep('service', 'exec', 'app', 'sh', '-c', 'echo old > /data/rows')
+    const run = (script: string, ...flags: string[]) =>
+      manager.trySkep('service', 'run', ...flags, 'app', 'sh', '-c', script)
+
+    const beside = await run('echo $WHO $(cat /run/secrets/key) $(ls /data); touch /data/new; exit 7')
+    assert.deepEqual([beside.code, beside.stdout], [7, 'app hush\n'])
+    assert.match(beside.stderr, /\/data is empty and read-only[^]*Read-only file system/)
+    assert.equal((await run('cat /data/rows', '--share-volumes')).stdout, 'old\n')
+
+    await manager.skep('service', 'scale', 'app=0')
+    const skep = [join(programsFolder, 'skep'), '-H', `unix://${manager.socketPath}`]
+    const append = ['service', 'run', '-i', 'app', 'sh', '-c', 'cat >> /data/rows; cat /data/rows']
+    assert.equal((await manager.run(process.execPath, [...skep, ...append], { input: 'new\n' })).stdout, 'old\nnew\n')
+    assert.equal((await run('nslookup app. | grep -c $(hostname -i)')).stdout, '0\n')
+    assert.doesNotMatch(await manager.skep('service', 'ls'), /app_run/)
+    await eventually(
+      'no container is left',
+      async () => (await lab.host(2).docker('ps', '-aq', '-f', 'name=app')) === '',
+    )
   })
 
   it("warns Docker's client of replicas that share a name", async () => {

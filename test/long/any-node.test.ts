@@ -189,6 +189,21 @@ describe('tasks on other nodes, through a manager', function () {
     })
   }
 
+  it('run a one-off command with a terminal, with the code of a missing program, and until it is interrupted', async () => {
+    writeFileSync(join(lab.folder, 'console.sh'), `$S service run -it box sh -c 'tty; exit 5'; echo code $?`)
+    assert.match(await shell(`script -qec "sh ${lab.folder}/console.sh" /dev/null`), /\/dev\/pts\/\d+\r\ncode 5/)
+    assert.equal((await follower.trySkep('service', 'run', 'box', 'no-such-program')).code, 127)
+    const running = spawnClient('skep', 'service', 'run', 'box', 'sh', '-c', 'echo begun; sleep 1d')
+    await running.waitFor(/begun/)
+    running.child.kill('SIGINT')
+    assert.equal((await running.closed)[0], 130)
+    assert.doesNotMatch(await follower.skep('service', 'ls'), /box_run/)
+    await eventually(
+      'its container is gone',
+      async () => (await worker.docker('ps', '-aq', '-f', 'name=box_run')) === '',
+    )
+  })
+
   it('include a database: psql by service exec and port-forward, and a dump of 100 MB', async () => {
     await converged(leader, 'db', 1, 60_000)
     const fill = 'create unlogged table t as select i, repeat(md5(i::text), 32) as v from generate_series(1, 100000) i'

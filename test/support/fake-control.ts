@@ -133,6 +133,12 @@ export class FakeControl implements Control {
   async runService(ref: string): Promise<never> {
     throw new StatusError('invalid', `service ${ref} has no schedule`)
   }
+  async createOneOff({ ref }: { ref: string }): Promise<never> {
+    throw new StatusError('invalid', `service ${ref} has no container to run a command in`)
+  }
+  async renewOneOff(id: string): Promise<never> {
+    throw new StatusError('notFound', `one-off ${id} not found`)
+  }
   async promoteService(ref: string): Promise<never> {
     throw new StatusError('invalid', `service ${ref} has no canary to promote`)
   }

@@ -8,6 +8,7 @@ import type { Task } from '#model/task.js'
 import { allocatorLoop, type AllocatorDeps } from '#manager/allocator/allocator.js'
 import { ReleasedAddresses } from '#manager/allocator/released-addresses.js'
 import { balanceLoop } from '#manager/balance/balance-loop.js'
+import { oneOffLoop } from '#manager/one-offs/loop.js'
 import { constraintEnforcerLoop } from '#manager/orchestrator/constraint-enforcer.js'
 import { cutOffTasksLoop } from '#manager/orchestrator/cut-off-tasks.js'
 import { fileVersionReaperLoop } from '#manager/orchestrator/file-version-reaper.js'
@@ -77,6 +78,7 @@ export class TestManager implements AsyncDisposable {
       replicatedLoop(deps),
       globalLoop(deps),
       ...jobLoops(deps),
+      oneOffLoop(deps),
       scheduleLoop(deps),
       balanceLoop(deps),
     ]

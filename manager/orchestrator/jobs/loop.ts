@@ -1,4 +1,5 @@
 import { Availability } from '#model/node.js'
+import { isOneOff } from '#model/one-off.js'
 import { TaskState } from '#model/task-state.js'
 import type { LoopDeps, StoreLoop } from '../../store/store-loop.js'
 import { exclusionReason } from '../global/reconcile.js'
@@ -10,7 +11,7 @@ import { reconcileGlobalJob, reconcileReplicatedJob } from './reconcile.js'
 /** Jobs that run a number of tasks to completion, on any suitable node. */
 const replicatedJobKind: ServiceKind = {
   name: 'replicated job',
-  relates: (service) => service.spec.mode.kind === 'replicatedJob',
+  relates: (service) => service.spec.mode.kind === 'replicatedJob' && !isOneOff(service.spec),
   reconcile: reconcileReplicatedJob,
   verdict(service, task, node) {
     if (task.jobIteration !== service.jobStatus?.jobIteration || task.status.state === TaskState.complete) return 'keep'

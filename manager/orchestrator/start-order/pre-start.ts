@@ -29,7 +29,6 @@ function withImage(container: ContainerSpec, image: string): ContainerSpec {
 /** A job with the settings of the service's tasks, and the command of one hook. */
 export function jobSpec(service: Service, hook: PreStartHook, index: number): ServiceSpec {
   const { spec } = service
-  const { container, placement, restart: _, ...task } = spec.task
   const runs = hook.perReplica && spec.mode.kind === 'replicated' ? Math.max(1, spec.mode.replicas) : 1
   return {
     name: jobName(service),
@@ -39,34 +38,40 @@ export function jobSpec(service: Service, hook: PreStartHook, index: number): Se
       [versionLabel]: String(service.specVersion),
       [hookLabel]: String(index),
     },
-    task: {
-      ...task,
-      ...jobResources(spec.task),
-      ...(container && {
-        container: {
-          ...withImage(container, hook.image),
-          args: hook.command.length > 0 ? hook.command : container.args,
-          env: [...container.env, ...hook.env],
-          user: hook.user || container.user,
-          dir: hook.dir || container.dir,
-          ...(hook.privileged && { privileged: true }),
-          healthCheck: { ...noHealthCheck },
-          postStart: [],
-          preStop: [],
-        },
-      }),
-      ...(placement && { placement: { ...placement, maxReplicas: 0 } }),
-      restart: { condition: 'none', maxAttempts: 0, windowNs: 0 },
-      // The service's own tasks have its names and addresses.
-      networks: task.networks.map(({ target, driverOptions }) => ({
-        target,
-        driverOptions,
-        aliases: [],
-        addresses: [],
-      })),
-    },
+    task: commandTask(spec.task, hook),
     mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: runs },
     networks: [],
+  }
+}
+
+/** A task with the settings of a service's tasks, which runs the hook's command once. */
+export function commandTask(spec: TaskSpec, hook: PreStartHook): TaskSpec {
+  const { container, placement, restart: _, ...task } = spec
+  return {
+    ...task,
+    ...jobResources(spec),
+    ...(container && {
+      container: {
+        ...withImage(container, hook.image),
+        args: hook.command.length > 0 ? hook.command : container.args,
+        env: [...container.env, ...hook.env],
+        user: hook.user || container.user,
+        dir: hook.dir || container.dir,
+        ...(hook.privileged && { privileged: true }),
+        healthCheck: { ...noHealthCheck },
+        postStart: [],
+        preStop: [],
+      },
+    }),
+    ...(placement && { placement: { ...placement, maxReplicas: 0 } }),
+    restart: { condition: 'none', maxAttempts: 0, windowNs: 0 },
+    // The service's own tasks have its names and addresses.
+    networks: task.networks.map(({ target, driverOptions }) => ({
+      target,
+      driverOptions,
+      aliases: [],
+      addresses: [],
+    })),
   }
 }
 

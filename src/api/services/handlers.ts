@@ -14,6 +14,7 @@ import { decodeServiceSpec } from './empty-objects.js'
 import { encodeRun, encodeService, withDefaults } from './encode.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
+import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'randomName'> & CompletionDeps
@@ -32,6 +33,7 @@ export function serviceRoutes(deps: Deps): Route[] {
     { method: 'POST', path: '/skep/v1/services/:id/run', handle: handlers.run },
     { method: 'POST', path: '/skep/v1/services/:id/promote', handle: handlers.promote },
     { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps.swarm) },
+    ...oneOffRoutes(deps),
   ]
 }
 

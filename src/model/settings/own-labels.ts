@@ -1,4 +1,5 @@
 import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../kept-volume.js'
+import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../sleep.js'
 import { backedUpWithLabel, backupSeriesLabel } from '../volume-backup.js'
@@ -23,6 +24,13 @@ export const ownLabels: readonly DeclaredLabel[] = [
   own(PreStartLabel.owner, 'service', '0.1.0', 'the ID of the service whose `pre_start` this job runs'),
   own(PreStartLabel.version, 'service', '0.1.0', 'the version of the service whose `pre_start` this job runs'),
   own(PreStartLabel.hook, 'service', '0.1.0', 'the entry of `pre_start` that this job runs'),
+  own(
+    oneOffServiceLabel,
+    'service',
+    oneOffsSince,
+    'the ID of the service whose [one-off command](services.md#one-off-commands) this job runs',
+  ),
+  own(oneOffSharesLabel, 'service', oneOffsSince, 'the task of a one-off command was run with `--share-volumes`'),
   own(awaitedLabel, 'container', '0.2.0', 'requests may be waiting for it to start'),
   own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
   own(backupSeriesLabel, 'volume', '0.2.0', 'tells its backups from those of same-named volumes'),

@@ -7959,6 +7959,243 @@ export namespace skep {
         }
 
         /**
+         * Properties of a OneOffRequest.
+         * @deprecated Use skep.v1.OneOffRequest.$Properties instead.
+         */
+        interface IOneOffRequest extends skep.v1.OneOffRequest.$Properties {
+        }
+
+        /** Represents a OneOffRequest. */
+        class OneOffRequest {
+
+            /**
+             * Constructs a new OneOffRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.OneOffRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OneOffRequest ref. */
+            ref: string;
+
+            /** OneOffRequest command. */
+            command: string[];
+
+            /** OneOffRequest tty. */
+            tty: boolean;
+
+            /** OneOffRequest openStdin. */
+            openStdin: boolean;
+
+            /** OneOffRequest sharesVolumes. */
+            sharesVolumes: boolean;
+
+            /**
+             * Creates a new OneOffRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OneOffRequest instance
+             */
+            static create(properties: skep.v1.OneOffRequest.$Shape): skep.v1.OneOffRequest & skep.v1.OneOffRequest.$Shape;
+            static create(properties?: skep.v1.OneOffRequest.$Properties): skep.v1.OneOffRequest;
+
+            /**
+             * Encodes the specified OneOffRequest message. Does not implicitly {@link skep.v1.OneOffRequest.verify|verify} messages.
+             * @param message OneOffRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.OneOffRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a OneOffRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.OneOffRequest & skep.v1.OneOffRequest.$Shape} OneOffRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OneOffRequest & skep.v1.OneOffRequest.$Shape;
+        }
+
+        namespace OneOffRequest {
+
+            /** Properties of a OneOffRequest. */
+            interface $Properties {
+
+                /** OneOffRequest ref */
+                ref?: (string|null);
+
+                /** OneOffRequest command */
+                command?: (string[]|null);
+
+                /** OneOffRequest tty */
+                tty?: (boolean|null);
+
+                /** OneOffRequest openStdin */
+                openStdin?: (boolean|null);
+
+                /** OneOffRequest sharesVolumes */
+                sharesVolumes?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a OneOffRequest. */
+            type $Shape = skep.v1.OneOffRequest.$Properties;
+        }
+
+        /**
+         * Properties of a OneOff.
+         * @deprecated Use skep.v1.OneOff.$Properties instead.
+         */
+        interface IOneOff extends skep.v1.OneOff.$Properties {
+        }
+
+        /** Represents a OneOff. */
+        class OneOff {
+
+            /**
+             * Constructs a new OneOff.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.OneOff.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OneOff serviceId. */
+            serviceId: string;
+
+            /** OneOff taskId. */
+            taskId: string;
+
+            /** OneOff warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new OneOff instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OneOff instance
+             */
+            static create(properties: skep.v1.OneOff.$Shape): skep.v1.OneOff & skep.v1.OneOff.$Shape;
+            static create(properties?: skep.v1.OneOff.$Properties): skep.v1.OneOff;
+
+            /**
+             * Encodes the specified OneOff message. Does not implicitly {@link skep.v1.OneOff.verify|verify} messages.
+             * @param message OneOff message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.OneOff.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a OneOff message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.OneOff & skep.v1.OneOff.$Shape} OneOff
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OneOff & skep.v1.OneOff.$Shape;
+        }
+
+        namespace OneOff {
+
+            /** Properties of a OneOff. */
+            interface $Properties {
+
+                /** OneOff serviceId */
+                serviceId?: (string|null);
+
+                /** OneOff taskId */
+                taskId?: (string|null);
+
+                /** OneOff warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a OneOff. */
+            type $Shape = skep.v1.OneOff.$Properties;
+        }
+
+        /**
+         * Properties of a RenewOneOffRequest.
+         * @deprecated Use skep.v1.RenewOneOffRequest.$Properties instead.
+         */
+        interface IRenewOneOffRequest extends skep.v1.RenewOneOffRequest.$Properties {
+        }
+
+        /** Represents a RenewOneOffRequest. */
+        class RenewOneOffRequest {
+
+            /**
+             * Constructs a new RenewOneOffRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RenewOneOffRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RenewOneOffRequest id. */
+            id: string;
+
+            /** RenewOneOffRequest start. */
+            start: boolean;
+
+            /**
+             * Creates a new RenewOneOffRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RenewOneOffRequest instance
+             */
+            static create(properties: skep.v1.RenewOneOffRequest.$Shape): skep.v1.RenewOneOffRequest & skep.v1.RenewOneOffRequest.$Shape;
+            static create(properties?: skep.v1.RenewOneOffRequest.$Properties): skep.v1.RenewOneOffRequest;
+
+            /**
+             * Encodes the specified RenewOneOffRequest message. Does not implicitly {@link skep.v1.RenewOneOffRequest.verify|verify} messages.
+             * @param message RenewOneOffRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RenewOneOffRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RenewOneOffRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RenewOneOffRequest & skep.v1.RenewOneOffRequest.$Shape} RenewOneOffRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RenewOneOffRequest & skep.v1.RenewOneOffRequest.$Shape;
+        }
+
+        namespace RenewOneOffRequest {
+
+            /** Properties of a RenewOneOffRequest. */
+            interface $Properties {
+
+                /** RenewOneOffRequest id */
+                id?: (string|null);
+
+                /** RenewOneOffRequest start */
+                start?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RenewOneOffRequest. */
+            type $Shape = skep.v1.RenewOneOffRequest.$Properties;
+        }
+
+        /**
          * Properties of a RemoveNodeRequest.
          * @deprecated Use skep.v1.RemoveNodeRequest.$Properties instead.
          */

@@ -22,6 +22,8 @@ export function controlClient(client: Client<ControlMethods>): Control {
     updateService: (id, version, spec, rollback, actor) =>
       client.updateService({ id, version, spec, rollback }, { actor }),
     runService: (ref) => client.runService({ ref }),
+    createOneOff: (request, actor) => client.createOneOff(request, { actor }),
+    renewOneOff: (id, start) => done(client.renewOneOff({ id, start })),
     promoteService: (ref) => done(client.promoteService({ ref })),
     removeService: (ref) => done(client.removeService({ ref })),
     serviceStatuses: async (ids) => {

@@ -13,6 +13,7 @@ import type {
 } from '#model/control.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
+import type { OneOff, OneOffRequest } from '#model/one-off.js'
 import type { RebalancePlan } from '#model/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
@@ -92,6 +93,8 @@ export const controlService = service('Control', {
     managers,
   ),
   runService: unary(refCodec, serviceCodec, managers),
+  createOneOff: unary(codec<OneOffRequest>(skep.v1.OneOffRequest), codec<OneOff>(skep.v1.OneOff), managers),
+  renewOneOff: unary(codec<{ id: string; start: boolean }>(skep.v1.RenewOneOffRequest), emptyCodec, managers),
   promoteService: remove,
   removeService: remove,
   serviceStatuses: serverStream(
@@ -202,6 +205,8 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     updateService: ({ id, version, spec, rollback }, { actor }) =>
       control.updateService(id, version, spec, rollback, actor),
     runService: ({ ref }) => control.runService(ref),
+    createOneOff: (request, { actor }) => control.createOneOff(request, actor),
+    renewOneOff: ({ id, start }) => done(control.renewOneOff(id, start)),
     promoteService: ({ ref }) => done(control.promoteService(ref)),
     removeService: ({ ref }) => done(control.removeService(ref)),
     serviceStatuses: async function* ({ ids }) {

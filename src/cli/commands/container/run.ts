@@ -104,10 +104,13 @@ export async function runAttached(
   return exitCodeOf(context, await wait.exit)
 }
 
-/** The exit code of a failed start: 127 if the program does not exist, 126 if it cannot be run, otherwise 125. */
 function startFailure(thrown: unknown): ExitError {
-  const text = errorText(thrown)
-  if (/executable file (?:.* )?not found|no such file or directory/i.test(text)) return withHelp(thrown, 'run', 127)
-  if (/permission denied|is a directory/i.test(text)) return withHelp(thrown, 'run', 126)
-  return withHelp(thrown, 'run', 125)
+  return withHelp(thrown, 'run', startFailureCode(errorText(thrown)))
+}
+
+/** The exit code of a failed start: 127 if the program does not exist, 126 if it cannot be run, otherwise 125. */
+export function startFailureCode(text: string): number {
+  if (/executable file (?:.* )?not found|no such file or directory/i.test(text)) return 127
+  if (/permission denied|is a directory/i.test(text)) return 126
+  return 125
 }

@@ -1,5 +1,5 @@
 import { delay } from '#base/clock.js'
-import { messageOf, notFound } from '#base/errors.js'
+import { invalid, messageOf, notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
 import type { Output } from '#client/streams.js'
 import type { ServiceRun, SwarmTask } from '#model/engine-api/extensions.js'
@@ -9,22 +9,42 @@ import { ExitError } from '../../errors.js'
 import { isWaiting } from '../../progress/failed-attempts.js'
 import { writeOutput } from '../../streams/write-all.js'
 import { escapeControls } from '../../terminal-text.js'
+import { runOneOff } from './one-off.js'
 import { startedTasks } from './runs.js'
 
 const pollPeriodMs = 200
 
 export const run = verb({
   name: 'run',
-  summary: 'Start a run of a job that has a schedule, show its output, and exit with its code',
-  usage: 'SERVICE',
+  summary: 'Run a command in a new task of a service, or start a run of a scheduled job',
+  details:
+    "Shows the output, and exits with the code. The command replaces the service's, after its entrypoint. Its task takes no traffic, and is removed when it ends or is interrupted. Without a command, the service must be a job that has a schedule.",
+  usage: 'SERVICE [COMMAND] [ARG...]',
   minArgs: 1,
-  flags: { detach: flag.bool('Print the number of the run instead of waiting for it', { short: 'd' }) },
-  async run({ context, args: [ref = ''], flags }) {
+  maxArgs: Infinity,
+  interspersed: 'untilSecondArgument',
+  flags: {
+    detach: flag.bool('Print the number of the run instead of waiting for it (without a command)', { short: 'd' }),
+    interactive: flag.bool('Send STDIN to the command', { short: 'i' }),
+    'share-volumes': flag.bool('Let the command open volumes that other tasks write'),
+    tty: flag.bool('Allocate a pseudo-TTY for the command', { short: 't' }),
+  },
+  async run({ context, args: [ref = '', ...command], flags }) {
+    const options = { Tty: flags.tty, OpenStdin: flags.interactive, ShareVolumes: flags['share-volumes'] }
+    if (command.length > 0) {
+      if (flags.detach)
+        throw invalid(
+          'a command ends with its client, and cannot be detached: create a service with --mode replicated-job',
+        )
+      return runOneOff(context, ref, { Cmd: command, ...options })
+    }
+    if (Object.values(options).includes(true)) throw invalid('--interactive, --tty and --share-volumes need a command')
     const started = await context.api.services.run(ref)
     if (flags.detach) return void context.stdout.write(`${started.Number}\n`)
     const { State, ExitCode, Error: error = '' } = await followRun(context, ref, started)
     if (State !== 'complete')
       throw new ExitError(ExitCode || 1, `run ${started.Number} of ${ref} ${State}: ${escapeControls(error)}`)
+    return 0
   },
 })
 

@@ -1,0 +1,33 @@
+import type { OneOffCreateRequest, OneOffCreateResponse } from '#model/engine-api/one-off.js'
+import { flag, listOf, shape, text } from '#model/json-check.js'
+import type { ApiDeps } from '../backends.js'
+import type { Handler, Route } from '../route.js'
+
+const createBody = shape<OneOffCreateRequest>({ Cmd: listOf(text), Tty: flag, OpenStdin: flag, ShareVolumes: flag })
+
+/** Not in Docker's API: see `src/model/one-off.ts`. Removing the job ends a one-off. */
+export function oneOffRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {
+  const create: Handler = async (exchange) => {
+    const control = swarm.control()
+    const body = await exchange.readJson(createBody)
+    const request = {
+      ref: exchange.param('id'),
+      command: body.Cmd ?? [],
+      tty: body.Tty ?? false,
+      openStdin: body.OpenStdin ?? false,
+      sharesVolumes: body.ShareVolumes ?? false,
+    }
+    const { serviceId, taskId, warnings } = await control.createOneOff(request, exchange.actor)
+    exchange.json(201, { ID: serviceId, TaskID: taskId, Warnings: warnings } satisfies OneOffCreateResponse)
+  }
+
+  const renew: Handler = async (exchange) => {
+    await swarm.control().renewOneOff(exchange.param('id'), exchange.query.flag('start'))
+    exchange.empty(204)
+  }
+
+  return [
+    { method: 'POST', path: '/skep/v1/services/:id/one-off', handle: create },
+    { method: 'POST', path: '/skep/v1/one-offs/:id/renew', handle: renew },
+  ]
+}

@@ -1,0 +1,15 @@
+/** Not in Docker's API: the body of `POST /skep/v1/services/{id}/one-off`. */
+export interface OneOffCreateRequest {
+  Cmd?: string[]
+  Tty?: boolean
+  OpenStdin?: boolean
+  /** Also open the volumes that other tasks write. */
+  ShareVolumes?: boolean
+}
+
+export interface OneOffCreateResponse {
+  /** The job, which has to be renewed. */
+  ID: string
+  TaskID: string
+  Warnings: string[]
+}
