@@ -227,7 +227,7 @@ class Allocator implements LoopHandler {
 
   private allocateService(tx: WriteTx, id: string): void {
     const service = tx.get('service', id)
-    if (!service || service.pendingDelete) return
+    if (!service) return
     const spec = endpointSpecOf(service)
     const ingress = publishesIngress(spec) ? tx.ingressNetwork() : undefined
     try {

@@ -199,8 +199,7 @@ export class LeaseKeeper implements Disposable {
     }
     const service = tx.get('service', id)
     const networkId = this.network.id
-    if (!service || service.pendingDelete || service.endpoint?.virtualIps.some((vip) => vip.networkId === networkId))
-      return false
+    if (!service || service.endpoint?.virtualIps.some((vip) => vip.networkId === networkId)) return false
     const networks = virtualIpNetworks(service, (target) => findNetwork(tx, target), tx.ingressNetwork())
     return networks.some((network) => network.id === networkId)
   }

@@ -179,9 +179,9 @@ const hasFailed = ({ status }: Task): boolean =>
 
 /** The settings of a service that has room to scale and may do so now. Beside a canary, a stable task remains. */
 function activeSettingsOf(service: Service): Autoscale | undefined {
-  const { spec, canary, runs, pendingDelete } = service
+  const { spec, canary, runs } = service
   const autoscale = autoscaleOf(spec)
-  if (!autoscale || awakeReplicasMin(autoscale) === autoscale.max || runs || pendingDelete) return undefined
+  if (!autoscale || awakeReplicasMin(autoscale) === autoscale.max || runs) return undefined
   if (obstacleTo('scaling', service)) return undefined
   return canary ? { ...autoscale, min: replicasBesideCanary(spec, autoscale) } : autoscale
 }

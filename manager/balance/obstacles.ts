@@ -46,9 +46,8 @@ export function findObstacle(
   return passing === undefined ? undefined : { reason: passing, isTemporary: true }
 }
 
-export function findLastingObstacle({ spec, runs, pendingDelete }: Service): string | undefined {
+export function findLastingObstacle({ spec, runs }: Service): string | undefined {
   if (rebalanceModeOf(spec.labels) === 'off') return `it has the label ${rebalanceLabel}=off`
-  if (pendingDelete) return 'it is being removed'
   if (runs) return 'it runs on a schedule'
   if (spec.mode.kind !== 'replicated') return spec.mode.kind === 'global' ? 'it is global' : 'it is a job'
   const { task } = spec

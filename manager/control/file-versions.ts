@@ -49,7 +49,7 @@ export function changeVersion<K extends FileTable>(tx: WriteTx, change: VersionC
   const next = must(tx.get(table, same?.id ?? change.newId), 'the new version is there')
   const replaced = new Set([current.id, ...known.map(({ id }) => id)].filter((id) => id !== next.id))
   for (const service of usersOf(tx, table, replaced)) {
-    if (service.pendingDelete || change.exceptServices.includes(service.spec.name)) continue
+    if (change.exceptServices.includes(service.spec.name)) continue
     const updated = { ...service.spec, task: withFile(service.spec.task, table, replaced, next.id) }
     writeSpec(
       tx,

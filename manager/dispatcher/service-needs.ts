@@ -27,7 +27,6 @@ export function serviceNeeds(tx: ReadTx, node: Node, volumes: readonly string[])
     else if (numbers.some((number) => !slots.has(number))) mounted.add(name)
   }
   for (const service of tx.list('service')) {
-    if (service.pendingDelete) continue
     const { spec, previousSpec } = service
     // Tasks of the previous version may start without a rollback.
     const isOpen = !isUpdateOver(service.updateStatus?.state) || !workedOf(service).current

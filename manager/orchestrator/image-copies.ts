@@ -175,8 +175,7 @@ function listNeeded(tx: ReadTx, known: ReadonlyMap<string, Needed>): Map<string,
   return needed
 }
 
-function requestsOf({ spec, previousSpec, pendingDelete }: Service): KeepImageRequest[] {
-  if (pendingDelete) return []
+function requestsOf({ spec, previousSpec }: Service): KeepImageRequest[] {
   return [spec, ...(previousSpec ? [previousSpec] : [])].flatMap(({ task }) =>
     fixedIdsOf(task).map((id) => ({ id, name: task.container?.image ?? '', service: spec.name })),
   )

@@ -192,7 +192,7 @@ export class ServiceLoop implements LoopHandler {
     const removed = isDeleted || !this.orchestrates(service)
     if (removed) this.services.delete(service.id)
     else this.services.add(service.id)
-    if (removed || service.pendingDelete) {
+    if (removed) {
       this.dirty.delete(service.id)
       this.filling.delete(service.id)
       this.updates.cancel(service.id)
@@ -258,7 +258,7 @@ export class ServiceLoop implements LoopHandler {
       const service = tx.get('service', serviceId)
       const filling = this.filling.get(serviceId)
       this.filling.delete(serviceId)
-      if (!service || service.pendingDelete || !this.orchestrates(service)) continue
+      if (!service || !this.orchestrates(service)) continue
       const context = { cluster, service, factory: this.factory, restarts: this.restarts }
       if (filling && filling.version === service.meta.version) {
         left -= this.fill(tx, filling, left, context)
@@ -306,7 +306,7 @@ export class ServiceLoop implements LoopHandler {
     const task = tx.get('task', taskId)
     if (!task || !isWanted(task) || task.serviceId === '') return 0
     const service = tx.get('service', task.serviceId)
-    if (!service || service.pendingDelete || !this.orchestrates(service) || isMoveTarget(service, task)) return 0
+    if (!service || !this.orchestrates(service) || isMoveTarget(service, task)) return 0
     switch (room.claim(task) ? 'restart' : this.verdict(tx, service, task)) {
       case 'keep':
         return 0

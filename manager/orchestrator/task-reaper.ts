@@ -111,7 +111,6 @@ class TaskReaper implements LoopHandler {
       }
       yield
     }
-    for (const service of tx.list('service')) if (service.pendingDelete) this.orphanedServices.add(service.id)
     this.slotsDue = true
   }
 
@@ -120,8 +119,6 @@ class TaskReaper implements LoopHandler {
       const { object: task } = change
       if (change.action === 'remove') {
         this.leaving.delete(task.id)
-        if (this.deps.store.view().get('service', task.serviceId)?.pendingDelete)
-          this.orphanedServices.add(task.serviceId)
         return
       }
       this.noteTask(task)
@@ -134,7 +131,7 @@ class TaskReaper implements LoopHandler {
         this.orphanedServices.add(task.serviceId)
       }
     } else if (change.table === 'service') {
-      if (change.action === 'remove' || change.object.pendingDelete) this.orphanedServices.add(change.object.id)
+      if (change.action === 'remove') this.orphanedServices.add(change.object.id)
     } else if (change.table === 'node' && change.action === 'remove') {
       for (const task of this.deps.store.view().tasksByNode(change.object.id)) this.noteTask(task)
     }
@@ -189,7 +186,7 @@ class TaskReaper implements LoopHandler {
     })
   }
 
-  /** Stops the tasks of removed services, and deletes a service after its last task. */
+  /** Stops the tasks of removed services. */
   private async releaseServices(): Promise<void> {
     const services = [...this.orphanedServices]
     this.orphanedServices.clear()
@@ -197,9 +194,6 @@ class TaskReaper implements LoopHandler {
     const wanted = tasks.filter((task) => task.desiredState < TaskState.remove)
     await batch(this.deps.store, wanted, (tx, { id }) => raiseDesired(tx, id, TaskState.remove))
     for (const task of tasks) this.leaving.add(task.id)
-    await batch(this.deps.store, services, (tx, id) => {
-      if (tx.get('service', id)?.pendingDelete && tx.tasksByService(id).length === 0) tx.remove('service', id)
-    })
   }
 
   private async orphanStrays(): Promise<void> {

@@ -83,7 +83,7 @@ export function endRun(tx: WriteTx, id: string, { number }: JobRun, outcome: Run
 /** Starts a run at a user's request. Throws `invalid` without a schedule, and `conflict` if it would overlap. */
 export function runNow(tx: WriteTx, service: Service, nowMs: number): Service {
   const { name } = service.spec
-  const schedule = service.runs && !service.pendingDelete ? scheduleOf(tx, service) : undefined
+  const schedule = service.runs ? scheduleOf(tx, service) : undefined
   if (!schedule)
     throw invalid(`service ${name} has no schedule: "skep service update --force ${name}" starts its tasks again`)
   const obstacle = findObstacle(tx, service, schedule)

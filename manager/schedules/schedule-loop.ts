@@ -94,8 +94,8 @@ class Schedules implements LoopHandler {
     this.timer = undefined
   }
 
-  private observeService({ id, spec, runs, pendingDelete }: Service): void {
-    if (pendingDelete || (!runs && !Object.keys(spec.labels).some(isScheduleLabel))) return this.forget(id)
+  private observeService({ id, spec, runs }: Service): void {
+    if (!runs && !Object.keys(spec.labels).some(isScheduleLabel)) return this.forget(id)
     this.known.add(id)
     this.dirty.add(id)
   }
@@ -180,7 +180,7 @@ class Schedules implements LoopHandler {
    */
   private adopt(tx: WriteTx, id: string): JobSchedule | undefined {
     const service = tx.get('service', id)
-    if (!service || service.pendingDelete) return undefined
+    if (!service) return undefined
     try {
       const schedule = scheduleOf(tx, service)
       if (schedule?.times !== service.runs?.schedule)

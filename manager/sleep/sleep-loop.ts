@@ -185,8 +185,7 @@ class Sleep implements LoopHandler {
   }
 }
 
-const usesSleep = ({ spec, sleep, pendingDelete }: Service): boolean =>
-  !pendingDelete && (sleep !== undefined || maySleep(spec))
+const usesSleep = ({ spec, sleep }: Service): boolean => sleep !== undefined || maySleep(spec)
 
 /** The loop for services that sleep when they are idle. Start it while leading. */
 export function sleepLoop(deps: SleepLoopDeps): StoreLoop {

@@ -14,7 +14,7 @@ export function setSleepPhase(tx: WriteTx, serviceId: string, kind: SleepPhase['
 export function wakeService(tx: WriteTx, serviceId: string, cause: string, timeMs: number): void {
   const service = tx.get('service', serviceId)
   const autoscale = service && autoscaleOf(service.spec)
-  if (!service || !autoscale || service.pendingDelete || sleepStateOf(service) !== 'asleep') return
+  if (!service || !autoscale || sleepStateOf(service) !== 'asleep') return
   if (!isAsleep(service.spec)) return setSleepPhase(tx, serviceId, undefined)
   const reason = `woke for ${cause}`
   if (scaleService(tx, serviceId, awakeReplicasMin(autoscale), { timeMs, kind: 'wake', reason }))

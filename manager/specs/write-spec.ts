@@ -80,7 +80,7 @@ function previousSpecOf({ previousSpec }: Service): ServiceSpec {
 function created(id: ServiceId, spec: ServiceSpec, nowMs: number): Omit<Service, 'meta'> {
   const jobStatus = { jobIteration: 0, lastExecutionMs: nowMs }
   const worked = { current: false, previous: false }
-  return { id, spec, specVersion: 0, worked, pendingDelete: false, ...(isJobMode(spec.mode) && { jobStatus }) }
+  return { id, spec, specVersion: 0, worked, ...(isJobMode(spec.mode) && { jobStatus }) }
 }
 
 function changed(

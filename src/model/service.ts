@@ -340,8 +340,6 @@ export interface Service {
   moveFailures?: MoveFailures
   /** Absent while the service is simply awake or asleep. */
   sleep?: SleepPhase
-  /** Set while the service's tasks are stopped before its removal. */
-  pendingDelete: boolean
 }
 
 /**

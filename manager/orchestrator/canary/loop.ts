@@ -146,7 +146,7 @@ class Canaries implements LoopHandler {
 }
 
 function limitsOf(service: Service): CanaryLimits | undefined {
-  const isOpen = service.canary && !service.pendingDelete && !obstacleTo('canary', service)
+  const isOpen = service.canary && !obstacleTo('canary', service)
   return isOpen ? canarySettingsOf(service.spec)?.limits : undefined
 }
 

@@ -57,7 +57,7 @@ function setbackOf({ updateStatus }: Service): string | undefined {
 
 function isMet({ service: name, condition, optional }: ServiceDependency, view: DependencyView): boolean {
   const service = view.service(name)
-  if (!service || service.pendingDelete) return optional
+  if (!service) return optional
   const tasks = view.tasks(service.id)
   const { mode } = service.spec
   if (mode.kind === 'replicated' && mode.replicas === 0) return true

@@ -52,8 +52,7 @@ class StartOrderLoop implements LoopHandler {
     const owner = preStartOwnerOf(service) as ServiceId | undefined
     if (owner !== undefined) this.dirty.add(owner)
     const { dependsOn = [], preStart = [] } = service.spec.before ?? {}
-    if (!removed && !service.pendingDelete && dependsOn.length + preStart.length > 0)
-      this.followers.set(service.id, service)
+    if (!removed && dependsOn.length + preStart.length > 0) this.followers.set(service.id, service)
     else this.followers.delete(service.id)
     if (removed || this.followers.has(service.id)) this.dirty.add(service.id)
   }
@@ -71,7 +70,7 @@ class StartOrderLoop implements LoopHandler {
 
   private advance(tx: WriteTx, id: ServiceId): void {
     const service = tx.get('service', id)
-    if (!service || service.pendingDelete) return this.removeJobOf(tx, id)
+    if (!service) return this.removeJobOf(tx, id)
     if (!this.followers.has(id)) return
     if (mayStart(service, service.specVersion)) return this.followUpdates(tx, service)
     const order = this.orderOf(tx, service)

@@ -32,7 +32,6 @@ interface FindingDeps {
 /** The problems of a service, whose tasks are given with their history. Empty if it runs as it should. */
 export function serviceFindings(deps: FindingDeps, tasks: readonly Task[]): Finding[] {
   const { service } = deps
-  if (service.pendingDelete) return []
   if (service.runs && service.runs.recent.at(-1)?.state !== 'running') return runFindings(service)
   return [...updateFindings(service), ...taskFindings(deps, slotsOf(deps, tasks))]
 }

@@ -11741,9 +11741,6 @@ export namespace skep {
             /** Service jobStatus. */
             jobStatus?: (skep.v1.JobStatus.$Properties|null);
 
-            /** Service pendingDelete. */
-            pendingDelete: boolean;
-
             /** Service startOrder. */
             startOrder?: (skep.v1.StartOrder.$Properties|null);
 
@@ -11829,9 +11826,6 @@ export namespace skep {
 
                 /** Service jobStatus */
                 jobStatus?: (skep.v1.JobStatus.$Properties|null);
-
-                /** Service pendingDelete */
-                pendingDelete?: (boolean|null);
 
                 /** Service startOrder */
                 startOrder?: (skep.v1.StartOrder.$Properties|null);

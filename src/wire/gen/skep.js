@@ -17737,7 +17737,6 @@ export const skep = $root.skep = (() => {
             Service.prototype.endpoint = null;
             Service.prototype.updateStatus = null;
             Service.prototype.jobStatus = null;
-            Service.prototype.pendingDelete = false;
             Service.prototype.startOrder = null;
             Service.prototype.rollbackVersion = null;
             Service.prototype.decisions = null;
@@ -17791,8 +17790,6 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.UpdateStatus.encode(message.updateStatus, writer.uint32(66).fork(), _depth + 1).ldelim();
                 if (message.jobStatus != null)
                     $root.skep.v1.JobStatus.encode(message.jobStatus, writer.uint32(74).fork(), _depth + 1).ldelim();
-                if (message.pendingDelete != null && message.pendingDelete !== false)
-                    writer.uint32(80).bool(message.pendingDelete);
                 if (message.startOrder != null)
                     $root.skep.v1.StartOrder.encode(message.startOrder, writer.uint32(90).fork(), _depth + 1).ldelim();
                 if (message.rollbackVersion != null)
@@ -17903,15 +17900,6 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.jobStatus = $root.skep.v1.JobStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.jobStatus);
-                            continue;
-                        }
-                    case 10: {
-                            if (wireType !== 0)
-                                break;
-                            if (value = reader.bool())
-                                message.pendingDelete = value;
-                            else
-                                delete message.pendingDelete;
                             continue;
                         }
                     case 11: {

@@ -208,7 +208,6 @@ export const anyService = record<Service>(
       watchedMs: count,
     }),
     sleep: record<SleepPhase>({ kind: fc.constantFrom('dozing', 'waking', 'failed'), specVersion: count }),
-    pendingDelete: flag,
   },
   'worked',
   'rollbackVersion',

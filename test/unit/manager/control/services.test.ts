@@ -89,7 +89,7 @@ describe('the control API for services', () => {
         ['aa2', 'two'],
         ['b', 'aa'],
       ] as const) {
-        tx.create('service', { id: id as ServiceId, spec: serviceSpec(name), specVersion: 0, pendingDelete: false })
+        tx.create('service', { id: id as ServiceId, spec: serviceSpec(name), specVersion: 0 })
       }
     })
     assert.equal((await control.getService('aa')).id, 'b')

@@ -240,20 +240,6 @@ describe('a replicated service', () => {
     assert.equal(manager.tasks('web').length, 0)
   })
 
-  it('is deleted after its last task if it is marked for removal', async () => {
-    await using manager = await TestManager.lead(1)
-    manager.agent.behave = () => 'stubborn'
-    await manager.create('web', { mode: { kind: 'replicated', replicas: 2 } })
-    await manager.store.update((tx) => tx.update('service', { ...tx.get('service', 'web')!, pendingDelete: true }))
-    await manager.quiet()
-    assert.equal(manager.tasks('web').length, 2)
-    manager.agent.behave = () => 'run'
-    await manager.agent.poke()
-    await manager.quiet()
-    assert.equal(manager.store.view().get('service', 'web'), undefined)
-    assert.equal(manager.tasks('web').length, 0)
-  })
-
   it('finishes its restart delay under a new leader', async () => {
     await using manager = await TestManager.lead(1)
     await manager.create('web', {
