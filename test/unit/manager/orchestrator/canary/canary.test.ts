@@ -288,7 +288,7 @@ describe('an update with a canary', () => {
     for (const [text, message] of Object.entries({
       '': 'begin with the number of tasks',
       '0': 'at least 1',
-      '1,weight=100%': 'from 1% to 99%, as in 1,weight=10%',
+      '1,weight=100%': 'from 1% to 99%, with the sign %, as in 1,weight=10%',
       '1,weight=10': 'from 1% to 99%',
       '1,weight=5%,weight=6%': 'weight is given twice',
       '1,wait=5m': 'unknown option "wait=5m"',
