@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import { planChanges } from '#manager/change-plan.js'
+import { planChanges } from '#manager/changes/plan.js'
 import { createControl } from '#manager/control/control.js'
 import type { ControlDeps } from '#manager/control/deps.js'
 import { kindOf, type ErrorKind } from '#base/errors.js'

@@ -6,10 +6,10 @@ import { withoutCredentials } from '#model/equality.js'
 import { withoutTagTime } from '#model/fixed-image.js'
 import type { ConfigSpec, SecretSpec } from '#model/secret.js'
 import type { ServiceSpec } from '#model/service.js'
-import { createControl } from './control/control.js'
-import type { ControlDeps } from './control/deps.js'
+import { createControl } from '../control/control.js'
+import type { ControlDeps } from '../control/deps.js'
 import { Forecast } from './forecast.js'
-import type { ReadTx } from './store/store.js'
+import type { ReadTx } from '../store/store.js'
 
 /**
  * Says what changes would do, without doing them: the control API applies them to a copy of the store, and the scheduler

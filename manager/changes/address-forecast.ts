@@ -6,12 +6,12 @@ import { httpRoutesOf } from '#model/http-route.js'
 import type { Network } from '#model/network.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import { Allocations } from './allocator/allocations.js'
-import { addressRestMs } from './allocator/ipam.js'
-import { httpNetwork } from './store/http-network.js'
-import { attachmentConfigs, endpointSpecOf, isReady, publishesIngress, virtualIpNetworks } from './allocator/vip.js'
-import type { NewTask } from './orchestrator/task-factory.js'
-import type { ReadTx } from './store/store.js'
+import { Allocations } from '../allocator/allocations.js'
+import { addressRestMs } from '../allocator/ipam.js'
+import { httpNetwork } from '../store/http-network.js'
+import { attachmentConfigs, endpointSpecOf, isReady, publishesIngress, virtualIpNetworks } from '../allocator/vip.js'
+import type { NewTask } from '../orchestrator/task-factory.js'
+import type { ReadTx } from '../store/store.js'
 
 /** Foretells whether there are addresses for the tasks of changed services, on a copy of the allocator's state. */
 export class AddressForecast {
