@@ -20,6 +20,7 @@ import type { IdentitySource } from '#wire/grpc/tls-identity.js'
 import { servedMethods, type ServedMethod, type Transport } from '#wire/transport.js'
 import { Authority } from './ca/authority.js'
 import { confirmReads } from './confirmed-reads.js'
+import { applyChanges } from './changes/apply.js'
 import { planChanges } from './changes/plan.js'
 import { createControl } from './control/control.js'
 import type { ControlDeps } from './control/deps.js'
@@ -155,6 +156,7 @@ function createLeaderControl(
     serviceLogs: (selector, options, signal) => logBroker.serviceLogs(selector, options, signal),
     mergedLogs: (selector, options, signal) => logBroker.mergedLogs(selector, options, signal),
     plan: (changes) => planChanges(controlDeps, changes),
+    apply: (...request) => applyChanges(controlDeps, ...request),
   }
   return createControl(controlDeps)
 }

@@ -18,7 +18,7 @@ import { confirm, place } from '../scheduler/place.js'
 import { routeDifferences, specDifferences } from './spec-differences.js'
 import type { ReadTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
-import { forecastTasks, isLive, type TaskChanges } from './task-forecast.js'
+import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
 
 /** Tasks that are placed before others get their turn. */
 const placedMax = 50
@@ -56,9 +56,7 @@ export class Forecast {
     const foretold = [...forecastTasks(this.before, this.after, this.deps).values()]
     for (const tasks of foretold.sort((a, b) => byName(a.service, b.service))) {
       const old = this.before.get('service', tasks.service.id)
-      const { service, started, stopped, replaced } = tasks
-      const isIdle = started.length + stopped.length + replaced.length === 0
-      if (!isIdle || !deepEqual(old?.spec, service.spec)) changes.push(await this.apply(old, tasks))
+      if (!isIdle(tasks) || !deepEqual(old?.spec, tasks.service.spec)) changes.push(await this.apply(old, tasks))
     }
     return changes
   }

@@ -26,6 +26,11 @@ export interface TaskChanges {
   follows?: string
 }
 
+/** Whether no task starts, stops or is replaced. */
+export function isIdle({ started, stopped, replaced }: TaskChanges): boolean {
+  return started.length + stopped.length + replaced.length === 0
+}
+
 const reconcilers = {
   replicated: reconcileReplicated,
   global: reconcileGlobal,

@@ -62,6 +62,7 @@ export function createControl(deps: ControlDeps): Control {
     removeTask: async (ref) => tasks.remove(ref),
 
     plan: (changes) => deps.plan(changes),
+    apply: (changes, planId, actor) => deps.apply(changes, planId, actor),
 
     listNetworks: async () => networks.list(),
     getNetwork: async (ref) => networks.get(ref),

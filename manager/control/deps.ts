@@ -29,6 +29,7 @@ export interface ControlDeps {
   askNode: Control['askNode']
   /** Foretells what changes do, by way of the scheduler. */
   plan: Control['plan']
+  apply: Control['apply']
   /** Collects logs, by way of the log broker. */
   serviceLogs: Control['serviceLogs']
   mergedLogs: Control['mergedLogs']

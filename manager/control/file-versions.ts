@@ -1,63 +1,78 @@
 import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
-import { unknownActor, type Actor } from '#model/actor.js'
 import { deepEqual } from '#model/equality.js'
 import { currentNameOf, earlierVersionName, isEarlierVersion } from '#model/file-version.js'
 import type { ConfigSpec, SecretSpec } from '#model/secret.js'
 import type { Service, TaskSpec } from '#model/service.js'
-import { writeSpec } from '../specs/write-spec.js'
-import { madeFrom } from '../store/resolve.js'
+import { writeSpec, type Origin } from '../specs/write-spec.js'
 import type { ReadTx, Tables, WriteTx } from '../store/store.js'
 
 export type FileTable = 'secret' | 'config'
-type FileSpec = SecretSpec | ConfigSpec
+export type FileSpec = SecretSpec | ConfigSpec
 
-/** Room for two configs of the largest size and for the services that use them. Raft takes 4 MiB. */
+/** Room for two configs of the largest size and for the services that use them. */
 export const versionChangeBytesMax = 3.5 * 1024 * 1024
 
-export interface VersionChange<K extends FileTable> {
-  table: K
-  /** The object that the client knows, and the version of it that the client read. */
-  current: Tables[K]
-  version: number
-  spec: Tables[K]['spec']
-  /** The id of the new object if there is no earlier version of this content. */
-  newId: Tables[K]['id']
-  exceptServices: readonly string[]
-  actor?: Actor | undefined
-  nowMs: number
-}
-
 /**
- * Gives the name of a secret or config to an object with the new content, and updates the services that use the old one.
- * The old object stays for rollbacks. Content that an earlier version has makes that one current again, so that services
- * that were rolled back to it go on. Returns the object that now has the name.
+ * Gives the name of a secret or config to an object with the new content. The old object stays for rollbacks. Content that
+ * an earlier version has makes that one current again, so that services that were rolled back to it go on, and otherwise
+ * the new object gets `newId`. Returns the object that now has the name.
  *
  * Each version is a separate object, so that code which knows objects only by id runs and rolls back any of them.
  */
-export function changeVersion<K extends FileTable>(tx: WriteTx, change: VersionChange<K>): Tables[K] {
-  const { table, current, version, spec } = change
+export function changeVersion<K extends FileTable>(
+  tx: WriteTx,
+  table: K,
+  current: Tables[K],
+  spec: FileSpec,
+  newId: string,
+): Tables[K] {
   const { name } = current.spec
   if (isEarlierVersion(name))
     throw invalid(`${table} ${current.id} is an earlier version: update ${currentNameOf(name)} instead`)
   if (spec.name !== name) throw invalid(`a ${table} cannot be renamed: create ${spec.name}, then remove ${name}`)
-  const known = versionsOf(tx, table, name)
-  renameFile(tx, table, madeFrom(current, version), { ...current.spec, name: earlierVersionName(name, current.id) })
-  const same = known.find((one) => isSameFile(one.spec, spec))
-  if (same) renameFile(tx, table, same, { ...same.spec, name, labels: spec.labels })
-  else tx.create(table, { id: change.newId, spec, ...(table === 'secret' && { internal: false }) } as never)
-  const next = must(tx.get(table, same?.id ?? change.newId), 'the new version is there')
-  const replaced = new Set([current.id, ...known.map(({ id }) => id)].filter((id) => id !== next.id))
-  for (const service of usersOf(tx, table, replaced)) {
-    if (change.exceptServices.includes(service.spec.name)) continue
-    const updated = { ...service.spec, task: withFile(service.spec.task, table, replaced, next.id) }
-    writeSpec(
-      tx,
-      { cause: 'new-file', service, spec: updated },
-      { actor: change.actor ?? unknownActor, nowMs: change.nowMs },
-    )
+  const same = versionsOf(tx, table, name).find((one) => isSameFile(one.spec, spec))
+  renameFile(tx, table, current, { ...current.spec, name: earlierVersionName(name, current.id) })
+  if (!same) return storeFile(tx, table, newId, spec)
+  renameFile(tx, table, same, { ...same.spec, name, labels: spec.labels })
+  return must(tx.get(table, same.id), 'the restored version is there')
+}
+
+/** Stores a new object, unchecked. */
+export function storeFile<K extends FileTable>(tx: WriteTx, table: K, id: string, spec: FileSpec): Tables[K] {
+  tx.create(table, { id, spec, ...(table === 'secret' && { internal: false }) } as never)
+  return must(tx.get(table, id), `a created ${table} is there`)
+}
+
+/** A secret or config that has a new version. */
+export interface ChangedFile {
+  table: FileTable
+  name: string
+}
+
+/**
+ * Updates the services that use earlier versions of the files, each once, except those that are named. Returns them as they
+ * were.
+ */
+export function updateUsers(
+  tx: WriteTx,
+  files: readonly ChangedFile[],
+  exceptServices: readonly string[],
+  origin: Origin,
+): Service[] {
+  const updates = new Map<string, { service: Service; task: TaskSpec }>()
+  for (const { table, name } of files) {
+    const { id } = must(tx.byName(table, name), 'the new version is there')
+    const replaced = new Set<string>(versionsOf(tx, table, name).map((version) => version.id))
+    for (const service of usersOf(tx, table, replaced)) {
+      if (exceptServices.includes(service.spec.name)) continue
+      const task = withFile(updates.get(service.id)?.task ?? service.spec.task, table, replaced, id)
+      updates.set(service.id, { service, task })
+    }
   }
-  return next
+  for (const { service, task } of updates.values())
+    writeSpec(tx, { cause: 'new-file', service, spec: { ...service.spec, task } }, origin)
+  return [...updates.values()].map(({ service }) => service)
 }
 
 /** The earlier versions of a secret or config. */

@@ -1,11 +1,10 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid } from '#base/errors.js'
 import { HeavyTurns } from '#base/heavy-turns.js'
-import type { Actor } from '#model/actor.js'
+import { unknownActor, type Actor } from '#model/actor.js'
 import type { NewContent } from '#model/control.js'
 import { deepEqual } from '#model/equality.js'
 import { isEarlierVersion } from '#model/file-version.js'
-import type { ConfigId, SecretId } from '#model/ids.js'
 import {
   configBytesMax,
   secretBytesMax,
@@ -14,15 +13,25 @@ import {
   type Secret,
   type SecretSpec,
 } from '#model/secret.js'
-import { madeFrom, resolve } from '../store/resolve.js'
-import type { ReadTx } from '../store/store.js'
-import { volumesWithSecret } from '../store/volume-secrets.js'
 import { validateFileAnnotations } from '../specs/annotations-validate.js'
+import { validateFileTemplate } from '../specs/template-validate.js'
+import { madeFrom, resolve } from '../store/resolve.js'
+import type { ReadTx, Tables, WriteTx } from '../store/store.js'
+import { volumesWithSecret } from '../store/volume-secrets.js'
 import { checkUnusedByBackups } from './backups.js'
 import type { ControlDeps } from './deps.js'
-import { changeVersion, isSameFile, usersOf, versionChangeBytesMax, versionsOf } from './file-versions.js'
+import {
+  changeVersion,
+  isSameFile,
+  storeFile,
+  updateUsers,
+  usersOf,
+  versionChangeBytesMax,
+  versionsOf,
+  type FileSpec,
+  type FileTable,
+} from './file-versions.js'
 import { checkNewRouteSecret, checkUnusedByRoutes } from './http-routes.js'
-import { validateFileTemplate } from '../specs/template-validate.js'
 
 /** Data from this size on is written in a turn of the event loop of its own. */
 const heavyBytesMin = 64 * 1024
@@ -47,51 +56,15 @@ export class SecretControl {
   }
 
   async create(spec: SecretSpec): Promise<Secret> {
-    await turnFor(spec.data)
-    const id = this.deps.ids.objectId() as SecretId
-    const secret = await this.deps.store.update((tx) => {
-      validateSecret(spec)
-      if (tx.byName('secret', spec.name)) throw conflict(`secret ${spec.name} already exists`)
-      tx.create('secret', { id, spec, internal: false })
-      return must(tx.get('secret', id), 'a created secret is there')
-    })
-    return withoutData(secret)
+    return withoutData(await commitNewFile(this.deps, 'secret', spec))
   }
 
   async update(ref: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret> {
-    await turnFor(spec.data)
-    const newId = this.deps.ids.objectId() as SecretId
-    const secret = await this.deps.store.update((tx) => {
-      const current = resolve(tx, 'secret', ref)
-      if (content && !isSameFile(current.spec, spec)) {
-        validateSecret(spec)
-        checkNewRouteSecret(tx, spec, content.exceptServices, this.deps.clock.nowMs())
-        return changeVersion(tx, {
-          table: 'secret',
-          current,
-          version,
-          spec,
-          newId,
-          ...content,
-          actor,
-          nowMs: this.deps.clock.nowMs(),
-        })
-      }
-      checkOnlyLabels(current.spec, spec)
-      tx.update('secret', madeFrom({ ...current, spec: { ...current.spec, labels: spec.labels } }, version))
-      return must(tx.get('secret', current.id), 'an updated secret is there')
-    }, versionChangeBytesMax)
-    return withoutData(secret)
+    return withoutData(await commitUpdate(this.deps, 'secret', { ref, version, spec, content, actor }))
   }
 
-  async remove(ref: string): Promise<void> {
-    await this.deps.store.update((tx) => {
-      const { id, spec } = resolve(tx, 'secret', ref)
-      checkUnused(tx, 'secret', id, spec.name)
-      checkUnusedByBackups(tx, spec.name)
-      checkUnusedByRoutes(tx, spec.name)
-      tx.remove('secret', id)
-    })
+  remove(ref: string): Promise<void> {
+    return this.deps.store.update((tx) => removeFile(tx, 'secret', ref))
   }
 }
 
@@ -110,48 +83,95 @@ export class ConfigControl {
     return resolve(this.deps.store.view(), 'config', ref)
   }
 
-  async create(spec: ConfigSpec): Promise<Config> {
-    await turnFor(spec.data)
-    const id = this.deps.ids.objectId() as ConfigId
-    return this.deps.store.update((tx) => {
-      validateConfig(spec)
-      if (tx.byName('config', spec.name)) throw conflict(`config ${spec.name} already exists`)
-      tx.create('config', { id, spec })
-      return must(tx.get('config', id), 'a created config is there')
-    })
+  create(spec: ConfigSpec): Promise<Config> {
+    return commitNewFile(this.deps, 'config', spec)
   }
 
-  async update(ref: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config> {
-    await turnFor(spec.data)
-    const newId = this.deps.ids.objectId() as ConfigId
-    return this.deps.store.update((tx) => {
-      const current = resolve(tx, 'config', ref)
-      if (content && !isSameFile(current.spec, spec)) {
-        validateConfig(spec)
-        return changeVersion(tx, {
-          table: 'config',
-          current,
-          version,
-          spec,
-          newId,
-          ...content,
-          actor,
-          nowMs: this.deps.clock.nowMs(),
-        })
-      }
-      checkOnlyLabels(current.spec, spec)
-      tx.update('config', madeFrom({ ...current, spec: { ...current.spec, labels: spec.labels } }, version))
-      return must(tx.get('config', current.id), 'an updated config is there')
-    }, versionChangeBytesMax)
+  update(ref: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config> {
+    return commitUpdate(this.deps, 'config', { ref, version, spec, content, actor })
   }
 
-  async remove(ref: string): Promise<void> {
-    await this.deps.store.update((tx) => {
-      const { id, spec } = resolve(tx, 'config', ref)
-      checkUnused(tx, 'config', id, spec.name)
-      tx.remove('config', id)
-    })
+  remove(ref: string): Promise<void> {
+    return this.deps.store.update((tx) => removeFile(tx, 'config', ref))
   }
+}
+
+async function commitNewFile<K extends FileTable>(deps: ControlDeps, table: K, spec: FileSpec): Promise<Tables[K]> {
+  await turnFor(spec.data)
+  const id = deps.ids.objectId()
+  return deps.store.update((tx) => createFile(tx, table, id, spec))
+}
+
+interface FileUpdate {
+  ref: string
+  version: number
+  spec: FileSpec
+  content: NewContent | undefined
+  actor: Actor | undefined
+}
+
+async function commitUpdate<K extends FileTable>(
+  { store, ids, clock }: ControlDeps,
+  table: K,
+  { ref, version, spec, content, actor = unknownActor }: FileUpdate,
+): Promise<Tables[K]> {
+  await turnFor(spec.data)
+  const newId = ids.objectId()
+  return store.update((tx) => {
+    const current = madeFrom(resolve(tx, table, ref), version)
+    if (!content || isSameFile(current.spec, spec)) return relabelFile(tx, table, current, spec)
+    const nowMs = clock.nowMs()
+    const next = changeContent(tx, table, current, spec, newId, content.exceptServices, nowMs)
+    updateUsers(tx, [{ table, name: spec.name }], content.exceptServices, { actor, nowMs })
+    return next
+  }, versionChangeBytesMax)
+}
+
+export function createFile<K extends FileTable>(tx: WriteTx, table: K, id: string, spec: FileSpec): Tables[K] {
+  validateFile(table, spec)
+  if (tx.byName(table, spec.name)) throw conflict(`${table} ${spec.name} already exists`)
+  return storeFile(tx, table, id, spec)
+}
+
+/** Throws `invalid` if more than the labels differ. */
+export function relabelFile<K extends FileTable>(tx: WriteTx, table: K, current: Tables[K], spec: FileSpec): Tables[K] {
+  checkOnlyLabels(current.spec, spec)
+  tx.update(table, { ...current, spec: { ...current.spec, labels: spec.labels } })
+  return must(tx.get(table, current.id), `an updated ${table} is there`)
+}
+
+/**
+ * Checks new content, and does `changeVersion`. The services in `exceptServices` are about to get new specs. For the others,
+ * `updateUsers` has to follow.
+ */
+export function changeContent<K extends FileTable>(
+  tx: WriteTx,
+  table: K,
+  current: Tables[K],
+  spec: FileSpec,
+  newId: string,
+  exceptServices: readonly string[],
+  nowMs: number,
+): Tables[K] {
+  validateFile(table, spec)
+  if (table === 'secret') checkNewRouteSecret(tx, spec, exceptServices, nowMs)
+  return changeVersion(tx, table, current, spec, newId)
+}
+
+/** A refusal throws before anything is written. */
+export function removeFile(tx: WriteTx, table: FileTable, ref: string): void {
+  const { id, spec } = resolve(tx, table, ref)
+  checkUnused(tx, table, id, spec.name)
+  if (table === 'secret') {
+    checkUnusedByBackups(tx, spec.name)
+    checkUnusedByRoutes(tx, spec.name)
+  }
+  tx.remove(table, id)
+}
+
+function validateFile(table: FileTable, spec: FileSpec): void {
+  if (table === 'secret') validateSecret(spec)
+  else validateConfig(spec)
 }
 
 function validateSecret(spec: SecretSpec): void {

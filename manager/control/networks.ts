@@ -7,7 +7,7 @@ import { PublishMode } from '#model/service.js'
 import { taskName, type Task } from '#model/task.js'
 import { TaskState } from '#model/task-state.js'
 import { resolveNetwork } from '../store/resolve.js'
-import type { ReadTx } from '../store/store.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
 import type { ControlDeps } from './deps.js'
 import {
   checkDriver,
@@ -35,36 +35,42 @@ export class NetworkControl {
   }
 
   create(spec: NetworkSpec): Promise<Network> {
-    const id = this.deps.ids.objectId() as NetworkId
-    return this.deps.store.update((tx) => {
-      validateNetwork(spec)
-      if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)
-      const ingress = spec.ingress && tx.ingressNetwork()
-      if (ingress) throw conflict(`ingress network (${ingress.spec.name}) is already present`)
-      checkSubnets(spec, tx)
-      checkVni(spec, tx)
-      checkDriver(spec, tx)
-      checkIpamDriver(spec, tx)
-      // The subnet of a macvlan network, for example, is meant to be the one that the hosts are on.
-      if (!nodeLocalDrivers.includes(spec.driver.name)) {
-        checkNodeAddresses(spec, tx)
-        checkHostNetworks(spec, tx)
-      }
-      tx.create('network', { id, spec, pendingDelete: false })
-      return must(tx.get('network', id), 'a created network is there')
-    })
+    const id = this.deps.ids.objectId()
+    return this.deps.store.update((tx) => createNetwork(tx, id, spec))
   }
 
-  async remove(ref: string): Promise<void> {
-    await this.deps.store.update((tx) => {
-      const network = resolveNetwork(tx, ref)
-      checkUnused(tx, network)
-      // The allocator releases its addresses after the last task on it is gone, and gives back what is a plugin's.
-      const last = tx.tasksUsing('network', network.id).some((task) => task.status.state <= TaskState.running)
-      if (last || network.leases) tx.update('network', { ...network, pendingDelete: true })
-      else tx.remove('network', network.id)
-    })
+  remove(ref: string): Promise<void> {
+    return this.deps.store.update((tx) => removeNetwork(tx, ref))
   }
+}
+
+/** A refusal throws before anything is written. */
+export function createNetwork(tx: WriteTx, id: string, spec: NetworkSpec): Network {
+  validateNetwork(spec)
+  if (tx.byName('network', spec.name)) throw conflict(`network with name ${spec.name} already exists`)
+  const ingress = spec.ingress && tx.ingressNetwork()
+  if (ingress) throw conflict(`ingress network (${ingress.spec.name}) is already present`)
+  checkSubnets(spec, tx)
+  checkVni(spec, tx)
+  checkDriver(spec, tx)
+  checkIpamDriver(spec, tx)
+  // The subnet of a macvlan network, for example, is meant to be the one that the hosts are on.
+  if (!nodeLocalDrivers.includes(spec.driver.name)) {
+    checkNodeAddresses(spec, tx)
+    checkHostNetworks(spec, tx)
+  }
+  tx.create('network', { id: id as NetworkId, spec, pendingDelete: false })
+  return must(tx.get('network', id), 'a created network is there')
+}
+
+/** A refusal throws before anything is written. */
+export function removeNetwork(tx: WriteTx, ref: string): void {
+  const network = resolveNetwork(tx, ref)
+  checkUnused(tx, network)
+  // The allocator releases its addresses after the last task on it is gone, and gives back what is a plugin's.
+  const last = tx.tasksUsing('network', network.id).some((task) => task.status.state <= TaskState.running)
+  if (last || network.leases) tx.update('network', { ...network, pendingDelete: true })
+  else tx.remove('network', network.id)
 }
 
 /** Throws `invalid` with the service or task that uses the network, unless it is about to end. */

@@ -33,31 +33,51 @@ const answerWaitMs = 2_000
 
 type AskingDeps = Pick<ControlDeps, 'store' | 'askNode' | 'clock'>
 type NewService = Pick<Service, 'id' | 'spec'>
-type Location = Omit<VolumeLocation, 'meta'>
+export type PresentVolume = Omit<VolumeLocation, 'meta'>
 
-/** The volumes of a new service that the swarm does not know, and that exactly one of the nodes open to it has. */
-export async function findPresentVolumes(deps: ControlDeps, { id, spec: given }: NewService): Promise<Location[]> {
-  // The admission, which comes later, says what is wrong.
-  if (localVolumeMounts(given.task).length === 0 || !isWellFormed(given)) return []
-  const service = { id, spec: withScaledReplicas(given) }
+/**
+ * The volumes of new services that the swarm does not know, and that exactly one of the nodes open to their service has.
+ * Each node gets one question.
+ */
+export async function findPresentVolumes(deps: ControlDeps, services: readonly NewService[]): Promise<PresentVolume[]> {
   const view = deps.store.view()
+  const searches = services.flatMap((service) => searchFor(view, service) ?? [])
+  const questions = new Map<Node, Set<string>>()
+  for (const { nodes, volumes } of searches) {
+    for (const node of nodes) {
+      const names = questions.get(node) ?? new Set()
+      for (const { volume } of volumes) names.add(volume)
+      questions.set(node, names)
+    }
+  }
+  const ask = async ([node, names]: [Node, Set<string>]): Promise<[Node, Set<string>]> => {
+    const kinds = await askVolumeKinds(deps, node, [...names])
+    return [node, new Set([...names].filter((_, at) => ['local', 'mounted'].includes(kinds[at] ?? '')))]
+  }
+  const found = new Map(await Promise.all([...questions].map(ask)))
+  return searches.flatMap(({ service: { id: serviceId, spec }, nodes, volumes }) =>
+    volumes.flatMap(({ volume, slot }) => {
+      const [node, second] = nodes.filter((one) => found.get(one)?.has(volume))
+      if (!node || second) return []
+      return {
+        ...{ id: volumeLocationId(volume, spec.name), volume, serviceId, serviceName: spec.name, slot },
+        ...{ nodeId: node.id, nodeName: nodeName(node), kind: 'unchecked' as const },
+      }
+    }),
+  )
+}
+
+/** The unknown volumes of a new service, and the nodes to ask for them. */
+function searchFor(view: ReadTx, { id, spec: given }: NewService) {
+  // The admission, which comes later, says what is wrong.
+  if (localVolumeMounts(given.task).length === 0 || !isWellFormed(given)) return undefined
+  const service = { id, spec: withScaledReplicas(given) }
   const volumes = unknownVolumes(view, service)
-  if (volumes.length === 0 || managersBefore(view, volumeLocationsSince).length > 0) return []
+  if (volumes.length === 0 || managersBefore(view, volumeLocationsSince).length > 0) return undefined
   const homes = new VolumeHomes(view)
   const task = volumeUserOf(service, 1)
   const nodes = view.list('node').filter((node) => canAnswer(node) && homes.allows(task, node.id))
-  if (nodes.length > nodesMax) return []
-  const names = volumes.map(({ volume }) => volume)
-  const answers = await Promise.all(nodes.map((node) => askVolumeKinds(deps, node, names)))
-  return volumes.flatMap(({ volume, slot }, at) => {
-    const [node, second] = nodes.filter((_, index) => ['local', 'mounted'].includes(answers[index]?.[at] ?? ''))
-    if (!node || second) return []
-    const { id: serviceId, spec } = service
-    return {
-      ...{ id: volumeLocationId(volume, spec.name), volume, serviceId, serviceName: spec.name, slot },
-      ...{ nodeId: node.id, nodeName: nodeName(node), kind: 'unchecked' as const },
-    }
-  })
+  return nodes.length > nodesMax ? undefined : { service, nodes, volumes }
 }
 
 /** The ids of the nodes that say that they have the volume. Empty if there are too many to ask. */
@@ -69,7 +89,7 @@ export async function findNodesWithVolume(deps: AskingDeps, volume: string): Pro
 }
 
 /** Ties the new service to the nodes on which its volumes were found. */
-export function recordPresentVolumes(tx: WriteTx, locations: readonly Location[]): void {
+export function recordPresentVolumes(tx: WriteTx, locations: readonly PresentVolume[]): void {
   for (const location of locations) {
     // The volume may have moved since the nodes answered.
     if (tx.byIdPrefix('volumeLocation', volumeLocationId(location.volume), 1).length > 0) continue

@@ -31,7 +31,7 @@ export class ServiceControl {
   async create(spec: ServiceSpec, actor: Actor = unknownActor): Promise<WrittenService> {
     const { store, clock, ids } = this.deps
     const id = ids.objectId() as ServiceId
-    const presentVolumes = await findPresentVolumes(this.deps, { id, spec })
+    const presentVolumes = await findPresentVolumes(this.deps, [{ id, spec }])
     const written = await store.update((tx) => {
       const created = createService(tx, id, spec, { actor, nowMs: clock.nowMs() })
       recordPresentVolumes(tx, presentVolumes)

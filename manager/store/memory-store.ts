@@ -6,8 +6,9 @@ import { WatchQueue, type Subscription } from '#base/watch-queue.js'
 import { idOf, type ChangeCodec, type ReleasedAddress, type StoreAction } from './change.js'
 import { usesRelease } from './releases.js'
 import { readSnapshot, writeSnapshot } from './snapshot.js'
-import { Draft, emptyState, type State } from './state.js'
+import { declarations, Draft, emptyState, type State } from './state.js'
 import type { ReadTx, Store, StoreEvent, TableName, Tables, WriteTx } from './store.js'
+import type { TableDeclaration } from './tables.js'
 import { taskProgressSince } from './task-progress.js'
 import { Transaction } from './transaction.js'
 import { View } from './view.js'
@@ -31,10 +32,12 @@ const turnBudgetMs = 24
 
 /** Thrown for a transaction that is too large. `batch` then retries with half of it. */
 export class TransactionTooLargeError extends StatusError {
-  constructor(bytes: number, bytesMax: number) {
+  constructor(bytes: number, bytesMax: number, object?: string) {
     super(
       'invalid',
-      `the change takes ${bytes} bytes, more than the ${bytesMax} that one transaction may have: split it, or make its objects smaller`,
+      object === undefined
+        ? `the change takes ${bytes} bytes, more than the ${bytesMax} that one transaction may have: split it, or make its objects smaller`
+        : `${object} takes ${bytes} bytes, more than the ${bytesMax} that one object may have: make it smaller`,
     )
   }
 }
@@ -113,6 +116,7 @@ export class MemoryStore implements Store, StoreMachine {
     }
     const data = this.encode(actions, head, writeId)
     if (data.length > bytesMax) throw new TransactionTooLargeError(data.length, bytesMax)
+    if (data.length > transactionBytesMax) this.checkObjectSizes(actions, head)
     const pending: Pending = { data, writeId, actions, version: this.lastVersion, state, outcome: Promise.resolve() }
     this.pending.push(pending)
     pending.outcome = this.commit(pending)
@@ -185,6 +189,17 @@ export class MemoryStore implements Store, StoreMachine {
     this.applied = state
     this.appliedIndex = index
     this.watchers.publish({ table: 'restore', action: 'restore', index, released })
+  }
+
+  /** Loops have to be able to write each object again, in a transaction of the usual size. */
+  private checkObjectSizes(actions: readonly StoreAction[], before: State): void {
+    for (const action of actions) {
+      const { length } = this.encode([action], before, undefined)
+      if (length <= transactionBytesMax || action.action === 'remove') continue
+      const declaration = declarations[action.table] as TableDeclaration<Tables[TableName]>
+      const name = declaration.name(action.object) ?? action.object.id
+      throw new TransactionTooLargeError(length, transactionBytesMax, `${declaration.kind} ${name}`)
+    }
   }
 
   /** In the log, the version of every object is 0. */

@@ -1,5 +1,6 @@
 import { invalid, notFound } from '#base/errors.js'
 import type { Network } from '#model/network.js'
+import type { ServiceSpec } from '#model/service.js'
 import type { ReadTx, TableName, Tables } from './store.js'
 
 /** The most matches that are counted. */
@@ -26,6 +27,20 @@ export function resolveNetwork(tx: ReadTx, ref: string): Network {
   const network = resolve(tx, 'network', ref)
   if (network.pendingDelete) throw notFound(`network ${network.spec.name} not found: it is being removed`)
   return network
+}
+
+/** The spec with the ids of those secrets and configs that it gives by name only, as far as they exist. */
+export function withFileIds(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
+  const { container } = spec.task
+  if (!container) return spec
+  const withIds = (table: 'secret' | 'config') =>
+    container[`${table}s`].map((reference) => {
+      const found = tx.get(table, reference.id) ?? tx.byName(table, reference.name)
+      // The admission takes a reference without an id for malformed, and would not say what is missing.
+      return { ...reference, id: found?.id ?? (reference.id || reference.name) }
+    })
+  const next = { ...container, secrets: withIds('secret'), configs: withIds('config') }
+  return { ...spec, task: { ...spec.task, container: next } }
 }
 
 /** A task name such as `web.1.<id>` ends with the id. */

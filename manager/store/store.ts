@@ -105,7 +105,8 @@ export interface Store {
    * the result of `decide` once they are applied here. Without writes nothing is proposed, and it resolves once
    * everything that `decide` read is committed. If `decide` throws, nothing is proposed. Rejects with `unavailable` if
    * this manager does not lead, or stops leading before the commit is known. `bytesMax` replaces the usual limit of a
-   * transaction's size. `writeId` names the user's write that it belongs to, and reaches every manager's `commit` event.
+   * transaction's size, which still holds for each object. `writeId` names the user's write that it belongs to, and
+   * reaches every manager's `commit` event.
    */
   update<T>(decide: (tx: WriteTx) => T, bytesMax?: number, writeId?: string): Promise<T>
   /** Gives everything else a turn. Long work on the store calls it between its parts, and shares the time with others. */

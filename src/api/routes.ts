@@ -1,5 +1,6 @@
 import type { ApiDeps } from './backends.js'
 import { buildRoutes } from './build/handlers.js'
+import { changeRoutes } from './changes/handlers.js'
 import { configRoutes } from './configs/handlers.js'
 import { containerRoutes } from './containers/handlers.js'
 import { withStartWaits } from './containers/start-waits.js'
@@ -9,7 +10,6 @@ import { httpRoutes } from './http/handlers.js'
 import { imageRoutes } from './images/handlers.js'
 import { networkRoutes } from './networks/handlers.js'
 import { nodeRoutes } from './nodes/handlers.js'
-import { planRoutes } from './plan/handlers.js'
 import { pluginRoutes } from './plugins/handlers.js'
 import { connectionRoutes } from './remote/handlers.js'
 import { withTaskRoutes } from './remote/task-routes.js'
@@ -51,7 +51,7 @@ export function apiRoutes(deps: ApiDeps): Route[] {
     ...taskRoutes(deps),
     ...secretRoutes(deps),
     ...configRoutes(deps),
-    ...planRoutes(deps),
+    ...changeRoutes(deps),
     ...traceRoutes(deps),
     ...httpRoutes(deps),
     ...statsRoutes(deps),

@@ -149,6 +149,14 @@ export class ImagesClient {
     })
   }
 
+  /** Not in Docker's API: `distribution` for many images. The answer is null for each that the registry did not give. */
+  async distributions(images: readonly { Name: string; Auth?: string }[]): Promise<(DistributionInspect | null)[]> {
+    const body = { Images: images }
+    return (
+      await this.client.json<{ Images: (DistributionInspect | null)[] }>('POST', '/skep/v1/distribution', { body })
+    ).Images
+  }
+
   /** The manifests that a registry has under a name, to be signed. */
   manifests(image: string, auth?: string): Promise<SignableImage> {
     return this.client.json('GET', `/skep/v1${at(image)}/manifests`, { headers: authHeader(auth) })

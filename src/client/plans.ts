@@ -1,5 +1,5 @@
 import { kindOf, StatusError } from '#base/errors.js'
-import type { ChangePlanJson } from '#model/change-plan.js'
+import type { AppliedChangesJson, ChangePlanJson } from '#model/change-plan.js'
 import type { ConfigSpec, SecretSpec } from '#model/engine-api/secret.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import type { Client } from './client.js'
@@ -16,9 +16,15 @@ export interface Changes {
   RolledBackServices?: string[]
   /** Credentials for the services' images, by the services' names, as in `X-Registry-Auth`. */
   RegistryAuth?: Record<string, string>
+  /** The stack that the objects belong to. */
+  Stack?: string
+  /** Removes what the stack has and these changes do not. */
+  Prune?: boolean
+  /** Names of secrets, configs and networks that the stack uses without defining them. They are not pruned. */
+  External?: string[]
 }
 
-/** Not in Docker's API: what changes would do to the cluster. */
+/** Not in Docker's API: what changes would do to the cluster, and doing them. */
 export class PlansClient {
   constructor(private readonly client: Client) {}
 
@@ -35,5 +41,23 @@ export class PlansClient {
       'unsupported',
       'this daemon makes no plans: it is an older release of skep, or another engine. Update it, or go on without a plan',
     )
+  }
+
+  /**
+   * Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan. Throws `unsupported`
+   * if the daemon or the swarm's leader is too old for it.
+   */
+  async apply(changes: Changes, planId?: string): Promise<AppliedChangesJson> {
+    try {
+      return await this.client.json('POST', '/skep/v1/apply', { query: { plan: planId }, body: changes })
+    } catch (thrown) {
+      // An object that is missing makes the request invalid, so only the route itself can be not found.
+      if (kindOf(thrown) !== 'notFound') throw thrown
+      throw new StatusError(
+        'unsupported',
+        'this daemon cannot apply a deployment: it is an older release of skep, or another engine. Update it, or create and update the objects one by one',
+        { cause: thrown },
+      )
+    }
   }
 }

@@ -1,3 +1,5 @@
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { DistributionInspect } from '#model/engine-api/image.js'
 import type { ServiceSpec } from '#model/engine-api/swarm.js'
 import { isSameImageName } from '#model/fixed-image.js'
 import { isPinnedForm, keptDigestWarning } from '#model/pinned-image.js'
@@ -15,23 +17,59 @@ export interface ImageDeps {
 
 const digestPattern = /^sha256:[0-9a-f]{64}$/
 
+/** What the registry says about an image. Rejects if it says nothing. */
+export type LookUp = (image: string) => Promise<DistributionInspect>
+
+/** An id, or a name with a digest, needs no look-up. */
+function needsLookUp(image: string): boolean {
+  return splitReference(image).digest === '' && !digestPattern.test(image) && !/^[0-9a-f]{64}$/.test(image)
+}
+
+async function lookUpImage(deps: ImageDeps, image: string): Promise<DistributionInspect> {
+  return deps.api.images.distribution(withLatestTag(image), await registryAuthOf(deps, splitReference(image).name))
+}
+
+/** Looks the images up with one request, for `pinImage`. A daemon that does not take it is asked for each image later. */
+export async function lookUpImages(deps: ImageDeps, images: readonly string[]): Promise<LookUp> {
+  const asked: { Name: string; Auth?: string }[] = []
+  for (const image of new Set(images.filter(needsLookUp).map(withLatestTag))) {
+    try {
+      const auth = await registryAuthOf(deps, splitReference(image).name)
+      asked.push({ Name: image, ...(auth !== undefined && { Auth: auth }) })
+    } catch {
+      // A broken helper for credentials fails the look-up of this image only.
+    }
+  }
+  try {
+    const answers = asked.length === 0 ? [] : await deps.api.images.distributions(asked)
+    const found = new Map(asked.map(({ Name: name }, at) => [name, answers[at]]))
+    return async (image) => {
+      const answer = found.get(withLatestTag(image))
+      if (!answer) throw new Error(`the registry did not give image ${image}`)
+      return answer
+    }
+  } catch {
+    return (image) => lookUpImage(deps, image)
+  }
+}
+
 /**
  * Asks the registry for the current digest of the image's tag, so that all nodes run the same image, and for its
  * platforms, and adds both to the spec. If that fails and the `current` spec has a digest for the same tag, that one
  * stays, with a warning. Otherwise the name stays, and docker's warning is returned. It is shown only once the service
  * exists, because it would hide the reason of a refusal.
  */
-export async function pinImage(deps: ImageDeps, spec: ServiceSpec, current?: ServiceSpec): Promise<string[]> {
+export async function pinImage(
+  deps: ImageDeps,
+  spec: ServiceSpec,
+  current?: ServiceSpec,
+  lookUp: LookUp = (image) => lookUpImage(deps, image),
+): Promise<string[]> {
   const container = spec.TaskTemplate?.ContainerSpec
   const image = container?.Image ?? ''
-  const { name, digest } = splitReference(image)
-  // An id, or a name with a digest, needs no look-up.
-  if (!container || digest !== '' || digestPattern.test(image) || /^[0-9a-f]{64}$/.test(image)) return []
+  if (!container || !needsLookUp(image)) return []
   try {
-    const { Descriptor: descriptor, Platforms: platforms } = await deps.api.images.distribution(
-      withLatestTag(image),
-      await registryAuthOf(deps, name),
-    )
+    const { Descriptor: descriptor, Platforms: platforms } = await lookUp(image)
     if (!descriptor?.digest || !digestPattern.test(descriptor.digest)) return []
     container.Image = `${withLatestTag(image)}@${descriptor.digest}`
     if (platforms && platforms.length > 0) {
@@ -78,7 +116,11 @@ export function askForOwnImage({ TaskTemplate: task }: ServiceSpec): void {
 export async function unlessFixed({ api }: ImageDeps, serviceId: string, unpinned: string[]): Promise<string[]> {
   if (unpinned.length === 0) return []
   const service = await api.services.inspect(serviceId).catch(() => undefined)
-  return service?.Spec?.TaskTemplate?.ContainerSpec?.Skep?.FixedImage?.Builds ? [] : unpinned
+  return service && hasFixedImage(service) ? [] : unpinned
+}
+
+export function hasFixedImage({ Spec: spec }: SwarmService): boolean {
+  return Boolean(spec?.TaskTemplate?.ContainerSpec?.Skep?.FixedImage?.Builds)
 }
 
 /** Gives the spec the image of the `current` one, with its digest and its platforms. */

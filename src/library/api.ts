@@ -6,6 +6,7 @@ import type { Readable, Writable } from 'node:stream'
 import type { FilterValues } from '#client/filters.js'
 import type { ImageProgress } from '#client/images.js'
 import type { Output } from '#client/streams.js'
+import type { AppliedChangesJson, ChangePlanJson } from '#model/change-plan.js'
 import type {
   ContainerCreateResponse,
   ContainerInspectResponse,
@@ -47,6 +48,7 @@ export interface Skep {
   readonly networks: Networks
   readonly volumes: Volumes
   readonly services: Services
+  readonly stacks: Stacks
   readonly tasks: Tasks
   readonly nodes: Nodes
   readonly secrets: FileObjects<Secret, SecretSpec>
@@ -174,6 +176,38 @@ export interface Services {
   ): Promise<ServiceUpdateResponse>
   remove(ref: string): Promise<void>
   logs(ref: string, options?: LogsOptions): Promise<AsyncIterable<Output>>
+}
+
+/** All objects of a stack, with their full names. Services may refer to the others by name. */
+export interface StackSpec {
+  Name: string
+  /** At most 500. They are written in this order, so one that gives up a route comes before the one that takes it. */
+  Services: readonly ServiceSpec[]
+  /** Networks that exist stay as they are. */
+  Networks?: readonly Omit<Network, 'Id' | 'Created' | 'Containers' | 'Peers'>[]
+  /** `Data` is base64. */
+  Secrets?: readonly SecretSpec[]
+  Configs?: readonly ConfigSpec[]
+}
+
+export interface StackOptions {
+  /** Removes the stack's services that the spec does not have, and its other objects unless something needs them. */
+  prune?: boolean
+  /** For the registries of the images, by the names of the services. Otherwise what `skep login` stored is used. */
+  auth?: Readonly<Record<string, AuthConfig>>
+}
+
+export type StackPlan = ChangePlanJson
+export type StackChanges = AppliedChangesJson
+
+export interface Stacks {
+  /** Says what `deploy` would do, and in `Errors` why it would be refused. Changes nothing. */
+  plan(spec: StackSpec, options?: StackOptions): Promise<StackPlan>
+  /**
+   * Makes all changes or none, and does not wait for the tasks. With `ifPlan`, rejects with `conflict` unless that is still
+   * the `Id` of the plan. Rejects with `unsupported` if the daemon or the swarm's leader is too old for it.
+   */
+  deploy(spec: StackSpec, options?: StackOptions & { ifPlan?: string }): Promise<StackChanges>
 }
 
 export interface Tasks {

@@ -1,5 +1,6 @@
 import type { Readable } from 'node:stream'
 import { internal, invalid, StatusError } from '#base/errors.js'
+import { own as ownValue } from '#base/own.js'
 import { encodeAuth, registryAuthOf } from '#client/config/credentials/store.js'
 import { endpointOf, type Endpoint } from '#client/config/contexts/endpoint.js'
 import { createSharedSshDialer } from '#client/config/contexts/shared-ssh.js'
@@ -7,6 +8,7 @@ import { withLatestTag, namedReference } from '#model/image-reference.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import type { ImageProgress } from '#client/images.js'
+import type { Changes } from '#client/plans.js'
 import type { AuthConfig } from '#model/engine-api/image.js'
 import type {
   ConnectOptions,
@@ -17,6 +19,8 @@ import type {
   LogsOptions,
   Services,
   Skep,
+  StackOptions,
+  StackSpec,
   TransferOptions,
   WithId,
 } from './api.js'
@@ -46,6 +50,10 @@ export function connect(options: ConnectOptions = {}): Skep {
     },
     volumes: api.volumes,
     services: services(api),
+    stacks: {
+      plan: async (spec, given) => api.plans.make(await changesOf(spec, given)),
+      deploy: async (spec, given) => api.plans.apply(await changesOf(spec, given), given?.ifPlan),
+    },
     tasks: {
       list: (filters) => api.tasks.list(filters),
       inspect: (id) => api.tasks.inspect(id),
@@ -175,6 +183,23 @@ function services(api: EngineApi): Services {
       const { Spec } = await own.inspect(ref)
       return own.logs(ref, Spec?.TaskTemplate?.ContainerSpec?.TTY ?? false, logsQuery(options), options.signal)
     },
+  }
+}
+
+async function changesOf(stack: StackSpec, { prune = false, auth: given = {} }: StackOptions = {}): Promise<Changes> {
+  const credentials: [service: string, auth: string][] = []
+  for (const { Name: name = '', TaskTemplate: task } of stack.Services) {
+    const { auth } = await authOption(task?.ContainerSpec?.Image ?? '', ownValue(given, name))
+    if (auth !== undefined) credentials.push([name, auth])
+  }
+  return {
+    Stack: stack.Name,
+    Prune: prune,
+    Services: [...stack.Services],
+    Networks: [...(stack.Networks ?? [])],
+    Secrets: [...(stack.Secrets ?? [])],
+    Configs: [...(stack.Configs ?? [])],
+    RegistryAuth: Object.fromEntries(credentials),
   }
 }
 

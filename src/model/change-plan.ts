@@ -1,3 +1,4 @@
+import { conflict, invalid, type StatusError } from '#base/errors.js'
 import type { NetworkSpec } from './network.js'
 import type { ConfigSpec, SecretSpec } from './secret.js'
 import type { ServiceSpec } from './service.js'
@@ -15,6 +16,31 @@ export interface ChangeRequest {
   removedServices: string[]
   /** Names of those `services` that get their previous spec by a rollback. */
   rolledBackServices?: string[]
+  /**
+   * The stack that the objects belong to. They get its label. Services and networks of others are refused, and secrets and
+   * configs of others stay theirs.
+   */
+  stack?: string
+  /** Removes what the stack has and the request does not: services, and other objects unless something needs them. */
+  prune?: boolean
+  /** Names of secrets, configs and networks that the stack uses without defining them. They are not pruned. */
+  external?: string[]
+}
+
+/** All changes of a request were made, or none because of the errors. */
+export interface ApplyResult {
+  /** In the order of their writes. */
+  changes: AppliedChange[]
+  errors: string[]
+}
+
+export interface AppliedChange {
+  kind: PlannedChange['kind']
+  name: string
+  id: string
+  /** A secret or config counts as unchanged if its content is, and a service if its spec and its tasks are. */
+  action: PlannedChange['action'] | 'unchanged'
+  warnings: string[]
 }
 
 /** The effects that a change would have on the cluster now. */
@@ -58,14 +84,42 @@ export interface ChangePlanJson extends Capitalized<Omit<ChangePlan, 'changes'>>
   Changes: Capitalized<PlannedChange>[]
 }
 
+/** The changes of an `ApplyResult` in the API's JSON. Errors are the answer's status and message. */
+export interface AppliedChangesJson {
+  Changes: Capitalized<AppliedChange>[]
+}
+
 /** The plan as JSON. */
 export function encodeChangePlan({ id, changes, errors }: ChangePlan): ChangePlanJson {
-  const capitalizeKeys = (change: PlannedChange): Capitalized<PlannedChange> =>
-    Object.fromEntries(
-      Object.entries(change).map(([key, value]) => [
-        key.replace(/^./, (letter) => letter.toUpperCase()),
-        value as unknown,
-      ]),
-    ) as Capitalized<PlannedChange>
   return { Id: id, Changes: changes.map(capitalizeKeys), Errors: errors }
+}
+
+export function encodeAppliedChanges(changes: readonly AppliedChange[]): AppliedChangesJson {
+  return { Changes: changes.map(capitalizeKeys) }
+}
+
+function capitalizeKeys<T extends object>(change: T): Capitalized<T> {
+  return Object.fromEntries(
+    Object.entries(change).map(([key, value]) => [
+      key.replace(/^./, (letter) => letter.toUpperCase()),
+      value as unknown,
+    ]),
+  ) as Capitalized<T>
+}
+
+/** Part of each refusal of a request as a whole. */
+export const nothingChanged = 'Nothing was changed.'
+
+/** The error with all reasons why the managers refuse a request. */
+export function refusedChanges(errors: readonly string[]): StatusError {
+  return invalid(`${errors.join('\n')}\n${nothingChanged}`)
+}
+
+/** The error for a request whose plan is no longer the one that the user has seen. */
+export function outdatedPlan(seenId: string, presentId?: string): StatusError {
+  const remedy =
+    presentId === undefined ? 'See the new plan with --plan' : `The plan is now ${presentId}: see it with --plan`
+  return conflict(
+    `this is no longer plan ${seenId}: the cluster, the file or an image has changed since. ${nothingChanged} ${remedy}`,
+  )
 }

@@ -1,7 +1,7 @@
 import type { Actor } from './actor.js'
 import type { ManualBackup } from './backup-record.js'
 import type { LogPosition } from './log-positions.js'
-import type { ChangePlan, ChangeRequest } from './change-plan.js'
+import type { ApplyResult, ChangePlan, ChangeRequest } from './change-plan.js'
 import type { Cluster, ClusterSpec } from './cluster.js'
 import type { Network, NetworkSpec } from './network.js'
 import type { Node, NodeSpec } from './node.js'
@@ -72,6 +72,11 @@ export interface Control {
 
   /** Reports the effects that changes would have on the cluster now. Changes nothing. */
   plan(changes: ChangeRequest): Promise<ChangePlan>
+  /**
+   * Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan. Throws `unsupported`
+   * only if the leader is too old for it.
+   */
+  apply(changes: ChangeRequest, planId?: string, actor?: Actor): Promise<ApplyResult>
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>

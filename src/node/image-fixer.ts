@@ -12,6 +12,7 @@ import type { ImageIntent, ServiceImagesBackend } from '#api/services/image-back
 import { isDigest } from '#engine/image/descriptor.js'
 import { withNetworkIds } from '#manager/specs/networks.js'
 import { listWithReleases, managersBefore } from '#manager/store/releases.js'
+import { withFileIds } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
 import { namedImageQuestion, readNamedImage, type NamedImage } from './named-image.js'
@@ -283,7 +284,8 @@ function isSameButForBuild(a: ServiceSpec, b: ServiceSpec): boolean {
  * else replaces its tasks, and they all were created after the image got its name.
  */
 function isRunningAlready(tx: ReadTx, stored: Service, next: ServiceSpec, image: FixedImage): boolean {
-  if (!taskSpecsEqual(stored.spec.task, withFixedImage(withNetworkIds(tx, next).task, undefined))) return false
+  if (!taskSpecsEqual(stored.spec.task, withFixedImage(withNetworkIds(tx, withFileIds(tx, next)).task, undefined)))
+    return false
   const wanted = tx.tasksByService(stored.id).filter(({ desiredState }) => desiredState <= TaskState.running)
   return (
     wanted.length > 0 &&

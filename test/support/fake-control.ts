@@ -280,6 +280,9 @@ export class FakeControl implements Control {
   async plan() {
     return { id: 'p', changes: [], errors: [] }
   }
+  async apply() {
+    return { changes: [], errors: [] }
+  }
   async *watch(): AsyncGenerator<ClusterEvent> {}
   async *serviceLogs(selector: LogSelector, options: LogOptions) {
     const ofService = this.logs.filter(

@@ -1,3 +1,4 @@
+import type { Reviewer } from '#api/review.js'
 import { watchSwarm } from '#daemon/backends/swarm-watch.js'
 import { planDrainedTasks } from '#manager/moves/drained-tasks.js'
 import type { Control } from '#model/control.js'
@@ -16,10 +17,11 @@ export interface ManagerDaemon extends AsyncDisposable {
   backends: ReturnType<typeof fakeDeps>
 }
 
-/** `around` may replace the control API that clients reach. */
+/** `around` may replace the control API that clients reach. `reviewer` sees each request, as an authorization plugin does. */
 export async function startManagerDaemon(
   nodes: number,
   around: (control: Control) => Control = (control) => control,
+  reviewer?: Reviewer,
 ): Promise<ManagerDaemon> {
   const manager = await TestManager.lead(nodes)
   const { store, raft, clock, ids } = manager
@@ -32,7 +34,7 @@ export async function startManagerDaemon(
   deps.swarm.planDrainedTasks = (nodeId) => planDrainedTasks(store.view(), nodeId)
   // In real time, because the reader is a client that cannot move the manual clock.
   deps.swarm.watch = (signal) => watchSwarm({ store, hasLeader: () => true, clock: systemClock }, signal)
-  const daemon = await FakeDaemon.start(deps)
+  const daemon = await FakeDaemon.start(deps, reviewer)
   return {
     host: daemon.host,
     manager,

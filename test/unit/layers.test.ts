@@ -118,6 +118,7 @@ const layers: Record<string, readonly string[]> = {
     'src/model',
     'src/base',
     'manager/store',
+    'manager/specs',
     'manager/control',
     'manager/allocator',
     'manager/orchestrator',

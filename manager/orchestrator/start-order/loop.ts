@@ -5,6 +5,7 @@ import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isPlaced } from '#model/task.js'
 import { fallbackOf } from '#model/worked.js'
 import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
+import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
@@ -42,9 +43,7 @@ class StartOrderLoop implements LoopHandler {
     while (this.dirty.size > 0) {
       const ids = [...this.dirty]
       this.dirty.clear()
-      await this.deps.store.update((tx) => {
-        for (const id of ids) this.advance(tx, id)
-      })
+      await batch(this.deps.store, ids, (tx, id) => this.advance(tx, id))
     }
   }
 

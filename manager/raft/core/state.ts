@@ -32,7 +32,8 @@ export const raftDefaults = {
   appendBytesMax: 1024 * 1024,
   inflightCountMax: 256,
   inflightBytesMax: 16 * 1024 * 1024,
-  proposalBytesMax: 4 * 1024 * 1024,
+  // With what travels beside it, an entry has to fit into a message of 16 MiB.
+  proposalBytesMax: 12 * 1024 * 1024,
   uncommittedBytesMax: 64 * 1024 * 1024,
   applyBytesMax: 4 * 1024 * 1024,
 } as const

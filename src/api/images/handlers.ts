@@ -9,6 +9,7 @@ import type { ApiDeps } from '../backends.js'
 import type { ImagesBackend } from './backend.js'
 import { encodeInspect, encodeSummary } from './encode.js'
 import { withIdentity, withManifestIdentities } from './identity.js'
+import { lookUpHandler } from './look-up-handler.js'
 import { recordLookUp } from './look-ups.js'
 import { platformParameter, platformParameters } from './platform.js'
 import { signatureRoutes } from './signature-handlers.js'
@@ -25,6 +26,7 @@ export function imageRoutes({ images, swarm, clock }: Pick<ApiDeps, 'images' | '
     { method: 'POST', path: '/images/prune', handle: handlers.prune },
     { method: 'GET', path: '/images/search', handle: handlers.search },
     { method: 'GET', path: '/distribution/:name/json', handle: handlers.distribution },
+    { method: 'POST', path: '/skep/v1/distribution', handle: lookUpHandler(images) },
     { method: 'POST', path: '/images/:name/push', handle: streams.push },
     { method: 'GET', path: '/images/:name/json', handle: handlers.inspect },
     { method: 'GET', path: '/images/:name/attestations', handle: handlers.attestations },

@@ -3,8 +3,7 @@ import { untilFilterMs } from '#base/moment.js'
 import { KeyedSequencer } from '#base/keyed-sequencer.js'
 import { bridgeWarnings } from '#model/bridge-warnings.js'
 import type { Network } from '#model/engine-api/network.js'
-import { readIpFamilyOption } from '#model/ip-family-options.js'
-import { isPluginDriver, nodeLocalDrivers, predefinedLabel } from '#model/network.js'
+import { isPluginDriver, predefinedLabel } from '#model/network.js'
 import { TaskState } from '#model/task-state.js'
 import { httpNetworkName } from '#model/http-network.js'
 import type { ApiDeps } from '../backends.js'
@@ -14,6 +13,7 @@ import type { Filters } from '../filters.js'
 import { atLeast } from '../versions.js'
 import type { NetworkCreateBody } from './backend.js'
 import { decodeNetworkSpec, encodeClusterNetwork, encodePeers, encodeVerbose } from './encode.js'
+import { checkClusterNetwork, checkNetworkName, isPredefined } from './new-network.js'
 import { connectBody, createBody, disconnectBody } from './shape.js'
 import { statusText, subnetStatuses } from './status.js'
 
@@ -100,9 +100,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     const body = await exchange.readJson(createBody)
     if (!atLeast(exchange.version, '1.48')) delete body.EnableIPv4
     const name = body.Name ?? ''
-    if (name === '') throw invalid('network name is missing: give one in Name')
-    if (isPredefined(name))
-      throw new StatusError('forbidden', `operation is not permitted on predefined ${name} network`)
+    checkNetworkName(name)
     if (body.ConfigOnly && body.Scope !== undefined && body.Scope !== '')
       throw new StatusError(
         'forbidden',
@@ -110,7 +108,7 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
       )
     // The host and the managers each keep their names. Two requests at once would not see each other's network.
     const created = await creations.run(name, async () =>
-      body.ConfigOnly || !(await isOfCluster(body)) ? createOnHost(name, body) : createInCluster(name, body),
+      body.ConfigOnly || !(await isOfCluster(body)) ? createOnHost(name, body) : createInCluster(body),
     )
     exchange.json(201, created)
   }
@@ -122,18 +120,10 @@ function networkHandlers({ networks, swarm, clock }: Pick<ApiDeps, 'networks' | 
     return { Id: created.Id ?? '', Warning: created.Warning ?? '' }
   }
 
-  const createInCluster = async (name: string, body: NetworkCreateBody): Promise<CreateAnswer> => {
-    if ((body.EnableIPv4 ?? readIpFamilyOption(body.Options ?? {}, 4)) === false)
-      throw invalid('IPv4 cannot be disabled in a Swarm scoped network')
+  const createInCluster = async (body: NetworkCreateBody): Promise<CreateAnswer> => {
     const control = swarm.control()
     const spec = decodeNetworkSpec(body)
-    // The managers know the cluster's names. A network that is being removed may still be on this host.
-    if ((await networks.list()).some((network) => network.Name === name && network.Scope !== 'swarm'))
-      throw conflict(`network with name ${name} already exists`)
-    await networks.checkConfiguration(body)
-    // Its containers could not reach this host's own networks. The managers know the networks of the other hosts.
-    if (!nodeLocalDrivers.includes(spec.driver.name))
-      await networks.checkSubnets((spec.ipam?.configs ?? []).flatMap(({ subnet }) => subnet || []))
+    await checkClusterNetwork(networks, body)
     const warnings = bridgeWarnings({ ...spec, driver: spec.driver.name, options: spec.driver.options })
     return { Id: (await control.createNetwork(spec)).id, Warning: warnings.join('; ') }
   }
@@ -317,13 +307,6 @@ async function clusterNetworks(
 
 const networkFilters = ['dangling', 'driver', 'id', 'label', 'name', 'scope', 'type'] as const
 const pruneFilters = ['label', 'label!', 'until'] as const
-
-const predefined = ['bridge', 'host', 'none', 'default']
-
-/** Networks that every host has. They can be neither created nor removed. */
-function isPredefined(name: string): boolean {
-  return predefined.includes(name)
-}
 
 /** Whether a network passes all filters. Throws `invalid` for an unknown type. */
 export function passes(network: Network, filters: Filters): boolean {

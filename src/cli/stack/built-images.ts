@@ -7,7 +7,6 @@ import { splitReference, withLatestTag } from '#model/image-reference.js'
 import { askForOwnImage, keepImage } from '#client/service-images.js'
 import { buildOrder, type BuildProject } from '../compose/build-order.js'
 import { buildService } from '../compose/build-service.js'
-import { localImage } from '../compose/images.js'
 import { imageName } from '../compose/names.js'
 import type { Context } from '../context.js'
 import type { StackFile } from './load.js'
@@ -51,20 +50,25 @@ export async function useBuiltImage(
 }
 
 /**
- * For a service whose file names no image, in a deploy without builds. Throws `invalid` if none was ever built.
- * With `isResolved`, the service gets the newest build.
+ * For a service whose file names no image, in a deploy without builds. With `isResolved`, the service gets the newest build.
+ * Returns whether it has an image of that name already.
  */
-export async function useEarlierBuild(
-  context: Context,
-  spec: ServiceSpec,
-  present: SwarmService | undefined,
-  isResolved: boolean,
-): Promise<void> {
+export function useEarlierBuild(spec: ServiceSpec, present: SwarmService | undefined, isResolved: boolean): boolean {
   const container = spec.TaskTemplate?.ContainerSpec
-  if (!container?.Image) return
+  if (!container?.Image) return true
   container.Image = withLatestTag(container.Image)
   const isDeployed = isSameImageName(present?.Spec?.TaskTemplate?.ContainerSpec?.Image ?? '', container.Image)
   if (isDeployed && isResolved) askForOwnImage(spec)
-  if (!isDeployed && !(await localImage(context, container.Image)))
-    throw invalid(`service ${spec.Name ?? ''} has no image yet: build it with --build`)
+  return isDeployed
+}
+
+/** Throws `invalid` unless the daemon has the images of all these services. */
+export async function checkBuilt({ api }: Context, specs: readonly ServiceSpec[]): Promise<void> {
+  if (specs.length === 0) return
+  const tags = (await api.images.list()).flatMap(({ RepoTags: names }) => names ?? [])
+  for (const { Name: name = '', TaskTemplate: task } of specs) {
+    const image = task?.ContainerSpec?.Image ?? ''
+    if (!tags.includes(image) && !tags.some((tag) => isSameImageName(tag, image)))
+      throw invalid(`service ${name} has no image yet: build it with --build`)
+  }
 }

@@ -21,6 +21,7 @@ export async function configText(file: StackFile, interpolated: boolean): Promis
     version = newestVersion,
     services,
     environment: _,
+    files: _files,
     folder: __,
     inactive: ___,
     disabled: _disabled,

@@ -1,320 +1,104 @@
-import { invalid, kindOf, messageOf, StatusError } from '#base/errors.js'
-import type { Service } from '#compose/specification.js'
-import type { FileObjectsClient } from '#client/file-objects.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
-import type { ChangePlanJson } from '#model/change-plan.js'
-import type { SwarmService } from '#model/engine-api/extensions.js'
-import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
-import type { Network } from '#model/engine-api/network.js'
-import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/engine-api/secret.js'
-import { keepImage, pinImage, sentAuth, unlessFixed } from '#client/service-images.js'
+import { hasFixedImage } from '#client/service-images.js'
+import { nothingChanged, type AppliedChangesJson } from '#model/change-plan.js'
+import type { ServiceSpec } from '#model/engine-api/swarm.js'
+import { needsConsent } from '#model/plan-text.js'
 import type { Context } from '../context.js'
-import { isJob } from '../progress/task-states.js'
 import type { StackFile } from './load.js'
-import { buildImages, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
-import { DeployedObjects } from './deployed-objects.js'
-import { impliedNames } from './implied-names.js'
-import { Mistakes } from './mistakes.js'
-import { imageLabel, ofStack, scopedName, stackLabel } from './names.js'
-import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
-import { checkPresentObjects } from './present-objects.js'
-import { pruneServices, pruneUnused } from './prune.js'
-import { findFormerRouteOwners } from './routes.js'
-import { inStartOrder } from './service-order.js'
-import { serviceSpec } from './service.js'
+import { ofStack, scopedName } from './names.js'
+import { deployOneByOne } from './one-by-one/deploy.js'
+import { prepareStack, type ImageOptions, type PreparedStack } from './prepare.js'
+import { reviewChanges, showsPlan, type ReviewOptions } from './review.js'
 
-export interface DeployOptions {
+export interface DeployOptions extends ImageOptions, ReviewOptions {
   prune: boolean
-  resolveImage: 'always' | 'changed' | 'never'
-  withRegistryAuth: boolean
-  /** Set to build the images first. */
-  build?: { quiet: boolean }
 }
 
-type Kind = 'secret' | 'config'
-
 /**
- * Applies a Compose file to the cluster: networks, secrets and configs first, then the services, each after those that it
- * depends on. Prints each step. Returns the specs of the services in that order, or the exit code if `review` ends it
- * before anything is changed. Throws `invalid` for mistakes in the file, and the daemon's errors.
+ * Has the managers apply a Compose file, all of it or none, and prints what they did. Returns the specs of the services,
+ * each after those that it depends on, or the exit code if the review of the plan ends the command. Throws `invalid` for
+ * mistakes in the file, and the daemon's errors.
  */
 export async function deployStack(
   context: Context,
   stack: string,
-  written: StackFile,
+  file: StackFile,
   options: DeployOptions,
-  review: (changes: Changes) => Promise<number | ChangePlanJson | undefined>,
 ): Promise<ServiceSpec[] | number> {
-  const file = withImageNames(written, stack)
-  const services = Object.entries(file.services)
-  const networks = networksOf(file, stack)
-  const mistakes = new Mistakes(file.locations)
-  const secrets = dataOf(file, 'secrets', stack, mistakes)
-  const configs = dataOf(file, 'configs', stack, mistakes)
-  const scope = {
-    stack,
-    file,
-    implied: impliedNames(file.services),
-    networks: networks.nameOf,
-    secrets: byName(secrets),
-    configs: byName(configs),
+  const prepared = await prepareStack(context, stack, file, options)
+  const changes = changesOf(prepared, options)
+  // Older managers plan the removal of a service only if it is named.
+  const planned = { ...changes, RemovedServices: options.prune ? prepared.leftOut : [] }
+  const review = () => reviewChanges(context, planned, options, scopedName(stack, ''))
+  const shown = showsPlan(context, options) ? await review() : undefined
+  if (typeof shown === 'number') return shown
+  // A user who was asked has agreed to that plan, and to no other.
+  const applied = await apply(context, changes, shown && needsConsent(shown) ? shown.Id : options.ifPlan)
+  if (applied) await printChanges(context, prepared, applied)
+  else {
+    const plan = shown ?? (await review())
+    if (typeof plan === 'number') return plan
+    await deployOneByOne(context, prepared, options.prune, plan)
   }
-  const unordered = services.flatMap(
-    ([key, service]) => mistakes.attemptService(key, service, (one) => serviceSpec(key, one, scope)) ?? [],
-  )
-  mistakes.throwAny()
-  await refuseMissingNetworks(context, networks)
-  const names = services.map(([key]) => scopedName(stack, key))
-  for (const warning of await checkPresentObjects(context, stack, networks.own, names)) context.stderr.write(warning)
-  const wanted = [
-    ...[...secrets.nameOf.values()].map((name) => `secret ${name}`),
-    ...[...configs.nameOf.values()].map((name) => `config ${name}`),
-    ...[...networks.nameOf.values()].map((name) => `network ${name}`),
-    ...names.map((name) => `service ${name}`),
-  ]
-  const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
-  if (options.build) {
-    // A host that is no manager refuses now, and not after the builds.
-    await listPresent()
-    await buildImages(context, file, stack, options.build.quiet)
-  }
-  const present = await listPresent()
-  const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
-  const specs = inStartOrder(
-    unordered,
-    findFormerRouteOwners(
-      unordered,
-      present.flatMap(({ Spec: spec }) => spec ?? []),
-    ),
-  )
-  const targets: Target[] = []
-  const sources = new Map(Object.entries(written.services).map(([key, service]) => [scopedName(stack, key), service]))
-  for (const spec of specs)
-    targets.push(
-      await settleImage(context, spec, sources.get(spec.Name ?? '') ?? {}, there.get(spec.Name ?? ''), options),
-    )
-  const plan = await review({
+  return prepared.targets.map(({ spec }) => spec)
+}
+
+function changesOf({ stack, secrets, configs, networks, targets }: PreparedStack, options: DeployOptions): Changes {
+  const external = [secrets, configs, networks].flatMap(({ own, nameOf }) => {
+    const defined = new Set(own.map(({ Name: name }) => name))
+    return [...nameOf.values()].filter((name) => !defined.has(name))
+  })
+  return {
+    Stack: stack,
     Secrets: secrets.own,
     Configs: configs.own,
     Networks: networks.own,
-    Services: specs,
-    RemovedServices: options.prune ? [...there.keys()].filter((name) => !names.includes(name)) : [],
+    Services: targets.map(({ spec }) => spec),
+    ...(options.prune && { Prune: true, External: external }),
     ...(options.withRegistryAuth && {
       RegistryAuth: Object.fromEntries(targets.flatMap(({ spec, auth }) => (auth ? [[spec.Name ?? '', auth]] : []))),
     }),
-  })
-  if (typeof plan === 'number') return plan
-
-  const deployed = new DeployedObjects(context, stack)
-  const apply = async (): Promise<void> => {
-    if (options.prune) await pruneServices(context, stack, new Set(names))
-    const data = { stack, services: names, deployed }
-    const secretIds = await putData(context, 'secret', secrets, data)
-    const configIds = await putData(context, 'config', configs, data)
-    await createNetworks(context, stack, networks, deployed)
-    for (const spec of specs) referById(spec, secretIds, configIds)
-    await putServices(context, targets, deployed, plan)
   }
+}
+
+/** Undefined if the daemon or the leader is too old for it, or an authorization plugin denies the route. */
+async function apply(
+  { api }: Context,
+  changes: Changes,
+  planId: string | undefined,
+): Promise<AppliedChangesJson | undefined> {
   try {
-    await apply()
+    return await api.plans.apply(changes, planId)
   } catch (thrown) {
-    await deployed.check(thrown)
-    context.stderr.write(deployed.report(wanted))
+    const kind = kindOf(thrown)
+    if (kind === 'unsupported' || kind === 'forbidden') return undefined
+    // A refusal reads the same as after a plan, without a word on who has found it.
+    if (messageOf(thrown).includes(nothingChanged)) throw new StatusError(kind, messageOf(thrown), { cause: thrown })
     throw thrown
   }
-  await deployed.check()
-  if (options.prune) await pruneUnused(context, stack, new Set(wanted))
-  return specs
 }
 
-/** References to secrets or configs, by the file's keys. Their ids are known once they exist, so names stand for them. */
-function byName({ nameOf }: StackData): Map<string, { name: string; id: string }> {
-  return new Map([...nameOf].map(([key, name]) => [key, { name, id: name }]))
-}
-
-/** Replaces the names that stand for ids. */
-function referById(
-  { TaskTemplate: task }: ServiceSpec,
-  secrets: ReadonlyMap<string, string>,
-  configs: ReadonlyMap<string, string>,
-): void {
-  for (const secret of task?.ContainerSpec?.Secrets ?? []) secret.SecretID = secrets.get(secret.SecretName ?? '') ?? ''
-  for (const config of task?.ContainerSpec?.Configs ?? []) config.ConfigID = configs.get(config.ConfigName ?? '') ?? ''
-}
-
-/** Checks that external networks exist. The networks of the hosts (`host`, `none`, `bridge`) always do. */
-async function refuseMissingNetworks({ api }: Context, { external }: StackNetworks): Promise<void> {
-  for (const name of external) {
-    if (['host', 'none', 'bridge', 'default'].includes(name)) continue
-    let found: Network
-    try {
-      found = await api.networks.inspect(name, { scope: 'swarm' })
-    } catch (thrown) {
-      if (kindOf(thrown) !== 'notFound') throw thrown
-      throw new StatusError(
-        'notFound',
-        `network "${name}" is declared as external, but could not be found. You need to create a swarm-scoped network before the stack is deployed`,
-        { cause: thrown },
-      )
-    }
-    if (found.Scope !== 'swarm')
-      throw invalid(
-        `network "${name}" is declared as external, but it is not in the right scope: "${found.Scope ?? ''}" instead of "swarm"`,
-      )
+async function printChanges(context: Context, prepared: PreparedStack, applied: AppliedChangesJson): Promise<void> {
+  const { stdout, stderr } = context
+  const unpinned = await findUnpinned(context, prepared)
+  for (const { Kind: kind, Name: name, Id: id, Action: action, Warnings: warnings } of applied.Changes) {
+    const isService = kind === 'service'
+    if (action === 'remove') stderr.write(`Removing ${kind} ${name}\n`)
+    else if (action === 'create') stdout.write(`Creating ${kind} ${name}\n`)
+    else if (action === 'update') stdout.write(`Updating ${kind} ${name}${isService ? ` (id: ${id})` : ''}\n`)
+    else if (isService) stdout.write(`Service ${name} is unchanged\n`)
+    const ofImage = isService && action !== 'unchanged' ? (unpinned.get(name) ?? []) : []
+    for (const warning of [...warnings, ...ofImage]) stderr.write(`${warning}\n`)
   }
 }
 
-async function createNetworks(
-  context: Context,
-  stack: string,
-  { own }: StackNetworks,
-  deployed: DeployedObjects,
-): Promise<void> {
-  const { api, stdout } = context
-  const there = new Set((await api.networks.list(ofStack(stack))).map(({ Name: name = '' }) => name))
-  for (const network of own) {
-    const name = network.Name ?? ''
-    if (there.has(name)) {
-      await deployed.recordFound('network', name)
-      deployed.recordFinished('network', name)
-      continue
-    }
-    stdout.write(`Creating network ${name}\n`)
-    const { Id: id = '' } = await api.networks.create(network)
-    await deployed.recordCreated('network', name, id)
-  }
-}
-
-/**
- * Creates or updates secrets or configs. Returns the ids of all that the stack uses, by name. `services` get the new ids
- * with their own update. Others that use a changed object are updated by the managers.
- */
-async function putData(
-  { api, stdout }: Context,
-  kind: Kind,
-  { own, nameOf }: StackData,
-  { stack, services, deployed }: { stack: string; services: readonly string[]; deployed: DeployedObjects },
-): Promise<Map<string, string>> {
-  const ids = new Map<string, string>()
-  const client: FileObjectsClient<Secret | Config, SecretSpec & ConfigSpec> =
-    kind === 'secret' ? api.secrets : api.configs
-  const names = [...new Set(nameOf.values())]
-  const there = new Map(
-    names.length === 0 ? [] : (await client.list({ name: names })).map((object) => [object.Spec?.Name ?? '', object]),
-  )
-  const specs = new Map(own.map((spec) => [spec.Name ?? '', spec]))
-  for (const name of names) {
-    const spec = specs.get(name)
-    const present = there.get(name)
-    if (present) {
-      const { ID: id = '', Version: { Index: version = 0 } = {} } = present
-      ids.set(name, id)
-      if (!spec) continue
-      const owner = present.Spec?.Labels?.[stackLabel]
-      // An object that somebody else made stays theirs: removing this stack must not remove it.
-      const { [stackLabel]: _, ...labels } = spec.Labels ?? {}
-      const next =
-        owner === stack ? spec : { ...spec, Labels: owner === undefined ? labels : { ...labels, [stackLabel]: owner } }
-      if (owner === stack) await deployed.recordFound(kind, name)
-      try {
-        await client.update(id, version, next)
-      } catch (thrown) {
-        if (!messageOf(thrown).includes('only updates to Labels are allowed')) throw thrown
-        stdout.write(`Updating ${kind} ${name}\n`)
-        ids.set(name, await client.change(id, version, next, services))
-      }
-      deployed.recordFinished(kind, name)
-    } else if (spec) {
-      stdout.write(`Creating ${kind} ${name}\n`)
-      const id = await client.create(spec)
-      ids.set(name, id)
-      await deployed.recordCreated(kind, name, id)
-    } else throw new StatusError('notFound', `${kind} not found: ${name}`)
-  }
-  return ids
-}
-
-/** A service to create or update, with warnings about its image for when that is done. */
-interface Target {
-  spec: ServiceSpec
-  present: SwarmService | undefined
-  unpinned: string[]
-  /** The credentials for its image, if they are to be sent. */
-  auth?: string
-}
-
-/** Completes the spec with the digest of the image, and with what the service has and the file does not say. */
-async function settleImage(
-  context: Context,
-  spec: ServiceSpec,
-  source: Service,
-  present: SwarmService | undefined,
-  options: DeployOptions,
-): Promise<Target> {
-  if (present) keepUnwritten(spec, present)
-  let unpinned: string[] = []
-  if (source.build && options.build) await useBuiltImage(context, spec, present)
-  else if (source.image === undefined) await useEarlierBuild(context, spec, present, options.resolveImage === 'always')
-  else unpinned = await resolveOrKeepDigest(context, spec, present, options)
-  return { spec, present, unpinned, ...(await sentAuth(context, spec, options.withRegistryAuth)) }
-}
-
-async function putServices(
-  context: Context,
-  targets: readonly Target[],
-  deployed: DeployedObjects,
-  plan: ChangePlanJson | undefined,
-): Promise<void> {
-  const { api, stdout, stderr } = context
-  const changed =
-    plan && new Set(plan.Changes.flatMap(({ Kind: kind, Name: name }) => (kind === 'service' ? name : [])))
-  for (const { spec, present, unpinned, ...auth } of targets) {
-    const name = spec.Name ?? ''
-    if (!present) {
-      stdout.write(`Creating service ${name}\n`)
-      const { ID: id = '', Warnings: warnings } = await api.services.create(spec, auth)
-      for (const warning of [...(warnings ?? []), ...(await unlessFixed(context, id, unpinned))])
-        stderr.write(`${warning}\n`)
-      await deployed.recordCreated('service', name, id)
-      continue
-    }
-    const id = present.ID ?? ''
-    await deployed.recordFound('service', name)
-    // A job runs again, although the plans of 0.1.0 do not say so.
-    const isChanged = !changed || changed.has(name) || (isJob(present) && !present.Skep?.Schedule)
-    stdout.write(isChanged ? `Updating service ${name} (id: ${id})\n` : `Service ${name} is unchanged\n`)
-    // An unchanged spec is sent too. It declares the version wanted that a rollback has restored.
-    const { Warnings: warnings } = await api.services.update(id, present.Version?.Index ?? 0, spec, auth)
-    for (const warning of [...(warnings ?? []), ...(isChanged ? await unlessFixed(context, id, unpinned) : [])])
-      stderr.write(`${warning}\n`)
-    deployed.recordFinished('service', name)
-  }
-}
-
-/** Earlier releases wrote the default path of a config as `/site`, docker writes `site`, and both are the same file. */
-function keepConfigPaths(container: ContainerSpec | undefined, before: ContainerSpec | undefined): void {
-  const paths = new Set(before?.Configs?.map(({ File: file }) => file?.Name))
-  for (const { File: file } of container?.Configs ?? [])
-    if (file?.Name !== undefined && !paths.has(file.Name) && paths.has(`/${file.Name}`)) file.Name = `/${file.Name}`
-}
-
-/** Keeps the counter of forced updates and the paths of configs, so that tasks are replaced only for real changes. */
-function keepUnwritten(spec: ServiceSpec, present: SwarmService): void {
-  const task = (spec.TaskTemplate ??= {})
-  task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
-  keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)
-}
-
-/** Asks the registry for the digest, or keeps the digest of an unchanged image. Returns warnings. */
-async function resolveOrKeepDigest(
-  context: Context,
-  spec: ServiceSpec,
-  present: SwarmService | undefined,
-  { resolveImage }: DeployOptions,
-): Promise<string[]> {
-  const changed = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
-  if (resolveImage === 'always' || (resolveImage === 'changed' && changed))
-    return pinImage(context, spec, present?.Spec)
-  if (!changed) keepImage(spec, present.Spec)
-  return []
+/** The warnings about images without a digest, by service. They are not true of an image that the daemon has fixed. */
+async function findUnpinned({ api }: Context, { stack, targets }: PreparedStack): Promise<Map<string, string[]>> {
+  const found = new Map(targets.map(({ spec, unpinned }) => [spec.Name ?? '', unpinned]))
+  if (targets.every(({ unpinned }) => unpinned.length === 0)) return found
+  // The deployment itself is done.
+  const services = await api.services.list({ filters: ofStack(stack) }).catch(() => [])
+  for (const service of services) if (hasFixedImage(service)) found.delete(service.Spec?.Name ?? '')
+  return found
 }

@@ -15,6 +15,8 @@ export interface StackFile extends ComposeFile {
   environment: Environment
   /** The `file:line` of each key: `services.web.ports`. */
   locations: ReadonlyMap<string, string>
+  /** As absolute paths. `-` is standard input. */
+  files: readonly string[]
   /** The directory to which the file's paths are relative. */
   folder: string
   /** Services that are left out, because their profiles are not active. */
@@ -29,9 +31,13 @@ export interface StackOptions extends LoadSettings {
   stack?: string | undefined
 }
 
-/** Reads Compose files and merges each into the ones before. Throws `invalid` with the file and line of each mistake. */
+/**
+ * Reads Compose files and merges each into the ones before. Without any, it finds them as `skep compose` does. Throws
+ * `invalid` with the file and line of each mistake.
+ */
 export async function loadStackFile(files: readonly string[], options: StackOptions): Promise<StackFile> {
   const { folder, files: absolute, environment: found } = findComposeFiles({ ...options, files, envFiles: [] })
+  if (absolute.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const { stack } = options
   const named: [string, string][] = stack === undefined ? [] : [['COMPOSE_PROJECT_NAME', stack]]
   const environment: Environment = new Map([...named, ...found])
@@ -53,6 +59,7 @@ export async function loadStackFile(files: readonly string[], options: StackOpti
     ),
     environment,
     locations: loader.locations,
+    files: absolute,
     folder,
     inactive: all.flatMap(([name, service]) => (hasProfile(service, active) ? [] : [name])),
     disabled: Object.fromEntries(all.filter(([, service]) => !hasProfile(service, active))),

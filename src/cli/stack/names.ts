@@ -1,7 +1,5 @@
-import { invalid } from '#base/errors.js'
+import { stackLabel } from '#model/stack.js'
 
-/** The label of everything that belongs to a stack. */
-export const stackLabel = 'com.docker.stack.namespace'
 /** The label with the image's name in the file, before its digest was added. */
 export const imageLabel = 'com.docker.stack.image'
 
@@ -21,13 +19,6 @@ export function scopedName(stack: string, name: string): string {
 /** The labels of a stack's object. */
 export function stackLabels(stack: string, labels: Readonly<Record<string, string>> = {}): Record<string, string> {
   return { ...labels, [stackLabel]: stack }
-}
-
-/** Throws `invalid` for an empty name, or one of spaces and quotes. */
-export function checkStackName(stack: string): void {
-  if (!/[^\s'"]/.test(stack)) throw invalid(`invalid stack name: ${JSON.stringify(stack)}`)
-  if (!/^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(stack))
-    throw invalid(`invalid stack name: ${JSON.stringify(stack)}: letters, digits, "_", "." and "-" are allowed`)
 }
 
 /** The name of an external object (`external: true`, or the older `external: {name}`). Undefined for one of the stack. */

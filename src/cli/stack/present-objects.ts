@@ -1,13 +1,14 @@
 import { conflict } from '#base/errors.js'
+import { nothingChanged } from '#model/change-plan.js'
+import { describeForeignObject, stackLabel } from '#model/stack.js'
 import { isSizeRequest } from '#model/subnet.js'
 import type { NetworkCreate } from '#client/networks.js'
 import type { Network } from '#model/engine-api/network.js'
 import type { Context } from '../context.js'
-import { stackLabel } from './names.js'
 
 /**
- * Throws `conflict` if somebody else has networks or services with the names of the stack's own, which a deployment would
- * notice only half-way. Returns a warning for each network that is there with other settings than in the file.
+ * Throws `conflict` if somebody else has networks or services with the names of the stack's own, before images are built
+ * for it. Returns a warning for each network that is there with other settings than in the file.
  */
 export async function checkPresentObjects(
   { api }: Context,
@@ -24,19 +25,13 @@ export async function checkPresentObjects(
   const present = namedNetworks.filter(({ Name: name = '' }) => wanted.has(name))
   const foreign = [
     ...present.flatMap(({ Name: name = '', Labels: labels }) =>
-      labels?.[stackLabel] === stack
-        ? []
-        : [
-            `network ${name} exists and is not of the stack ${stack}: write "external: true" to use it, or another name`,
-          ],
+      labels?.[stackLabel] === stack ? [] : describeForeignObject('network', name, stack),
     ),
     ...namedServices.flatMap(({ Spec: { Name: name = '', Labels: labels } = {} }) =>
-      !services.includes(name) || labels?.[stackLabel] === stack
-        ? []
-        : [`service ${name} exists and is not of the stack ${stack}: remove it, or give the stack another name`],
+      !services.includes(name) || labels?.[stackLabel] === stack ? [] : describeForeignObject('service', name, stack),
     ),
   ]
-  if (foreign.length > 0) throw conflict(`${foreign.join('\n')}\nNothing was changed.`)
+  if (foreign.length > 0) throw conflict(`${foreign.join('\n')}\n${nothingChanged}`)
   return present.flatMap((network) => {
     const differences = settingsThatDiffer(network, wanted.get(network.Name ?? '') ?? {})
     if (differences.length === 0) return []

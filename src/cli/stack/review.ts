@@ -1,6 +1,6 @@
-import { conflict, invalid, kindOf } from '#base/errors.js'
+import { kindOf } from '#base/errors.js'
 import type { Changes } from '#client/plans.js'
-import type { ChangePlanJson } from '#model/change-plan.js'
+import { outdatedPlan, refusedChanges, type ChangePlanJson } from '#model/change-plan.js'
 import { needsConsent, planText } from '#model/plan-text.js'
 import type { Context } from '../context.js'
 import { askYesNo } from '../prune.js'
@@ -14,6 +14,11 @@ export interface ReviewOptions {
   yes: boolean
 }
 
+/** Whether the user gets to see the plan. */
+export function showsPlan({ stdin, stdout }: Context, { plan, ifPlan, yes }: ReviewOptions): boolean {
+  return plan || (!yes && ifPlan === undefined && Boolean(stdout.isTTY && stdin.isTTY))
+}
+
 /**
  * Has the managers check the changes, before any is made. On a terminal it shows the plan, and asks if something would be
  * removed or tasks with volumes replaced. Returns the exit code if the command ends here, and else the plan if the daemon
@@ -23,10 +28,11 @@ export interface ReviewOptions {
 export async function reviewChanges(
   context: Context,
   changes: Changes,
-  { plan: onlyPlan, ifPlan, yes }: ReviewOptions,
+  options: ReviewOptions,
   prefix = '',
 ): Promise<number | ChangePlanJson | undefined> {
-  const { api, stdin, stdout } = context
+  const { api, stdout } = context
+  const { plan: onlyPlan, ifPlan } = options
   let plan: ChangePlanJson
   try {
     plan = await api.plans.make(changes)
@@ -39,12 +45,9 @@ export async function reviewChanges(
     stdout.write(planText(plan, prefix))
     return plan.Errors.length > 0 ? 1 : plan.Changes.length > 0 ? 2 : 0
   }
-  if (plan.Errors.length > 0) throw invalid(`${plan.Errors.join('\n')}\nNothing was changed.`)
-  if (ifPlan !== undefined && ifPlan !== plan.Id)
-    throw conflict(
-      `this is no longer plan ${ifPlan}: the cluster, the file or an image has changed since. Nothing was changed. The plan is now ${plan.Id}: see it with --plan`,
-    )
-  if (yes || ifPlan !== undefined || !stdout.isTTY || !stdin.isTTY || plan.Changes.length === 0) return plan
+  if (plan.Errors.length > 0) throw refusedChanges(plan.Errors)
+  if (ifPlan !== undefined && ifPlan !== plan.Id) throw outdatedPlan(ifPlan, plan.Id)
+  if (!showsPlan(context, options) || plan.Changes.length === 0) return plan
   stdout.write(planText(plan, prefix))
   return !needsConsent(plan) || (await askYesNo(context, 'Deploy this?')) ? plan : 1
 }

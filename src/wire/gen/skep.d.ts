@@ -11067,6 +11067,15 @@ export namespace skep {
             /** ChangeRequest rolledBackServices. */
             rolledBackServices: string[];
 
+            /** ChangeRequest stack. */
+            stack?: (string|null);
+
+            /** ChangeRequest prune. */
+            prune?: (boolean|null);
+
+            /** ChangeRequest external. */
+            external: string[];
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -11117,12 +11126,252 @@ export namespace skep {
                 /** ChangeRequest rolledBackServices */
                 rolledBackServices?: (string[]|null);
 
+                /** ChangeRequest stack */
+                stack?: (string|null);
+
+                /** ChangeRequest prune */
+                prune?: (boolean|null);
+
+                /** ChangeRequest external */
+                external?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ChangeRequest. */
             type $Shape = skep.v1.ChangeRequest.$Properties;
+        }
+
+        /**
+         * Properties of an ApplyRequest.
+         * @deprecated Use skep.v1.ApplyRequest.$Properties instead.
+         */
+        interface IApplyRequest extends skep.v1.ApplyRequest.$Properties {
+        }
+
+        /** Represents an ApplyRequest. */
+        class ApplyRequest {
+
+            /**
+             * Constructs a new ApplyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ApplyRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ApplyRequest changes. */
+            changes?: (skep.v1.ChangeRequest.$Properties|null);
+
+            /** ApplyRequest planId. */
+            planId?: (string|null);
+
+            /**
+             * Creates a new ApplyRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ApplyRequest instance
+             */
+            static create(properties: skep.v1.ApplyRequest.$Shape): skep.v1.ApplyRequest & skep.v1.ApplyRequest.$Shape;
+            static create(properties?: skep.v1.ApplyRequest.$Properties): skep.v1.ApplyRequest;
+
+            /**
+             * Encodes the specified ApplyRequest message. Does not implicitly {@link skep.v1.ApplyRequest.verify|verify} messages.
+             * @param message ApplyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ApplyRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ApplyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ApplyRequest & skep.v1.ApplyRequest.$Shape} ApplyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ApplyRequest & skep.v1.ApplyRequest.$Shape;
+        }
+
+        namespace ApplyRequest {
+
+            /** Properties of an ApplyRequest. */
+            interface $Properties {
+
+                /** ApplyRequest changes */
+                changes?: (skep.v1.ChangeRequest.$Properties|null);
+
+                /** ApplyRequest planId */
+                planId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ApplyRequest. */
+            type $Shape = skep.v1.ApplyRequest.$Properties;
+        }
+
+        /**
+         * Properties of an ApplyResult.
+         * @deprecated Use skep.v1.ApplyResult.$Properties instead.
+         */
+        interface IApplyResult extends skep.v1.ApplyResult.$Properties {
+        }
+
+        /** Represents an ApplyResult. */
+        class ApplyResult {
+
+            /**
+             * Constructs a new ApplyResult.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ApplyResult.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ApplyResult changes. */
+            changes: skep.v1.AppliedChange.$Properties[];
+
+            /** ApplyResult errors. */
+            errors: string[];
+
+            /**
+             * Creates a new ApplyResult instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ApplyResult instance
+             */
+            static create(properties: skep.v1.ApplyResult.$Shape): skep.v1.ApplyResult & skep.v1.ApplyResult.$Shape;
+            static create(properties?: skep.v1.ApplyResult.$Properties): skep.v1.ApplyResult;
+
+            /**
+             * Encodes the specified ApplyResult message. Does not implicitly {@link skep.v1.ApplyResult.verify|verify} messages.
+             * @param message ApplyResult message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ApplyResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ApplyResult message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ApplyResult & skep.v1.ApplyResult.$Shape} ApplyResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ApplyResult & skep.v1.ApplyResult.$Shape;
+        }
+
+        namespace ApplyResult {
+
+            /** Properties of an ApplyResult. */
+            interface $Properties {
+
+                /** ApplyResult changes */
+                changes?: (skep.v1.AppliedChange.$Properties[]|null);
+
+                /** ApplyResult errors */
+                errors?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ApplyResult. */
+            type $Shape = skep.v1.ApplyResult.$Properties;
+        }
+
+        /**
+         * Properties of an AppliedChange.
+         * @deprecated Use skep.v1.AppliedChange.$Properties instead.
+         */
+        interface IAppliedChange extends skep.v1.AppliedChange.$Properties {
+        }
+
+        /** Represents an AppliedChange. */
+        class AppliedChange {
+
+            /**
+             * Constructs a new AppliedChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AppliedChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AppliedChange kind. */
+            kind: string;
+
+            /** AppliedChange name. */
+            name: string;
+
+            /** AppliedChange id. */
+            id: string;
+
+            /** AppliedChange action. */
+            action: string;
+
+            /** AppliedChange warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new AppliedChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AppliedChange instance
+             */
+            static create(properties: skep.v1.AppliedChange.$Shape): skep.v1.AppliedChange & skep.v1.AppliedChange.$Shape;
+            static create(properties?: skep.v1.AppliedChange.$Properties): skep.v1.AppliedChange;
+
+            /**
+             * Encodes the specified AppliedChange message. Does not implicitly {@link skep.v1.AppliedChange.verify|verify} messages.
+             * @param message AppliedChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AppliedChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AppliedChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AppliedChange & skep.v1.AppliedChange.$Shape} AppliedChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AppliedChange & skep.v1.AppliedChange.$Shape;
+        }
+
+        namespace AppliedChange {
+
+            /** Properties of an AppliedChange. */
+            interface $Properties {
+
+                /** AppliedChange kind */
+                kind?: (string|null);
+
+                /** AppliedChange name */
+                name?: (string|null);
+
+                /** AppliedChange id */
+                id?: (string|null);
+
+                /** AppliedChange action */
+                action?: (string|null);
+
+                /** AppliedChange warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AppliedChange. */
+            type $Shape = skep.v1.AppliedChange.$Properties;
         }
 
         /**

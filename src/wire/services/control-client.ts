@@ -40,6 +40,7 @@ export function controlClient(client: Client<ControlMethods>): Control {
     removeTask: (ref) => done(client.removeTask({ ref })),
 
     plan: (changes) => client.plan(changes),
+    apply: (changes, planId, actor) => client.apply({ changes, ...(planId !== undefined && { planId }) }, { actor }),
 
     listNetworks: () => all(client.listNetworks({})),
     getNetwork: (ref) => client.getNetwork({ ref }),

@@ -1,5 +1,5 @@
 import type { ManualBackup } from '#model/backup-record.js'
-import type { ChangePlan, ChangeRequest } from '#model/change-plan.js'
+import type { ApplyResult, ChangePlan, ChangeRequest } from '#model/change-plan.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type {
   ClusterEvent,
@@ -121,6 +121,11 @@ export const controlService = service('Control', {
   removeTask: remove,
 
   plan: unary(codec<ChangeRequest>(skep.v1.ChangeRequest), codec<ChangePlan>(skep.v1.ChangePlan), managers, readOnly),
+  apply: unary(
+    codec<{ changes: ChangeRequest; planId?: string }>(skep.v1.ApplyRequest),
+    codec<ApplyResult>(skep.v1.ApplyResult),
+    managers,
+  ),
 
   volumeWarnings: unary(
     codec<{ serviceId?: string; nodeId?: string; onlyWaits?: boolean }>(skep.v1.VolumeWarningsRequest),
@@ -222,6 +227,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     removeTask: ({ ref }) => done(control.removeTask(ref)),
 
     plan: (changes) => control.plan(changes),
+    apply: ({ changes, planId }, { actor }) => control.apply(changes, planId, actor),
     volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
 
     moveVolume: (request) => control.moveVolume(request),

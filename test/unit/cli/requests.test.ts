@@ -108,7 +108,7 @@ describe('the requests of', () => {
       stdin: 'secret text',
     })
     const calls = daemon.calls
-      .filter(({ method, path }) => method !== 'GET' && !path.endsWith('/start') && path !== '/skep/v1/plan')
+      .filter(({ method, path }) => method !== 'GET' && !path.endsWith('/start') && !path.startsWith('/skep/v1/'))
       .map(callText)
     return code === 0 ? calls.join('\n').replaceAll(repositoryRoot, '<project>') : `exit ${code}\n${stderr.trimEnd()}`
   })

@@ -6,10 +6,10 @@ import { parse } from 'yaml'
 import type { Shape } from '#compose/shapes.js'
 import { composeFile } from '#compose/specification.js'
 import type { Context } from '#cli/context.js'
-import { deployStack } from '#cli/stack/deploy.js'
 import { ignoredAddresses, ignoredOptions } from '#cli/stack/ignored.js'
 import { impliedNames } from '#cli/stack/implied-names.js'
 import { loadStackFile } from '#cli/stack/load.js'
+import { prepareStack } from '#cli/stack/prepare.js'
 import { repositoryRoot } from '../../lab/lab-paths.js'
 
 type Json = null | string | number | boolean | Json[] | { [key: string]: Json }
@@ -72,16 +72,11 @@ describe('the keys of a Compose file', () => {
         stdin: async () => JSON.stringify(file),
         onMissing: () => undefined,
       })
-      await deployStack(
-        context,
-        loaded.name ?? '',
-        loaded,
-        { prune: false, resolveImage: 'never', withRegistryAuth: false },
-        async (changes) => {
-          asked = JSON.stringify(changes)
-          return 0
-        },
-      )
+      const prepared = await prepareStack(context, loaded.name ?? '', loaded, {
+        resolveImage: 'never',
+        withRegistryAuth: false,
+      })
+      asked = JSON.stringify(prepared)
       const said = ignoredOptions(loaded, impliedNames(loaded.services)) + ignoredAddresses(loaded).join('\n')
       return { asked, said }
     } catch (thrown) {
@@ -96,7 +91,7 @@ describe('the keys of a Compose file', () => {
     writeFileSync(join(folder, 'base.yml'), 'services: {base: {image: x, environment: {EXTENDED: "1"}}}')
     const file = parse(readFileSync(join(repositoryRoot, 'test/data/cli/stack/every-key.yml'), 'utf8')) as Json
     const whole = await effectOf(file)
-    assert.match(whole.asked, /^{"Secrets"/)
+    assert.match(whole.asked, /^{"stack"/)
     const silent: string[] = []
     const effects = new Map<string, ReturnType<typeof effectOf>>()
     const effectAround = (place: string[]): ReturnType<typeof effectOf> => {

@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { StatusError } from '#base/errors.js'
 import type { Control } from '#model/control.js'
 import { TaskState } from '#model/task-state.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
@@ -18,13 +19,18 @@ describe('a stack', () => {
   let daemon: ManagerDaemon
   let before: (method: string) => Promise<unknown> = async () => undefined
 
+  /** Such a leader gets the objects of a deployment one by one. */
+  let isLeaderOld = false
+
   beforeEach(async () => {
+    isLeaderOld = false
     before = async () => undefined
     const around = (control: Control): Control =>
       new Proxy(control, {
         get:
           (target, name) =>
           async (...given: unknown[]) => {
+            if (isLeaderOld && name === 'apply') throw new StatusError('unsupported', 'no such method')
             await before(String(name))
             return Reflect.apply(Reflect.get(target, name) as () => unknown, target, given)
           },
@@ -44,7 +50,8 @@ describe('a stack', () => {
   }
   const whole = ['shop_db', 'shop_default', 'shop_front', 'shop_key', 'shop_site', 'shop_web']
 
-  it('is removed whole, whenever that happens during its deployment', async () => {
+  it('is removed whole, whenever that happens during its deployment to an older leader', async () => {
+    isLeaderOld = true
     for (const again of [false, true]) {
       for (let at = 1; ; at++) {
         if (again) assert.equal((await run(deploy, file)).code, 0)
@@ -68,7 +75,8 @@ describe('a stack', () => {
     }
   }).timeout(60_000)
 
-  it('is removed whole by a command that runs at the same time as its deployment', async () => {
+  it('is removed whole by a command that runs at the same time as its deployment to an older leader', async () => {
+    isLeaderOld = true
     for (let at = 2; at <= whole.length; at++) {
       let writes = 0
       let removal: ReturnType<typeof run> | undefined
@@ -115,7 +123,8 @@ describe('a stack', () => {
     assert.deepEqual(await names(), ['shop_site'])
   })
 
-  it('says what a failed deployment did, and goes on from there', async () => {
+  it('says what a failed deployment to an older leader did, and goes on from there', async () => {
+    isLeaderOld = true
     // With `gone`, the daemon answers nothing any more.
     for (const gone of [false, true]) {
       let failed = false

@@ -1,5 +1,7 @@
+import { relative } from 'node:path'
 import { invalid } from '#base/errors.js'
 import { flag } from '#base/flags.js'
+import { checkStackName } from '#model/stack.js'
 import { readTextStream } from '#sys/read-text.js'
 import { ignoredSettingKeys, wrongSettingValues } from '#compose/setting-keys.js'
 import { verb } from '../../command.js'
@@ -12,10 +14,11 @@ import { configText } from '../../stack/config.js'
 import { ignoredAddresses, ignoredOptions } from '../../stack/ignored.js'
 import { impliedNames } from '../../stack/implied-names.js'
 import { loadStackFile, type StackFile } from '../../stack/load.js'
-import { checkStackName, scopedName } from '../../stack/names.js'
-import { reviewChanges } from '../../stack/review.js'
 
-const composeFile = flag.list('Path to a Compose file, or "-" to read from stdin', { short: 'c', valueName: 'strings' })
+const composeFile = flag.list('Path to a Compose file, or "-" to read from stdin (default: that of the directory)', {
+  short: 'c',
+  valueName: 'strings',
+})
 const resolutions = ['always', 'changed', 'never'] as const
 
 export const deploy = verb({
@@ -54,16 +57,15 @@ export const deploy = verb({
     checkStackName(stack)
     context.stderr.write(ignoredOptions(project, impliedNames(project.services), flags.build))
     warnOfIgnoredAddresses(context, project)
-    const options = {
+    const specs = await deployStack(context, stack, project, {
       prune: flags.prune,
       resolveImage,
       withRegistryAuth: flags['with-registry-auth'],
       ...(flags.build && { build: { quiet: flags.quiet } }),
-    }
-    const review = { plan: flags.plan, ifPlan: flags['if-plan'], yes: flags.yes }
-    const specs = await deployStack(context, stack, project, options, (changes) =>
-      reviewChanges(context, changes, review, scopedName(stack, '')),
-    )
+      plan: flags.plan,
+      ifPlan: flags['if-plan'],
+      yes: flags.yes,
+    })
     if (typeof specs === 'number') return specs
     const names = specs.map(({ Name: name = '' }) => name)
     const code = flags.detach ? 0 : await followAll(context, names, flags.quiet)
@@ -95,7 +97,6 @@ async function load(
   interpolate: boolean,
   stack?: string,
 ): Promise<StackFile> {
-  if (files.length === 0) throw invalid('specify a Compose file (with --compose-file)')
   const file = await loadStackFile(
     files.flatMap((one) => one.split(',')),
     {
@@ -109,6 +110,9 @@ async function load(
       onMissing: (name) => context.stderr.write(`The "${name}" variable is not set. Defaulting to a blank string.\n`),
     },
   )
+  // An override is often meant for development, and the file of a directory above for another application.
+  if (files.length === 0 && (file.files.length > 1 || file.folder !== process.cwd()))
+    context.stderr.write(`Using ${file.files.map((path) => relative(process.cwd(), path)).join(' and ')}\n`)
   if (file.inactive.length > 0)
     context.stderr.write(`Leaving out services whose profiles are not active: ${file.inactive.join(', ')}\n`)
   warn(context, ignoredSettingKeys(file))

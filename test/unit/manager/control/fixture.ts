@@ -1,4 +1,5 @@
 import { strict as assert } from 'node:assert'
+import { applyChanges } from '#manager/changes/apply.js'
 import { planChanges } from '#manager/changes/plan.js'
 import { createControl } from '#manager/control/control.js'
 import type { ControlDeps } from '#manager/control/deps.js'
@@ -23,6 +24,7 @@ export function controlFixture(test: TestStore = createTestStore(), over: Partia
     serviceLogs: async function* () {},
     mergedLogs: async function* () {},
     plan: (changes) => planChanges(deps, changes),
+    apply: (...request) => applyChanges(deps, ...request),
     ...over,
   }
   const control = createControl(deps)

@@ -1,8 +1,8 @@
 import { messageOf } from '#base/errors.js'
 import type { SwarmService } from '#model/engine-api/extensions.js'
 import { httpRoutesOf, secretsOf } from '#model/http-route.js'
-import type { Context } from '../context.js'
-import { objectsOf, removeObject } from './remove.js'
+import type { Context } from '../../context.js'
+import { objectsOf, removeObject } from '../remove.js'
 
 /** Removes the stack's services that are not among those wanted, given by name. */
 export async function pruneServices(context: Context, stack: string, wanted: ReadonlySet<string>): Promise<void> {

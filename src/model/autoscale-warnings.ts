@@ -1,6 +1,6 @@
-import { autoscaleOf, explainOwnReplicas } from '#model/autoscale.js'
-import { slotCountOf } from '#model/local-volumes.js'
-import type { ServiceSpec } from '#model/service.js'
+import { autoscaleOf, explainOwnReplicas } from './autoscale.js'
+import { slotCountOf } from './local-volumes.js'
+import type { ServiceSpec } from './service.js'
 
 /** Says that a service did not get the number of replicas that the client chose. `old` is absent for a new service. */
 export function autoscaleWarningsOf(sent: ServiceSpec, stored: ServiceSpec, old?: ServiceSpec): string[] {

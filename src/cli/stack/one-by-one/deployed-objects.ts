@@ -1,6 +1,6 @@
 import { conflict, messageOf } from '#base/errors.js'
-import type { Context } from '../context.js'
-import { objectsOf, removeObject, type StackObject } from './remove.js'
+import type { Context } from '../../context.js'
+import { objectsOf, removeObject, type StackObject } from '../remove.js'
 
 /**
  * The objects that a deployment has made, to notice that the stack was removed meanwhile. `stack rm` goes on until it

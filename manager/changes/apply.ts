@@ -1,0 +1,77 @@
+import { must } from '#base/assert.js'
+import { unknownActor, type Actor } from '#model/actor.js'
+import { outdatedPlan, type AppliedChange, type ApplyResult, type ChangeRequest } from '#model/change-plan.js'
+import { deepEqual } from '#model/equality.js'
+import { checkServiceCount } from '#model/stack.js'
+import type { ControlDeps } from '../control/deps.js'
+import { volumeRisksOf, volumeWaitsOf } from '../control/volume-warnings.js'
+import { TransactionTooLargeError } from '../store/memory-store.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { prepareDeployment } from './deployment.js'
+import { planDeployment } from './plan.js'
+import { forecastTasks, isIdle, type TaskChanges } from './task-forecast.js'
+import { deploymentBytesMax, writeChanges, type Outcome } from './write-changes.js'
+
+/** Ends a transaction without its writes. */
+class Refusal extends Error {
+  constructor(readonly errors: string[]) {
+    super(errors.join('\n'))
+  }
+}
+
+/**
+ * Makes all changes of a request in one transaction, or none if the result has errors. With `planId`, throws `conflict`
+ * unless that is still the request's plan.
+ */
+export async function applyChanges(
+  deps: ControlDeps,
+  request: ChangeRequest,
+  planId?: string,
+  actor: Actor = unknownActor,
+): Promise<ApplyResult> {
+  checkServiceCount(request.services.length)
+  const deployment = await prepareDeployment(deps, request)
+  const planned = planId === undefined ? undefined : await planDeployment(deps, deployment)
+  if (planned && planId !== undefined) {
+    if (planned.plan.errors.length > 0) return { changes: [], errors: planned.plan.errors }
+    if (planned.plan.id !== planId) throw outdatedPlan(planId, planned.plan.id)
+  }
+  const decide = (tx: WriteTx): AppliedChange[] => {
+    const { changes, errors, bases } = writeChanges(tx, deployment, deps.ids, { actor, nowMs: deps.clock.nowMs() })
+    if (errors.length > 0) throw new Refusal(errors)
+    // Others have had their turns while the plan was made.
+    if (planned && !deepEqual(bases, planned.bases)) throw outdatedPlan(planned.plan.id)
+    return withEffects(tx, changes, bases, deps)
+  }
+  try {
+    return { changes: await deps.store.update(decide, deploymentBytesMax), errors: [] }
+  } catch (thrown) {
+    if (thrown instanceof Refusal) return { changes: [], errors: thrown.errors }
+    if (thrown instanceof TransactionTooLargeError) return { changes: [], errors: [thrown.message] }
+    throw thrown
+  }
+}
+
+/** Tells which updates of services change nothing, and adds the warnings about their volumes. */
+function withEffects(
+  tx: ReadTx,
+  changes: AppliedChange[],
+  bases: Outcome['bases'],
+  deps: ControlDeps,
+): AppliedChange[] {
+  let forecast: Map<string, TaskChanges> | undefined
+  const keepsTasks = (name: string): boolean => {
+    const tasks = (forecast ??= forecastTasks(deps.store.view(), tx, deps)).get(name)
+    return !tasks || isIdle(tasks)
+  }
+  return changes.map((change) => {
+    if (change.kind !== 'service' || change.action === 'remove') return change
+    const service = must(tx.get('service', change.id), 'a written service is there')
+    const isSame = deepEqual(bases[`service ${change.name}`], service.spec)
+    return {
+      ...change,
+      action: isSame && keepsTasks(change.name) ? 'unchanged' : change.action,
+      warnings: [...change.warnings, ...(isSame ? [] : volumeRisksOf(tx, service)), ...volumeWaitsOf(tx, service)],
+    }
+  })
+}

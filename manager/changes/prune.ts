@@ -1,0 +1,59 @@
+import { messageOf } from '#base/errors.js'
+import type { AppliedChange, ChangeRequest } from '#model/change-plan.js'
+import { isEarlierVersion } from '#model/file-version.js'
+import { httpRoutesOf, secretsOf } from '#model/http-route.js'
+import type { ServiceSpec } from '#model/service.js'
+import { stackLabel } from '#model/stack.js'
+import { removeFile } from '../control/files.js'
+import { removeNetwork } from '../control/networks.js'
+import type { ReadTx, Tables, WriteTx } from '../store/store.js'
+
+type Kind = AppliedChange['kind']
+
+/** The names of the stack's services that a request with `prune` no longer has. */
+export function servicesToPrune(tx: ReadTx, request: ChangeRequest): string[] {
+  return leftOut(tx, 'service', request).map(({ spec }) => spec.name)
+}
+
+/**
+ * Removes the stack's secrets, configs and networks that a request with `prune` no longer has, unless a service uses them
+ * or would after a rollback. An object that something else holds stays, with a warning.
+ */
+export function pruneUnused(tx: WriteTx, request: ChangeRequest): AppliedChange[] {
+  if (!request.prune) return []
+  const specs = tx.list('service').flatMap(({ spec, previousSpec }) => (previousSpec ? [spec, previousSpec] : spec))
+  const usedIds = new Set(specs.flatMap(referencesOf))
+  const routeSecrets = new Set(specs.flatMap(({ labels }) => httpRoutesOf(labels)).flatMap(secretsOf))
+  const changes: AppliedChange[] = []
+  for (const kind of ['secret', 'config', 'network'] as const) {
+    for (const object of leftOut(tx, kind, request)) {
+      const { id, spec } = object
+      const { name } = spec
+      const isGoing = 'pendingDelete' in object ? object.pendingDelete : isEarlierVersion(name)
+      const isUsed = usedIds.has(id) || (kind === 'secret' && routeSecrets.has(name))
+      if (isGoing || isUsed || request.external?.includes(name)) continue
+      try {
+        if (kind === 'network') removeNetwork(tx, id)
+        else removeFile(tx, kind, id)
+        changes.push({ kind, name, id, action: 'remove', warnings: [] })
+      } catch (thrown) {
+        changes.push({ kind, name, id, action: 'unchanged', warnings: [messageOf(thrown)] })
+      }
+    }
+  }
+  return changes
+}
+
+function leftOut<K extends Kind>(tx: ReadTx, kind: K, request: ChangeRequest): Tables[K][] {
+  const { stack, prune } = request
+  if (!prune || stack === undefined) return []
+  const given: readonly { name: string }[] = request[`${kind as Kind}s`]
+  const wanted = new Set(given.map(({ name }) => name.toLowerCase()))
+  return tx.list(kind).filter(({ spec }) => spec.labels[stackLabel] === stack && !wanted.has(spec.name.toLowerCase()))
+}
+
+/** The ids of the networks, secrets and configs in a spec. */
+function referencesOf({ task: { networks, container } }: ServiceSpec): string[] {
+  const files = [...(container?.secrets ?? []), ...(container?.configs ?? [])]
+  return [...networks.map(({ target }) => target), ...files.map(({ id }) => id)]
+}

@@ -1,0 +1,184 @@
+import { invalid, messageOf } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import { autoscaleWarningsOf } from '#model/autoscale-warnings.js'
+import type { AppliedChange, ChangeRequest } from '#model/change-plan.js'
+import { deepEqual } from '#model/equality.js'
+import type { ServiceId } from '#model/ids.js'
+import type { NetworkSpec } from '#model/network.js'
+import type { Service, ServiceSpec } from '#model/service.js'
+import { describeForeignObject, stackLabel } from '#model/stack.js'
+import { isSameFile, updateUsers, type ChangedFile, type FileSpec, type FileTable } from '../control/file-versions.js'
+import { changeContent, createFile, relabelFile } from '../control/files.js'
+import { createNetwork } from '../control/networks.js'
+import { recordPresentVolumes } from '../control/present-volumes.js'
+import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
+import type { Origin, Written } from '../specs/write-spec.js'
+import { resolve, withFileIds } from '../store/resolve.js'
+import type { WriteTx } from '../store/store.js'
+import type { Deployment } from './deployment.js'
+import { pruneUnused, servicesToPrune } from './prune.js'
+
+/**
+ * A deployment is one entry of the log, however large, so that no failure leaves a part of it. A request has 4 MiB at most,
+ * and the entry has each spec and file twice: as it was, and as it is now. Managers read messages of 16 MiB.
+ */
+export const deploymentBytesMax = 12 * 1024 * 1024
+
+/** What a request has written. If there are errors, the transaction may be committed to a copy of the store only. */
+export interface Outcome {
+  changes: AppliedChange[]
+  errors: string[]
+  /** What each object was before, by kind and name: the spec of a service, the id of anything else. */
+  bases: Record<string, ServiceSpec | string>
+}
+
+/**
+ * Writes all changes of a request into a transaction. It goes on after a refusal, to name all of them. Services are removed
+ * first, because that frees their ports and routes. The others are written in the order of the request.
+ */
+export function writeChanges(tx: WriteTx, deployment: Deployment, ids: IdSource, origin: Origin): Outcome {
+  return new ChangeWriter(tx, deployment, ids, origin).write()
+}
+
+class ChangeWriter {
+  private readonly outcome: Outcome = { changes: [], errors: [], bases: {} }
+  private readonly request: ChangeRequest
+  private readonly serviceNames: string[]
+  private readonly attempted = new Set<string>()
+
+  constructor(
+    private readonly tx: WriteTx,
+    private readonly deployment: Deployment,
+    private readonly ids: IdSource,
+    private readonly origin: Origin,
+  ) {
+    this.request = deployment.request
+    this.serviceNames = this.request.services.map(({ name }) => name)
+  }
+
+  write(): Outcome {
+    const { tx, request } = this
+    for (const ref of new Set([...request.removedServices, ...servicesToPrune(tx, request)]))
+      this.attempt(`service ${ref}`, () => this.removeService(ref))
+    this.putFiles()
+    for (const spec of request.networks) this.putNetwork(spec)
+    for (const spec of request.services) {
+      const old = tx.byName('service', spec.name)
+      if (!this.isForeign('service', old)) this.attemptOnce(`service ${spec.name}`, () => this.putService(spec, old))
+    }
+    if (this.outcome.errors.length === 0) this.outcome.changes.push(...pruneUnused(tx, request))
+    return this.outcome
+  }
+
+  private removeService(ref: string): void {
+    const old = resolve(this.tx, 'service', ref)
+    this.recordService('remove', removeService(this.tx, old), old)
+  }
+
+  /** Services outside the request get the new content too, each with one update for all files. */
+  private putFiles(): void {
+    const changed: ChangedFile[] = []
+    for (const table of ['secret', 'config'] as const)
+      for (const spec of this.request[`${table}s`])
+        this.attemptOnce(`${table} ${spec.name}`, () => {
+          if (this.putFile(table, spec) === 'update') changed.push({ table, name: spec.name })
+        })
+    this.attempt(changed.map(({ table, name }) => `${table} ${name}`).join(', '), () => {
+      for (const { spec } of updateUsers(this.tx, changed, this.serviceNames, this.origin))
+        this.outcome.bases[`service ${spec.name}`] = spec
+    })
+  }
+
+  private putFile(table: FileTable, given: FileSpec): AppliedChange['action'] {
+    const { tx, ids } = this
+    const old = tx.byName(table, given.name)
+    const spec = old && this.request.stack !== undefined ? withOwnerOf(old.spec, given) : given
+    let id: string
+    if (!old) id = createFile(tx, table, ids.objectId(), spec).id
+    else if (isSameFile(old.spec, spec)) {
+      id = old.id
+      // A write has all of the content.
+      if (!deepEqual(old.spec.labels, spec.labels)) relabelFile(tx, table, old, spec)
+    } else id = changeContent(tx, table, old, spec, ids.objectId(), this.serviceNames, this.origin.nowMs).id
+    const action = !old ? 'create' : id === old.id ? 'unchanged' : 'update'
+    this.record({ kind: table, name: spec.name, id, action, warnings: [] }, old?.id)
+    return action
+  }
+
+  private putNetwork(spec: NetworkSpec): void {
+    const old = this.tx.byName('network', spec.name)
+    if (this.isForeign('network', old)) return
+    this.attempt(`network ${spec.name}`, () => {
+      const { id } = old ?? createNetwork(this.tx, this.ids.objectId(), spec)
+      this.record({ kind: 'network', name: spec.name, id, action: old ? 'unchanged' : 'create', warnings: [] }, old?.id)
+    })
+  }
+
+  private putService(given: ServiceSpec, old: Service | undefined): void {
+    const { tx, origin, deployment } = this
+    if (old && this.request.rolledBackServices?.includes(given.name))
+      return this.recordService('update', rollBackService(tx, old, origin), old)
+    const spec = withFileIds(tx, given)
+    const id = old?.id ?? deployment.newServiceIds.get(spec.name) ?? (this.ids.objectId() as ServiceId)
+    const { service, warnings } = old
+      ? updateService(tx, old, this.withKeptParts(spec, old.spec), origin)
+      : createService(tx, id, spec, origin)
+    const ofReplicas = autoscaleWarningsOf(spec, service.spec, old?.spec)
+    this.recordService(old ? 'update' : 'create', { service, warnings: [...warnings, ...ofReplicas] }, old)
+    const presentVolumes = deployment.presentVolumes.filter(({ serviceId }) => serviceId === id)
+    recordPresentVolumes(tx, presentVolumes)
+  }
+
+  /**
+   * A service keeps its credentials unless it gets new ones. In a stack, it also keeps the count of its forced updates,
+   * which no file has: a lower one would replace its tasks.
+   */
+  private withKeptParts(spec: ServiceSpec, { task: old }: ServiceSpec): ServiceSpec {
+    const task = { ...spec.task }
+    const registryAuth = task.container?.registryAuth ?? old.container?.registryAuth
+    if (task.container && registryAuth !== undefined) task.container = { ...task.container, registryAuth }
+    if (this.request.stack !== undefined) task.forceUpdate = Math.max(task.forceUpdate, old.forceUpdate)
+    return { ...spec, task }
+  }
+
+  /** Records an error if the request is a stack's, and the object is somebody else's. */
+  private isForeign(kind: 'network' | 'service', old: { spec: NetworkSpec | ServiceSpec } | undefined): boolean {
+    const { stack } = this.request
+    if (!old || stack === undefined || old.spec.labels[stackLabel] === stack) return false
+    this.outcome.errors.push(describeForeignObject(kind, old.spec.name, stack))
+    return true
+  }
+
+  private recordService(action: AppliedChange['action'], { service, warnings }: Written, old?: Service): void {
+    this.record({ kind: 'service', name: service.spec.name, id: service.id, action, warnings }, old?.spec)
+  }
+
+  private record(change: AppliedChange, base: ServiceSpec | string | undefined): void {
+    this.outcome.changes.push(change)
+    if (base !== undefined) this.outcome.bases[`${change.kind} ${change.name}`] = base
+  }
+
+  private attemptOnce(object: string, work: () => void): void {
+    this.attempt(object, () => {
+      // The store finds names regardless of case.
+      if (this.attempted.has(object.toLowerCase())) throw invalid('it is given twice: give one of them another name')
+      this.attempted.add(object.toLowerCase())
+      work()
+    })
+  }
+
+  private attempt(object: string, work: () => void): void {
+    try {
+      work()
+    } catch (thrown) {
+      this.outcome.errors.push(`${object}: ${messageOf(thrown)}`)
+    }
+  }
+}
+
+/** A secret or config that somebody else made stays theirs: removing this stack must not remove it. */
+function withOwnerOf(old: FileSpec, spec: FileSpec): FileSpec {
+  const { [stackLabel]: _, ...labels } = spec.labels
+  const owner = old.labels[stackLabel]
+  return { ...spec, labels: owner === undefined ? labels : { ...labels, [stackLabel]: owner } }
+}

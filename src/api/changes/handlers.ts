@@ -1,0 +1,54 @@
+import { kindOf, StatusError } from '#base/errors.js'
+import { encodeAppliedChanges, encodeChangePlan, refusedChanges } from '#model/change-plan.js'
+import { checkServiceCount } from '#model/stack.js'
+import type { Handler, Route } from '../route.js'
+import { completeRequest, sentChanges, type RequestDeps } from './request.js'
+
+/**
+ * Not in Docker's API. Both routes take the specs of objects to create or update, and the names of services to remove.
+ * `plan` says what would happen and changes nothing. `apply` makes all changes or none.
+ */
+export function changeRoutes(deps: RequestDeps): Route[] {
+  const plan: Handler = async (exchange) => {
+    const control = deps.swarm.control()
+    const sent = await exchange.readJson(sentChanges)
+    // Older clients name no stack, and deploy any number of services one by one.
+    if (sent.stack !== undefined) checkServiceCount(sent.services.length)
+    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange.signal)
+    const made = await control.plan(request).catch(explainOldLeader('makes no plans'))
+    const changes = made.changes.map(withWarnings)
+    exchange.json(200, encodeChangePlan({ id: made.id, changes, errors: [...errors, ...made.errors] }))
+  }
+
+  const apply: Handler = async (exchange) => {
+    const { query } = exchange
+    // An empty id, as from an unset variable, is no plan's id.
+    const planId = query.has('plan') ? (query.text('plan') ?? '') : undefined
+    const control = deps.swarm.control()
+    const sent = await exchange.readJson(sentChanges)
+    checkServiceCount(sent.services.length)
+    const { request, errors, withWarnings } = await completeRequest(deps, sent, exchange.signal)
+    if (errors.length > 0) throw refusedChanges(errors)
+    const result = await control
+      .apply(request, planId, exchange.actor)
+      .catch(explainOldLeader('cannot apply a deployment'))
+    if (result.errors.length > 0) throw refusedChanges(result.errors)
+    exchange.json(200, encodeAppliedChanges(result.changes.map(withWarnings)))
+  }
+
+  return [
+    { method: 'POST', path: '/skep/v1/plan', handle: plan },
+    { method: 'POST', path: '/skep/v1/apply', handle: apply },
+  ]
+}
+
+function explainOldLeader(lack: string): (thrown: unknown) => never {
+  return (thrown) => {
+    if (kindOf(thrown) !== 'unsupported') throw thrown
+    throw new StatusError(
+      'unsupported',
+      `the leader of the swarm runs an older release of skep, which ${lack}: update the managers first`,
+      { cause: thrown },
+    )
+  }
+}

@@ -1,0 +1,112 @@
+import { setMaxListeners } from 'node:events'
+import { messageOf } from '#base/errors.js'
+import { own } from '#base/own.js'
+import { Semaphore } from '#base/semaphore.js'
+import type { AppliedChange, ChangeRequest, PlannedChange } from '#model/change-plan.js'
+import { fieldReader, flag, listOf, mapOf, orNull, text, type Check } from '#model/json-check.js'
+import { configSpec, secretSpec } from '#model/secret.js'
+import type { ApiDeps } from '../backends.js'
+import type { NetworkCreateBody } from '../networks/backend.js'
+import { decodeNetworkSpec } from '../networks/encode.js'
+import { checkClusterNetwork, checkNetworkName } from '../networks/new-network.js'
+import { createBody } from '../networks/shape.js'
+import { rawAuthHeader, withAuth } from '../registry-auth.js'
+import { completeSpec, type CompletionDeps } from '../services/completed-spec.js'
+import { decodeServiceSpec } from '../services/empty-objects.js'
+
+export type RequestDeps = Pick<ApiDeps, 'swarm' | 'networks'> & CompletionDeps
+
+/** Completing a spec may ask other nodes, which take only so many questions at once. */
+const completedAtOnce = 16
+
+type SentChanges = Omit<ChangeRequest, 'networks'> & { networks: NetworkCreateBody[] }
+
+/** `RegistryAuth` has the credentials for services by their names, as `X-Registry-Auth` has them. */
+export const sentChanges: Check<SentChanges> = (value, path) => {
+  const given = fieldReader([
+    'Secrets',
+    'Configs',
+    'Networks',
+    'Services',
+    'RemovedServices',
+    'RolledBackServices',
+    'RegistryAuth',
+    'Stack',
+    'Prune',
+    'External',
+  ])(value, path)
+  const read = <T, N>(name: string, check: Check<T>, absent: N): T | N =>
+    orNull(check, absent)(given[name] ?? null, name)
+  const list = <T>(name: string, item: Check<T>): T[] => read(name, listOf(item), [])
+  const auth = read('RegistryAuth', mapOf(text), {})
+  const stack = read('Stack', text, undefined)
+  return {
+    secrets: list('Secrets', secretSpec.fromJson),
+    configs: list('Configs', configSpec.fromJson),
+    networks: list('Networks', createBody),
+    services: list('Services', decodeServiceSpec).map((spec) =>
+      withAuth(spec, rawAuthHeader({ 'x-registry-auth': own(auth, spec.name) })),
+    ),
+    removedServices: list('RemovedServices', text),
+    rolledBackServices: list('RolledBackServices', text),
+    ...(stack !== undefined && { stack }),
+    prune: read('Prune', flag, false),
+    external: list('External', text),
+  }
+}
+
+interface CompletedRequest {
+  request: ChangeRequest
+  /** This host's reasons against it. */
+  errors: string[]
+  /** Adds what the completion of a service's spec has to say. */
+  withWarnings: <T extends PlannedChange | AppliedChange>(change: T) => T
+}
+
+/** Does for each object what this daemon does before it sends a single one to the managers. */
+export async function completeRequest(
+  deps: RequestDeps,
+  sent: SentChanges,
+  signal: AbortSignal,
+): Promise<CompletedRequest> {
+  const [services, errors] = await Promise.all([
+    deps.swarm.control().listServices(),
+    findNetworkErrors(deps, sent.networks),
+  ])
+  const stored = new Map(services.map((service) => [service.spec.name, service]))
+  // Each service that waits for its turn listens.
+  setMaxListeners(0, signal)
+  const turns = new Semaphore(completedAtOnce)
+  const completed = await Promise.all(
+    sent.services.map((spec) => {
+      const intent = { wasLookedUp: false, isRollback: sent.rolledBackServices?.includes(spec.name) ?? false }
+      return turns.run(() => completeSpec(deps, spec, stored.get(spec.name), intent), signal)
+    }),
+  )
+  const warningsOf = new Map(completed.map(({ spec, warnings }) => [spec.name, warnings]))
+  return {
+    request: { ...sent, networks: sent.networks.map(decodeNetworkSpec), services: completed.map(({ spec }) => spec) },
+    errors,
+    withWarnings: (change) =>
+      change.kind === 'service'
+        ? { ...change, warnings: [...(warningsOf.get(change.name) ?? []), ...change.warnings] }
+        : change,
+  }
+}
+
+async function findNetworkErrors({ swarm, networks }: RequestDeps, bodies: NetworkCreateBody[]): Promise<string[]> {
+  if (bodies.length === 0) return []
+  const present = new Set((await swarm.control().listNetworks()).map(({ spec }) => spec.name))
+  const errors: string[] = []
+  for (const body of bodies) {
+    const name = body.Name ?? ''
+    if (present.has(name)) continue
+    try {
+      checkNetworkName(name)
+      await checkClusterNetwork(networks, body)
+    } catch (thrown) {
+      errors.push(`network ${name}: ${messageOf(thrown)}`)
+    }
+  }
+  return errors
+}

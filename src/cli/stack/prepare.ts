@@ -1,0 +1,173 @@
+import { invalid, kindOf, StatusError } from '#base/errors.js'
+import { keepImage, lookUpImages, pinImage, sentAuth } from '#client/service-images.js'
+import type { Service } from '#compose/specification.js'
+import type { SwarmService } from '#model/engine-api/extensions.js'
+import type { Network } from '#model/engine-api/network.js'
+import type { ContainerSpec, ServiceSpec } from '#model/engine-api/swarm.js'
+import { checkServiceCount } from '#model/stack.js'
+import type { Context } from '../context.js'
+import { buildImages, checkBuilt, useBuiltImage, useEarlierBuild, withImageNames } from './built-images.js'
+import { impliedNames } from './implied-names.js'
+import type { StackFile } from './load.js'
+import { Mistakes } from './mistakes.js'
+import { imageLabel, ofStack, scopedName } from './names.js'
+import { dataOf, networksOf, type StackData, type StackNetworks } from './networks-and-data.js'
+import { checkPresentObjects } from './present-objects.js'
+import { findFormerRouteOwners } from './routes.js'
+import { inStartOrder } from './service-order.js'
+import { serviceSpec } from './service.js'
+
+export interface ImageOptions {
+  resolveImage: 'always' | 'changed' | 'never'
+  withRegistryAuth: boolean
+  /** Set to build the images first. */
+  build?: { quiet: boolean }
+}
+
+/** A Compose file as the objects of a stack. */
+export interface PreparedStack {
+  stack: string
+  secrets: StackData
+  configs: StackData
+  networks: StackNetworks
+  /** Each service comes after those that it depends on. */
+  targets: Target[]
+  /** The names of the stack's services that the file no longer has. */
+  leftOut: string[]
+}
+
+/** A service to create or update, with warnings about its image for when that is done. */
+export interface Target {
+  spec: ServiceSpec
+  present: SwarmService | undefined
+  unpinned: string[]
+  /** The credentials for its image, if they are to be sent. */
+  auth?: string
+}
+
+/**
+ * Turns a Compose file into specs, and builds or looks up their images. Changes nothing in the cluster. Throws `invalid` for
+ * mistakes in the file, and the daemon's errors.
+ */
+export async function prepareStack(
+  context: Context,
+  stack: string,
+  written: StackFile,
+  options: ImageOptions,
+): Promise<PreparedStack> {
+  const file = withImageNames(written, stack)
+  const services = Object.entries(file.services)
+  checkServiceCount(services.length)
+  const networks = networksOf(file, stack)
+  const mistakes = new Mistakes(file.locations)
+  const secrets = dataOf(file, 'secrets', stack, mistakes)
+  const configs = dataOf(file, 'configs', stack, mistakes)
+  const scope = {
+    stack,
+    file,
+    implied: impliedNames(file.services),
+    networks: networks.nameOf,
+    secrets: byName(secrets),
+    configs: byName(configs),
+  }
+  const unordered = services.flatMap(
+    ([key, service]) => mistakes.attemptService(key, service, (one) => serviceSpec(key, one, scope)) ?? [],
+  )
+  mistakes.throwAny()
+  await refuseMissingNetworks(context, networks)
+  const names = services.map(([key]) => scopedName(stack, key))
+  for (const warning of await checkPresentObjects(context, stack, networks.own, names)) context.stderr.write(warning)
+  const listPresent = () => context.api.services.list({ filters: ofStack(stack) })
+  if (options.build) {
+    // A host that is no manager refuses now, and not after the builds.
+    await listPresent()
+    await buildImages(context, file, stack, options.build.quiet)
+  }
+  const present = await listPresent()
+  const there = new Map(present.map((service) => [service.Spec?.Name ?? '', service]))
+  const specs = inStartOrder(
+    unordered,
+    findFormerRouteOwners(
+      unordered,
+      present.flatMap(({ Spec: spec }) => spec ?? []),
+    ),
+  )
+  const targets = specs.map((spec): Target => ({ spec, present: there.get(spec.Name ?? ''), unpinned: [] }))
+  const sources = new Map(Object.entries(written.services).map(([key, service]) => [scopedName(stack, key), service]))
+  await settleImages(context, targets, sources, options)
+  const leftOut = [...there.keys()].filter((name) => !names.includes(name))
+  return { stack, secrets, configs, networks, targets, leftOut }
+}
+
+/** References to secrets or configs, by the file's keys. Their ids are known once they exist, so names stand for them. */
+function byName({ nameOf }: StackData): Map<string, { name: string; id: string }> {
+  return new Map([...nameOf].map(([key, name]) => [key, { name, id: name }]))
+}
+
+/** Checks that external networks exist. The networks of the hosts (`host`, `none`, `bridge`) always do. */
+async function refuseMissingNetworks({ api }: Context, { external }: StackNetworks): Promise<void> {
+  for (const name of external) {
+    if (['host', 'none', 'bridge', 'default'].includes(name)) continue
+    let found: Network
+    try {
+      found = await api.networks.inspect(name, { scope: 'swarm' })
+    } catch (thrown) {
+      if (kindOf(thrown) !== 'notFound') throw thrown
+      throw new StatusError(
+        'notFound',
+        `network "${name}" is declared as external, but could not be found. You need to create a swarm-scoped network before the stack is deployed`,
+        { cause: thrown },
+      )
+    }
+    if (found.Scope !== 'swarm')
+      throw invalid(
+        `network "${name}" is declared as external, but it is not in the right scope: "${found.Scope ?? ''}" instead of "swarm"`,
+      )
+  }
+}
+
+/**
+ * Completes the specs with the digests of their images, and with what the services have and the file does not say.
+ * `sources` are the file's services, by their full names.
+ */
+async function settleImages(
+  context: Context,
+  targets: readonly Target[],
+  sources: ReadonlyMap<string, Service>,
+  { build, resolveImage, withRegistryAuth }: ImageOptions,
+): Promise<void> {
+  const toPin: Target[] = []
+  const newBuilds: ServiceSpec[] = []
+  for (const target of targets) {
+    const { spec, present } = target
+    const source = sources.get(spec.Name ?? '') ?? {}
+    const isChanged = !present || present.Spec?.Labels?.[imageLabel] !== spec.Labels?.[imageLabel]
+    if (present) keepUnwritten(spec, present)
+    if (source.build && build) await useBuiltImage(context, spec, present)
+    else if (source.image === undefined) {
+      if (!useEarlierBuild(spec, present, resolveImage === 'always')) newBuilds.push(spec)
+    } else if (resolveImage === 'always' || (resolveImage === 'changed' && isChanged)) toPin.push(target)
+    else if (!isChanged) keepImage(spec, present.Spec)
+  }
+  await checkBuilt(context, newBuilds)
+  const lookUp = await lookUpImages(
+    context,
+    toPin.map(({ spec }) => spec.TaskTemplate?.ContainerSpec?.Image ?? ''),
+  )
+  for (const target of toPin) target.unpinned = await pinImage(context, target.spec, target.present?.Spec, lookUp)
+  for (const target of targets) Object.assign(target, await sentAuth(context, target.spec, withRegistryAuth))
+}
+
+/** Earlier releases wrote the default path of a config as `/site`, docker writes `site`, and both are the same file. */
+function keepConfigPaths(container: ContainerSpec | undefined, before: ContainerSpec | undefined): void {
+  const paths = new Set(before?.Configs?.map(({ File: file }) => file?.Name))
+  for (const { File: file } of container?.Configs ?? [])
+    if (file?.Name !== undefined && !paths.has(file.Name) && paths.has(`/${file.Name}`)) file.Name = `/${file.Name}`
+}
+
+/** Keeps the counter of forced updates and the paths of configs, so that tasks are replaced only for real changes. */
+function keepUnwritten(spec: ServiceSpec, present: SwarmService): void {
+  const task = (spec.TaskTemplate ??= {})
+  task.ForceUpdate = present.Spec?.TaskTemplate?.ForceUpdate ?? 0
+  keepConfigPaths(task.ContainerSpec, present.Spec?.TaskTemplate?.ContainerSpec)
+}

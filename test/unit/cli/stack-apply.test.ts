@@ -1,0 +1,278 @@
+import { strict as assert } from 'node:assert'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { StatusError } from '#base/errors.js'
+import type { Service } from '#model/service.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { runLine, type LineOptions } from './support/run-line.js'
+
+/** Three services with the image `x:VERSION`, a config and a secret. */
+const file = (version: number, more = ''): string => `
+services:
+  a: {image: "x:${version}", configs: [site]}
+  b: {image: "x:${version}", secrets: [key]}
+  c: {image: "x:${version}"}
+${more}
+configs: {site: {content: "v${version}"}}
+secrets: {key: {content: k}}
+`
+
+describe('a deployment that the managers apply', () => {
+  let daemon: ManagerDaemon
+  /** The requests that the daemon has got, as `METHOD /path`. */
+  let requests: string[]
+  let deniedPath: string | undefined
+  /** Runs before each call of the control API. */
+  let before: (method: string) => Promise<unknown>
+
+  beforeEach(async () => {
+    requests = []
+    deniedPath = undefined
+    before = async () => undefined
+    daemon = await startManagerDaemon(
+      2,
+      (control) =>
+        new Proxy(control, {
+          get:
+            (target, name) =>
+            async (...given: unknown[]) => {
+              await before(String(name))
+              return Reflect.apply(Reflect.get(target, name) as () => unknown, target, given)
+            },
+        }),
+      {
+        isActive: true,
+        async request({ method, uri }) {
+          const path = uri.replace(/^\/v[\d.]+|\?.*/g, '')
+          requests.push(`${method} ${path}`)
+          if (path === deniedPath) throw new StatusError('forbidden', 'authorization denied by plugin')
+        },
+        answer: async () => undefined,
+      },
+    )
+  })
+  afterEach(() => daemon[Symbol.asyncDispose]())
+
+  const run = (line: string, stdin = '', options: LineOptions = {}): ReturnType<typeof runLine> =>
+    runLine(line, { host: daemon.host, stdin, ...options })
+  const deploy = (text: string, flags = '--resolve-image never'): ReturnType<typeof runLine> =>
+    run(`stack deploy ${flags} -c - shop`, text)
+  const view = () => daemon.manager.store.view()
+  const service = (name: string): Service => view().byName('service', `shop_${name}`)!
+  const images = (): unknown[] => ['a', 'b', 'c'].map((name) => service(name).spec.task.container?.image)
+  const settle = (): Promise<void> => daemon.manager.pass(10_000, 2_000)
+  /** Has somebody else act once, when the daemon is about to make that call. */
+  const meanwhile = (at: string, work: () => Promise<unknown>): void => {
+    before = async (method) => {
+      if (method !== at) return
+      before = async () => undefined
+      await work()
+    }
+  }
+  const asOldLeader = async (method: string): Promise<void> => {
+    if (method === 'apply') throw new StatusError('unsupported', 'the server does not implement the method')
+  }
+
+  it('updates all services although somebody scales one meanwhile', async () => {
+    await deploy(file(1))
+    await settle()
+    meanwhile('apply', () => run('service scale -d shop_b=3'))
+    const { code, stderr } = await deploy(file(2))
+    assert.deepEqual([code, stderr, images()], [0, '', ['x:2', 'x:2', 'x:2']])
+    assert.deepEqual(service('b').previousSpec?.task.container?.image, 'x:1')
+    assert.ok(requests.includes(`POST /services/${service('b').id}/update`), 'the service was scaled')
+    await settle()
+    assert.equal(daemon.manager.running(service('b').id).length, 1)
+  })
+
+  it('changes nothing if somebody takes a name or a route meanwhile', async () => {
+    await deploy(file(1))
+    for (const [theirs, refusal] of [
+      ['--name shop_d', /^service shop_d exists and is not of the stack shop: /],
+      ['--name theirs --http d.test=80', /^service shop_d: HTTP route d.test\/? is already in use by service 'theirs'/],
+    ] as const) {
+      meanwhile('apply', () => run(`service create -d --no-resolve-image ${theirs} x:1`))
+      const { code, stdout, stderr } = await deploy(file(2, '  d: {image: "x:2", x-http: d.test=80}'))
+      assert.deepEqual([code, stdout, images()], [1, '', ['x:1', 'x:1', 'x:1']])
+      assert.match(stderr, refusal)
+      assert.match(stderr, /\nNothing was changed.\n$/)
+      assert.deepEqual([view().count('config'), String(view().byName('config', 'shop_site')?.spec.data)], [1, 'v1'])
+      await run('service rm shop_d')
+    }
+  })
+
+  it('is whole although the stack was removed meanwhile', async () => {
+    await deploy(file(1))
+    meanwhile('apply', () => run('stack rm shop'))
+    const { code, stdout } = await deploy(file(2))
+    assert.deepEqual([code, stdout.match(/^Creating /gm)?.length, images()], [0, 6, ['x:2', 'x:2', 'x:2']])
+  })
+
+  it('keeps a forced update from meanwhile, which would otherwise be undone by another one', async () => {
+    await deploy(file(1))
+    meanwhile('apply', async () => {
+      await run('service update -d --force shop_c')
+      await settle()
+    })
+    assert.match((await deploy(file(1))).stdout, /^Service shop_c is unchanged$/m)
+    assert.equal(service('c').spec.task.forceUpdate, 1)
+  })
+
+  it('holds to the plan that the user has agreed to', async () => {
+    await deploy(file(1, '  old: {image: "x:1"}'))
+    await settle()
+    const folder = mkdtempSync(join(tmpdir(), 'skep-apply-'))
+    try {
+      writeFileSync(join(folder, 'compose.yml'), file(2))
+      const line = `stack deploy --prune --resolve-image never -c ${folder}/compose.yml shop`
+      meanwhile('apply', () => run('service create -d --label com.docker.stack.namespace=shop --name shop_new x:1'))
+      const refused = await run(line, 'y\n', { terminal: true })
+      assert.deepEqual([refused.code, view().count('service')], [1, 5])
+      assert.match(refused.stderr, /^this is no longer plan \w+: .* Nothing was changed. The plan is now/)
+      assert.deepEqual([(await run(line, 'y\n', { terminal: true })).code, view().count('service')], [0, 3])
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+  })
+
+  it('takes an empty id for no plan', async () => {
+    const { code } = await deploy(file(1), "--resolve-image never --if-plan ''")
+    assert.deepEqual([code, view().count('service')], [1, 0])
+  })
+
+  it('takes as many requests for 40 services as for 4', async () => {
+    /** The registry has every other image. */
+    const stack = (count: number, prefix: string): string => {
+      const names = Array.from({ length: count }, (_, at) => `${prefix}${at}`)
+      names.forEach((name, at) => at % 2 === 0 && daemon.backends.images.add(`reg.test/${name}:1`))
+      for (const name of names) daemon.backends.images.add(`shop-built-${name}:latest`)
+      const built = Object.fromEntries(names.map((name) => [`built-${name}`, { build: '.' }]))
+      const each = (value: (name: string) => object) => Object.fromEntries(names.map((name) => [name, value(name)]))
+      return JSON.stringify({
+        services: {
+          ...built,
+          ...each((name) => ({ image: `reg.test/${name}:1`, secrets: [name], volumes: [`${name}:/data`] })),
+        },
+        secrets: each((name) => ({ content: name })),
+        volumes: each(() => ({})),
+      })
+    }
+    const requestsFor = async (count: number): Promise<string[]> => {
+      requests = []
+      // It is created, updated, and replaced by other services.
+      for (const prefix of ['s', 's', 't']) assert.equal((await deploy(stack(count, prefix), '--prune')).code, 0)
+      const made = requests.toSorted()
+      assert.deepEqual([view().count('service'), view().count('secret')], [2 * count, count])
+      assert.match(service('t0').spec.task.container?.image ?? '', /^reg.test\/t0:1@sha256:/)
+      assert.equal(service('t1').spec.task.container?.image, 'reg.test/t1:1')
+      await run('stack rm shop')
+      return made
+    }
+    assert.deepEqual(await requestsFor(20), await requestsFor(2))
+  })
+
+  it('has 500 services, and refuses one more before it asks the daemon', async () => {
+    const stack = (count: number): string =>
+      JSON.stringify({
+        services: Object.fromEntries(
+          Array.from({ length: count }, (_, at) => [`s${at}`, { image: 'x:1', deploy: { replicas: 0 } }]),
+        ),
+      })
+    const refused = await deploy(stack(501))
+    assert.deepEqual(
+      [refused.code, refused.stderr, requests],
+      [1, 'a deployment may have 500 services, and this one has 501: split the stack\n', []],
+    )
+    assert.deepEqual([(await deploy(stack(500))).code, view().count('service')], [0, 500])
+  })
+
+  it('is refused for a service whose image was never built', async () => {
+    const { code, stderr } = await deploy('services: {web: {build: .}}')
+    assert.deepEqual([code, view().count('service')], [1, 0])
+    assert.match(stderr, /^service shop_web has no image yet: build it with --build$/m)
+  })
+
+  it('prunes no secret that the file names as external', async () => {
+    await deploy(file(1))
+    const kept = 'services: {c: {image: "x:1"}}\nsecrets: {key: {external: true, name: shop_key}}'
+    const { stderr } = await deploy(kept, '--resolve-image never --prune')
+    assert.deepEqual(stderr.split('\n').sort(), [
+      '',
+      'Removing config shop_site',
+      'Removing service shop_a',
+      'Removing service shop_b',
+    ])
+    assert.ok(view().byName('secret', 'shop_key'))
+  })
+
+  it('is refused whole for a network that this host has already', async () => {
+    daemon.backends.networks.add('shop_default')
+    for (const flags of ['--plan', '']) {
+      const { code, stdout, stderr } = await deploy(file(1), `--resolve-image never ${flags}`)
+      assert.deepEqual([code, view().count('secret')], [1, 0])
+      assert.match(stdout + stderr, /network with name (shop_)?default already exists/)
+    }
+  })
+
+  it('prints the same as one that is sent object by object to an older leader', async () => {
+    const transcript = async (): Promise<string[]> => {
+      const lines: string[] = []
+      const job = '  job: {image: "j:1", deploy: {mode: replicated-job}}'
+      for (const text of [file(1, job), file(1, job), file(2), 'services: {c: {image: "x:2"}}']) {
+        const { code, stdout, stderr } = await deploy(text, '--prune')
+        lines.push(`${code}`, stdout.replaceAll(/\(id: \w+\)/g, '(id)'), stderr.split('\n').sort().join('\n'))
+        await settle()
+      }
+      await run('stack rm shop')
+      await settle()
+      return lines
+    }
+    const whole = await transcript()
+    assert.ok(!requests.includes('POST /services/create'))
+    before = asOldLeader
+    assert.deepEqual(await transcript(), whole)
+    assert.ok(requests.includes('POST /services/create'))
+    assert.match(whole.join(), /Service shop_c is unchanged\nUpdating service shop_job .*Updating config shop_site\n/s)
+  })
+
+  it('holds to the id of a plan with an older leader too', async () => {
+    before = asOldLeader
+    const id = /^Plan (\w+):/m.exec((await deploy(file(1), '--resolve-image never --plan')).stdout)?.[1] ?? ''
+    assert.equal((await deploy(file(2), `--resolve-image never --if-plan ${id}`)).code, 1)
+    assert.equal((await deploy(file(1), `--resolve-image never --if-plan ${id}`)).code, 0)
+    assert.deepEqual(images(), ['x:1', 'x:1', 'x:1'])
+  })
+
+  it('goes back to the requests that an authorization plugin knows', async () => {
+    daemon.backends.images.add('x:1')
+    for (deniedPath of ['/skep/v1/apply', '/skep/v1/distribution']) {
+      assert.equal((await deploy(file(1), '')).code, 0)
+      assert.match(String(images()), /^(x:1@sha256:\w+,?){3}$/)
+      await run('stack rm shop')
+      await settle()
+    }
+  })
+
+  it('finds the Compose file of the directory, and names any other', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'skep-apply-'))
+    const cwd = process.cwd()
+    const deployIn = (path: string): ReturnType<typeof runLine> => {
+      process.chdir(path)
+      return run('stack deploy --resolve-image never shop')
+    }
+    try {
+      assert.equal((await deployIn(folder)).stderr, 'specify a Compose file (with --compose-file)\n')
+      writeFileSync(join(folder, 'compose.yml'), file(1))
+      assert.deepEqual([(await deployIn(folder)).stderr, images()], ['', ['x:1', 'x:1', 'x:1']])
+      writeFileSync(join(folder, 'compose.override.yml'), 'services: {b: {image: "x:2"}}')
+      assert.equal((await deployIn(folder)).stderr, 'Using compose.yml and compose.override.yml\n')
+      assert.deepEqual(images(), ['x:1', 'x:2', 'x:1'])
+      mkdirSync(join(folder, 'src'))
+      assert.match((await deployIn(join(folder, 'src'))).stderr, /^Using ..\/compose.yml and /)
+    } finally {
+      process.chdir(cwd)
+      rmSync(folder, { recursive: true })
+    }
+  })
+})
