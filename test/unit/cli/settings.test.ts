@@ -56,6 +56,32 @@ describe('settings on the command line', () => {
     )
   })
 
+  it('names each protection that is off by a wrong label, in the plan and in the answers', async () => {
+    const meant = {
+      'skep.backup.schedule=@daily': /skep.backup.schedule has no effect. It belongs on a volume/,
+      'skep.copies=2': /skep.copies has no effect. It belongs on a volume/,
+      'skep.vulnerability-limit=high': /skep.vulnerability-limit has no effect. It belongs on a container/,
+      'skep.stop-on-disconect=30s': /skep.stop-on-disconect has no effect. Did you mean skep.stop-on-disconnect\?/,
+    }
+    const labels = Object.keys(meant)
+    const file = fileWith(`deploy: {labels: ${JSON.stringify(labels)}}`)
+    const plan = await run(`${deploy} --plan`, file)
+    const answers = {
+      plan: plan.stdout + plan.stderr,
+      deploy: await succeed(deploy, file),
+      create: await succeed(`${create} --label ${labels.join(' --label ')} x:1`),
+      update: await succeed('service update -d --env-add A=1 web'),
+    }
+    for (const [command, said] of Object.entries(answers))
+      for (const warning of Object.values(meant)) assert.match(said, warning, `${command}: ${said}`)
+  })
+
+  it('names a schedule in the labels of the containers before the job runs', async () => {
+    const file = fileWith('labels: {skep.schedule: "0 3 * * *"}, deploy: {mode: replicated-job}')
+    const { stdout, stderr } = await run(`${deploy} --plan`, file)
+    assert.match(stdout + stderr, /skep.schedule of its containers has no effect.*skep.schedule in "deploy.labels"/)
+  })
+
   it('names the keys of a stack that are misplaced, misspelt or overridden', async () => {
     const keys = `x-HTTP: a.test=80, x-schedule: "@daily", x-owner: me, x-canary: 1, volumes: ["old:/old"],
       deploy: {x-rebalance: "off", update_config: {x-canary: 2}, labels: {skep.canary: "3"}}`
