@@ -8,6 +8,8 @@ import { scaleService } from '#manager/specs/scale-service.js'
 import type { Labels } from '#model/backup-labels.js'
 import { serviceSpec as serviceSpecType, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
+import { FakeDaemon } from '#test/support/fake-backends.js'
+import { issueCertificate } from '#test/support/issue-certificate.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import { runLine } from '../../cli/support/run-line.js'
@@ -163,7 +165,7 @@ describe('the admission of specs', () => {
     assert.match(await create('--name web --container-label skep.stop-on-disconect=5s'), /Did you mean/)
   })
 
-  describe('that take something away', () => {
+  describe('with a change that takes something away', () => {
     const lostRoute = /a\.test/
 
     it("warns Docker's client, and records who asked", async () => {
@@ -179,6 +181,20 @@ describe('the admission of specs', () => {
       assert.equal(kind, 'setting-removed')
       assert.match(reason, /^update by a client of the daemon's socket: service web loses the HTTP route a\.test/)
       assert.doesNotMatch(await succeed('service update -d --http-add c.test=80 web'), /loses/)
+    })
+
+    it('records the name of a TLS client', async () => {
+      await create('--name web --http a.test=80')
+      const ca = await issueCertificate('ca')
+      const [own, ofClient] = [await issueCertificate('127.0.0.1', ca), await issueCertificate('deployer', ca)]
+      await using served = await FakeDaemon.start(daemon.backends)
+      const files = { cert: own.pem, key: own.keyPem, clientCa: ca.pem }
+      const port = await served.server.listen({ kind: 'tcp', host: '127.0.0.1', port: 0 }, files)
+      const tls = { ca: ca.pem, cert: ofClient.pem, key: ofClient.keyPem, verify: true }
+      const { id, meta, spec } = stored('web')
+      const api = new EngineApi(new Client({ host: `tcp://127.0.0.1:${port}`, tls }))
+      await api.services.update(id, meta.version, serviceSpecType.toJson({ ...spec, labels: {} }) as never)
+      assert.match(stored('web').decisions?.recent.at(-1)?.reason ?? '', /^update by TLS client deployer: /)
     })
 
     it('warns of backups that end', async () => {

@@ -1,0 +1,19 @@
+import { strict as assert } from 'node:assert'
+import { StatusError, unavailable } from '#base/errors.js'
+import { RepeatedWrite } from '#wire/forwarding/repeated-write.js'
+
+describe('a write whose sender is demoted', () => {
+  const begin = () =>
+    new RepeatedWrite('createService', { newId: () => 'w', appliedIndex: () => 1, isKeptByAll: () => true })
+  const forbidden = new StatusError('forbidden', 'node n2 was made a worker')
+
+  it('is refused at its first attempt', () => {
+    assert.throws(() => begin().throwUnlessRepeatable(forbidden), forbidden)
+  })
+
+  it('has an unknown outcome after an attempt that was lost', () => {
+    const write = begin()
+    write.throwUnlessRepeatable(unavailable('the connection was lost'))
+    assert.throws(() => write.throwUnlessRepeatable(forbidden), /the outcome of this call is not known/)
+  })
+})
