@@ -216,7 +216,7 @@ describe('the admission of specs', () => {
       const plan = await run('service update --rollback --plan web')
       const said = await succeed('service rollback -d web')
       assert.match(said, lostRoute)
-      assert.match(plan.stdout, lostRoute)
+      assert.match(plan.stdout + plan.stderr, /web loses the HTTP route a\.test/)
     })
 
     it('warns in the status of an automatic rollback, also after its end', async () => {
