@@ -29,8 +29,8 @@ const fileReference = (name: string, id = '') => ({ id, name, file: { name, uid:
 
 /** About as much as one request can have: 100 services with 19 kB each, and two of the largest configs. */
 function largeStack(version: number): ChangeRequest {
-  const env = [`TEXT=${'x'.repeat(19_000)}`]
-  const service = (at: number) => withContainer(`s${at}`, { image: `x:${version}`, env })
+  const text = 'x'.repeat(19_000)
+  const service = (at: number) => withContainer(`s${at}`, { image: `x:${version}`, env: [`TEXT=${at}${text}`] })
   return changes({
     stack: 'big',
     configs: ['one', 'two'].map((name) => fileSpec(name, String(version).repeat(1000 * 1024))),
