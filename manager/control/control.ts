@@ -1,7 +1,9 @@
+import { unknownActor } from '#model/actor.js'
 import type { Control, LogSelector, TaskSelection } from '#model/control.js'
 import type { Task } from '#model/task.js'
 import { planRebalance, requestRebalance } from '../balance/requests.js'
 import { planDrain } from '../moves/plan.js'
+import { createOneOff, renewOneOff } from '../one-offs/requests.js'
 import { resolve } from '../store/resolve.js'
 import { setScheduleHold } from '../store/schedule-hold.js'
 import { recordBackup } from './backups.js'
@@ -43,11 +45,14 @@ export function createControl(deps: ControlDeps): Control {
 
     listServices: async () => services.list(),
     getService: async (ref) => services.get(ref),
-    createService: async (spec) => services.create(spec),
-    updateService: async (id, version, spec, rollback) => services.update(id, version, spec, rollback),
+    createService: async (spec, actor) => services.create(spec, actor),
+    updateService: async (id, version, spec, rollback, actor) => services.update(id, version, spec, rollback, actor),
     promoteService: (ref) => services.promote(ref),
     runService: (ref) => services.run(ref),
     removeService: async (ref) => services.remove(ref),
+    createOneOff: (request, actor = unknownActor) =>
+      deps.store.update((tx) => createOneOff(tx, { ids: deps.ids, nowMs: () => deps.clock.nowMs() }, request, actor)),
+    renewOneOff: (id, start) => deps.store.update((tx) => renewOneOff(tx, id, start)),
     serviceStatuses: (ids) => services.statuses(ids),
 
     askNode: async (ref, kind, body, signal) => deps.askNode(nodes.get(ref).id, kind, body, signal),
@@ -57,6 +62,7 @@ export function createControl(deps: ControlDeps): Control {
     removeTask: async (ref) => tasks.remove(ref),
 
     plan: (changes) => deps.plan(changes),
+    apply: (changes, planId, actor) => deps.apply(changes, planId, actor),
 
     listNetworks: async () => networks.list(),
     getNetwork: async (ref) => networks.get(ref),
@@ -66,13 +72,13 @@ export function createControl(deps: ControlDeps): Control {
     listSecrets: async () => secrets.list(),
     getSecret: async (ref) => secrets.get(ref),
     createSecret: async (spec) => secrets.create(spec),
-    updateSecret: async (id, version, spec, content) => secrets.update(id, version, spec, content),
+    updateSecret: async (id, version, spec, content, actor) => secrets.update(id, version, spec, content, actor),
     removeSecret: async (ref) => secrets.remove(ref),
 
     listConfigs: async () => configs.list(),
     getConfig: async (ref) => configs.get(ref),
     createConfig: async (spec) => configs.create(spec),
-    updateConfig: async (id, version, spec, content) => configs.update(id, version, spec, content),
+    updateConfig: async (id, version, spec, content, actor) => configs.update(id, version, spec, content, actor),
     removeConfig: async (ref) => configs.remove(ref),
 
     listVolumes: async () => volumes.list(),

@@ -24,7 +24,7 @@ import type {
   UpdateTaskStatusRequest,
 } from '#wire/services/dispatcher-service.js'
 import type { CallContext, Empty, Handlers } from '#wire/service-table.js'
-import { wakeService } from '../store/sleep-phase.js'
+import { wakeService } from '../specs/sleep-phase.js'
 import { finishSteps, stepForAWhile } from '../store/steps.js'
 import type { Store, StoreEvent } from '../store/store.js'
 import { AssignmentStreams } from './assignment-streams.js'
@@ -134,7 +134,8 @@ export class Dispatcher {
     listNeeds: async ({ volumes }, call) => serviceNeeds(this.deps.store.view(), this.nodeOf(call), volumes),
     wakeService: async ({ serviceId }, call) => {
       const node = this.nodeOf(call)
-      await this.deps.store.update((tx) => wakeService(tx, serviceId, node, this.deps.clock.nowMs()))
+      const cause = `a request or connection at node ${node.description?.hostname ?? node.id}`
+      await this.deps.store.update((tx) => wakeService(tx, serviceId, cause, this.deps.clock.nowMs()))
       return {}
     },
     reportDataPath: (request, call) => this.reportDataPath(request, call),

@@ -1,17 +1,21 @@
 import { deepEqual } from '#model/equality.js'
+import { isHttpNetwork } from '#model/http-network.js'
+import { httpLabel } from '#model/http-route.js'
 import type { NetworkId, NodeId } from '#model/ids.js'
 import type { Network } from '#model/network.js'
 import {
-  listsStartingTasks,
-  preferLabel,
   proxyProtocolPorts,
   type NetworkEndpoint,
   type NetworkPeer,
   type NetworkService,
 } from '#model/network-table.js'
+import { serviceSettings } from '#model/settings/service-settings.js'
+import { valueOf } from '#model/settings/setting.js'
 import { NodeState, type Node } from '#model/node.js'
+import { isOneOff } from '#model/one-off.js'
 import { EndpointMode, type Service } from '#model/service.js'
 import { sleepStateOf } from '#model/sleep.js'
+import { ownPortsOf } from '#model/task-routes.js'
 import { TaskState } from '#model/task-state.js'
 import { isPlaced, taskName, type Task } from '#model/task.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
@@ -99,9 +103,8 @@ export class NetworkTables {
         return network ? this.setNetwork(network) : this.dropNetwork(id)
       }
       case 'service': {
-        const { id, spec } = event.object
-        const isNews = event.old && listsStartingTasks(event.old.spec.labels) !== listsStartingTasks(spec.labels)
-        const tasks = isNews ? tx.tasksByService(id) : []
+        const { id } = event.object
+        const tasks = event.old && concernsTaskRows(event.old, event.object) ? tx.tasksByService(id) : []
         return [...this.setService(id, tx.get('service', id)), ...tasks.flatMap((one) => this.setTask(tx, one.id, one))]
       }
       case 'task':
@@ -215,6 +218,7 @@ export class NetworkTables {
     const away = task?.spec.attachment !== undefined && isDown(tx.get('node', task.nodeId))
     const endpoints = task && !away ? endpointsOf(task, this.addressOf(tx, task.nodeId)) : []
     if (task && isListedAsStarting(tx, task)) for (const row of endpoints) row.starting = true
+    if (task) addOwnPorts(tx, task, endpoints)
     const rows = new Map(
       endpoints.map((row) => [row.networkId as string, this.leaving.has(id) ? { ...row, serving: false } : row]),
     )
@@ -296,6 +300,20 @@ function stepOf<Row extends NetworkEndpoint | NetworkService>(
   return serves(after) ? 'serving' : undefined
 }
 
+/** Whether the rows of a service's tasks may differ after this change of the service. */
+function concernsTaskRows(old: Service, next: Service): boolean {
+  if (listsStartingTasks(old.spec.labels) !== listsStartingTasks(next.spec.labels)) return true
+  return old.specVersion !== next.specVersion && next.spec.labels[httpLabel] !== undefined
+}
+
+function addOwnPorts(tx: ReadTx, task: Task, rows: NetworkEndpoint[]): void {
+  const networkId = task.networks.find(({ network }) => isHttpNetwork(network.spec))?.network.id
+  const row = rows.find((one) => one.networkId === networkId)
+  const service = row && tx.get('service', task.serviceId)
+  const ownPorts = service && ownPortsOf(service, task)
+  if (row && ownPorts) row.ownPorts = ownPorts
+}
+
 /** Whether a change concerns a task on some network. */
 export function hasNetworks({ object, old }: { object: Task; old?: Task | undefined }): boolean {
   return object.networks.length > 0 || (old !== undefined && old.networks.length > 0)
@@ -366,6 +384,7 @@ export function endpointsOf(task: Task, nodeAddress: string): NetworkEndpoint[] 
 /** A service's rows, one per cluster network. */
 export function servicesOf(service: Service): NetworkService[] {
   const { id, spec, endpoint } = service
+  if (isOneOff(spec)) return []
   const sleep = sleepStateOf(service)
   const mode = endpoint?.spec.mode ?? spec.endpoint?.mode ?? EndpointMode.vip
   const configs = spec.task.networks.length > 0 ? spec.task.networks : spec.networks
@@ -388,7 +407,7 @@ export function servicesOf(service: Service): NetworkService[] {
     virtualIpv6: vips6.get(networkId) ?? '',
     aliases: aliases.get(networkId) ?? [],
     ports: endpoint?.ports ?? [],
-    preferLocal: spec.labels[preferLabel] === 'local',
+    preferLocal: valueOf(serviceSettings.prefer, spec.labels) === 'local',
     proxyProtocolPorts: proxyPortsOf(spec.labels),
     ...(sleep && { sleep }),
   }))
@@ -405,4 +424,8 @@ function proxyPortsOf(labels: Readonly<Record<string, string>>): number[] {
 
 function stripPrefixLength(cidr: string): string {
   return cidr.split('/', 1)[0] as string
+}
+
+function listsStartingTasks(labels: Record<string, string>): boolean {
+  return valueOf(serviceSettings.startingTasks, labels) === true
 }

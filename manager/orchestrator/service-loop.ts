@@ -16,7 +16,7 @@ import { fitsSameTasks } from './placement.js'
 import { act, describeStep, raiseDesired, type ActContext, type Plan, type ServiceView, type Step } from './plan.js'
 import { isGivenUpEarly, SpareRoom } from './restart/early-replacement.js'
 import { RestartSupervisor } from './restart/supervisor.js'
-import { isJob, isWanted, statusTimeMs } from './slots.js'
+import { isJob, isOver, isWanted, statusTimeMs } from './slots.js'
 import { neighbouringIds, type TaskFactory } from './task-factory.js'
 import { UpdateSupervisor } from './update/supervisor.js'
 
@@ -192,7 +192,7 @@ export class ServiceLoop implements LoopHandler {
     const removed = isDeleted || !this.orchestrates(service)
     if (removed) this.services.delete(service.id)
     else this.services.add(service.id)
-    if (removed || service.pendingDelete) {
+    if (removed) {
       this.dirty.delete(service.id)
       this.filling.delete(service.id)
       this.updates.cancel(service.id)
@@ -212,6 +212,8 @@ export class ServiceLoop implements LoopHandler {
     const view = this.deps.store.view()
     const service = view.get('service', serviceId)
     if (service && this.verdict(view, service, task) !== 'keep') this.changedTasks.add(task.id)
+    // A canary may be waiting for this task, which has met an obstacle.
+    if (service?.canary?.isWaiting === false && (task.status.err !== '' || isOver(task))) this.dirty.add(serviceId)
     // After a failure that an update tolerated, a later attempt has got its image. A rollout has to stop the old task.
     const isPrepared = task.desiredState === TaskState.ready && task.status.state === TaskState.ready
     if (isPrepared && !this.updates.isReplacing(serviceId, task) && wantedBeside(view, task).length > 0)
@@ -256,7 +258,7 @@ export class ServiceLoop implements LoopHandler {
       const service = tx.get('service', serviceId)
       const filling = this.filling.get(serviceId)
       this.filling.delete(serviceId)
-      if (!service || service.pendingDelete || !this.orchestrates(service)) continue
+      if (!service || !this.orchestrates(service)) continue
       const context = { cluster, service, factory: this.factory, restarts: this.restarts }
       if (filling && filling.version === service.meta.version) {
         left -= this.fill(tx, filling, left, context)
@@ -304,7 +306,7 @@ export class ServiceLoop implements LoopHandler {
     const task = tx.get('task', taskId)
     if (!task || !isWanted(task) || task.serviceId === '') return 0
     const service = tx.get('service', task.serviceId)
-    if (!service || service.pendingDelete || !this.orchestrates(service) || isMoveTarget(service, task)) return 0
+    if (!service || !this.orchestrates(service) || isMoveTarget(service, task)) return 0
     switch (room.claim(task) ? 'restart' : this.verdict(tx, service, task)) {
       case 'keep':
         return 0

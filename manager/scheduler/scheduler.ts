@@ -13,6 +13,7 @@ import {
 } from '#model/task.js'
 import type { Volume } from '#model/volume.js'
 import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
+import { dependenciesToWake, isAboutToWake, waitForWake } from '../store/sleeping-dependencies.js'
 import type { Steps } from '../store/steps.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
@@ -21,6 +22,7 @@ import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
 import { volumesFilter } from './filters/volumes.js'
 import type { NodeInfo } from './node-info.js'
+import { OneOffWaits } from './one-off-waits.js'
 import { NodeSet } from './node-set.js'
 import { defaultFilters } from './pipeline.js'
 import { confirm, place, type Decision } from './place.js'
@@ -54,6 +56,7 @@ export class Scheduler implements LoopHandler {
   private readonly stuck = new Map<string, Task>()
   /** Tasks with a decision that has not come back from the store yet. */
   private readonly decided = new Set<string>()
+  private oneOffs = new OneOffWaits()
   private filters: readonly Filter[] = []
   /** Counts changes that may make room for tasks that fit on no node. */
   private changes = 0
@@ -75,6 +78,7 @@ export class Scheduler implements LoopHandler {
     this.stop()
     this.returning = this.newReturning()
     this.nodes = new NodeSet()
+    this.oneOffs = new OneOffWaits()
     this.volumes = this.newVolumes()
     this.filters = [...defaultFilters, volumesFilter(this.volumes)]
     this.queue.clear()
@@ -131,6 +135,8 @@ export class Scheduler implements LoopHandler {
         this.retry(hasLocalVolumes)
       // It may have become its turn.
       if (spec.before) this.retry(({ serviceId }) => serviceId === id)
+      if (isAboutToWake(change.old ?? change.object) && (change.action === 'remove' || !isAboutToWake(change.object)))
+        this.retry((task) => this.dependsOn(task, spec.name))
     }
   }
 
@@ -197,7 +203,7 @@ export class Scheduler implements LoopHandler {
     if (waits && known) this.stuck.set(task.id, task)
     else if (waits) this.queue.set(task.id, task)
     else this.stuck.delete(task.id)
-    if (freed) this.retry()
+    if (this.oneOffs.noteTask(task) || freed) this.retry()
   }
 
   private dropTask(task: Task): void {
@@ -205,7 +211,8 @@ export class Scheduler implements LoopHandler {
     this.queue.delete(task.id)
     this.stuck.delete(task.id)
     this.volumes.removeTask(task.id)
-    if (this.nodes.removeTask(task)) this.retry()
+    const wasAwaited = this.oneOffs.noteTask(task, true)
+    if (this.nodes.removeTask(task) || wasAwaited) this.retry()
   }
 
   /** The scheduler can only fail for nodes that it chose itself. */
@@ -230,8 +237,15 @@ export class Scheduler implements LoopHandler {
     const service = task.serviceId === '' ? undefined : view.get('service', task.serviceId)
     // Without its service, the task no longer stays with its volume, and would start elsewhere with an empty one.
     if (!service && task.serviceId !== '' && localVolumeMounts(task.spec).length > 0) return 'its service was removed'
-    if (!service || mayStart(service, task.specVersion)) return waitForMove(view, task)
-    return service.startOrder?.waitsFor || 'waits for other services'
+    if (service && !mayStart(service, task.specVersion))
+      return service.startOrder?.waitsFor || 'waits for other services'
+    return (service && waitForWake(view, service)) ?? waitForMove(view, task) ?? this.oneOffs.obstacle(view, task)
+  }
+
+  private dependsOn({ serviceId }: Task, name: string): boolean {
+    const view = this.deps.store.view()
+    const service = view.get('service', serviceId)
+    return service !== undefined && dependenciesToWake(view, service).includes(name)
   }
 
   private postpone(task: Task): Decision {

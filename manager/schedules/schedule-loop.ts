@@ -12,7 +12,8 @@ import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '..
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { startDueRun } from './due-runs.js'
 import { advanceRun, retireTasks, type Budget } from './run-tasks.js'
-import { activeRuns, endRun, getScheduled, scheduleOf, withSchedule } from './runs.js'
+import { scheduleOf, withSchedule } from '../specs/schedule.js'
+import { activeRuns, endRun, getScheduled } from './runs.js'
 
 /** Timers do not notice that the clock was set, so the loop checks it this often. */
 const clockCheckPeriodMs = 10_000
@@ -93,8 +94,8 @@ class Schedules implements LoopHandler {
     this.timer = undefined
   }
 
-  private observeService({ id, spec, runs, pendingDelete }: Service): void {
-    if (pendingDelete || (!runs && !Object.keys(spec.labels).some(isScheduleLabel))) return this.forget(id)
+  private observeService({ id, spec, runs }: Service): void {
+    if (!runs && !Object.keys(spec.labels).some(isScheduleLabel)) return this.forget(id)
     this.known.add(id)
     this.dirty.add(id)
   }
@@ -179,7 +180,7 @@ class Schedules implements LoopHandler {
    */
   private adopt(tx: WriteTx, id: string): JobSchedule | undefined {
     const service = tx.get('service', id)
-    if (!service || service.pendingDelete) return undefined
+    if (!service) return undefined
     try {
       const schedule = scheduleOf(tx, service)
       if (schedule?.times !== service.runs?.schedule)

@@ -4,12 +4,15 @@ import { Semaphore } from '#base/semaphore.js'
 import type { Service } from '#model/service.js'
 import { maySleep, watchedPortsOf, type TaskIdleQuestion } from '#model/sleep.js'
 import type { Task } from '#model/task.js'
+import { findFallback, recordWorked } from '../specs/worked.js'
 import { recordDecision } from '../store/decisions.js'
-import { scaleService } from '../store/scale-service.js'
-import { setSleepPhase } from '../store/sleep-phase.js'
+import { scaleService } from '../specs/scale-service.js'
+import { setSleepPhase, wakeService } from '../specs/sleep-phase.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { decideSleep, isServing, type Measurement } from './decide-sleep.js'
+import { Dependents } from './dependents.js'
+import { failTrial } from './fail-trial.js'
 
 export interface SleepLoopDeps extends LoopDeps {
   askIdleMs: (nodeId: string, question: TaskIdleQuestion, signal: AbortSignal) => Promise<number>
@@ -32,13 +35,14 @@ const questionsAtOnce = 16
 const answerTimeoutMs = 5_000
 
 /**
- * Puts idle services to sleep, and gives up wakes that fail. It asks the tasks' nodes only when a service could have
- * been idle for long enough. A sleeping service has no timer.
+ * Puts idle services to sleep, wakes those that others need, and gives up wakes that fail. It asks the tasks' nodes only
+ * when a service could have been idle for long enough. A sleeping service has no timer.
  */
 class Sleep implements LoopHandler {
   readonly name = 'sleep'
   private readonly watches = new Map<string, Watch>()
   private readonly dirty = new Set<string>()
+  private readonly dependents = new Dependents()
   private readonly questions = new Semaphore(questionsAtOnce)
   private stopping = new AbortController()
 
@@ -50,6 +54,7 @@ class Sleep implements LoopHandler {
   reset(tx: ReadTx): void {
     this.stop()
     this.stopping = new AbortController()
+    this.dependents.reset(tx)
     for (const service of tx.list('service')) {
       if (!usesSleep(service)) continue
       this.dirty.add(service.id)
@@ -60,6 +65,11 @@ class Sleep implements LoopHandler {
   }
 
   observe(change: StoreChange): void {
+    const view = this.deps.store.view()
+    for (const name of this.dependents.observe(view, change)) {
+      const needed = view.byName('service', name)
+      if (needed && usesSleep(needed)) this.dirty.add(needed.id)
+    }
     if (change.table === 'task' && this.watches.has(change.object.serviceId)) this.dirty.add(change.object.serviceId)
     if (change.table !== 'service') return
     const { object, old } = change
@@ -92,9 +102,9 @@ class Sleep implements LoopHandler {
     this.watches.delete(id)
   }
 
-  private watch({ id, sleep, specVersion, spec }: Service, tasks: readonly Task[]): Watch {
+  private watch({ id, sleep, specVersion, spec, updateStatus }: Service, tasks: readonly Task[]): Watch {
     const serving = tasks.filter(isServing).map((task) => task.id)
-    const key = [sleep?.kind, specVersion, maySleep(spec), ...serving.sort()].join()
+    const key = [sleep?.kind, specVersion, updateStatus?.state === 'paused', maySleep(spec), ...serving.sort()].join()
     const known = this.watches.get(id)
     known?.timer?.cancel()
     if (known?.key === key) return known
@@ -110,7 +120,9 @@ class Sleep implements LoopHandler {
     const tasks = tx.tasksByService(id)
     const watch = this.watch(service, tasks)
     const steadyMs = clock.monotonicMs() - watch.sinceMs
-    const step = decideSleep({ service, tasks, steadyMs, measurement: watch.measurement })
+    const neededBy = this.dependents.findUser(tx, service)
+    const fallback = findFallback(tx, service)
+    const step = decideSleep({ service, tasks, fallback, neededBy, steadyMs, measurement: watch.measurement })
     switch (step.kind) {
       case 'wait':
         // Timers take at most 24 days.
@@ -124,6 +136,13 @@ class Sleep implements LoopHandler {
       case 'doze':
       case 'end-phase':
         return setSleepPhase(tx, id, step.kind === 'doze' ? 'dozing' : undefined)
+      case 'pass-trial':
+        recordWorked(tx, id, clock.nowMs())
+        return setSleepPhase(tx, id, undefined)
+      case 'fail-trial':
+        return failTrial(tx, service, step.because, clock.nowMs())
+      case 'wake':
+        return wakeService(tx, id, step.cause, clock.nowMs())
       case 'sleep-held':
         return recordDecision(tx, id, { timeMs: clock.nowMs(), ...step })
       case 'sleep':
@@ -138,16 +157,16 @@ class Sleep implements LoopHandler {
     this.wake()
   }
 
-  private async measure({ id, spec, sleep }: Service, tasks: readonly Task[], watch: Watch): Promise<void> {
+  private async measure(service: Service, tasks: readonly Task[], watch: Watch): Promise<void> {
+    const { id, sleep } = service
     const { clock, log, waitForNodes } = this.deps
     const { signal } = this.stopping
     const askedAtMs = clock.monotonicMs() - watch.sinceMs
-    const ports = watchedPortsOf(spec)
     let idleMs: number | undefined
     watch.isMeasuring = true
     try {
       if (sleep) await waitForNodes(signal)
-      const answers = await Promise.all(tasks.map((task) => this.questions.run(() => this.ask(task, ports), signal)))
+      const answers = await Promise.all(tasks.map((task) => this.questions.run(() => this.ask(service, task), signal)))
       idleMs = answers.reduce((least, answer) => Math.min(least, answer))
     } catch (err) {
       log.debug('cannot find out whether a service is idle', { service: id, err })
@@ -157,15 +176,16 @@ class Sleep implements LoopHandler {
     if (!signal.aborted) this.revisit(id)
   }
 
-  private async ask({ id, nodeId }: Task, ports: number[]): Promise<number> {
+  private async ask(service: Service, task: Task): Promise<number> {
+    const { id, nodeId } = task
+    const ports = watchedPortsOf(service, task)
     using limit = new TimeLimit(this.deps.clock, answerTimeoutMs, () => unavailable(`node ${nodeId} does not answer`))
     const idleMs = await this.deps.askIdleMs(nodeId, { taskId: id, ports }, limit.signal)
     return Number.isFinite(idleMs) ? idleMs : 0
   }
 }
 
-const usesSleep = ({ spec, sleep, pendingDelete }: Service): boolean =>
-  !pendingDelete && (sleep !== undefined || maySleep(spec))
+const usesSleep = ({ spec, sleep }: Service): boolean => sleep !== undefined || maySleep(spec)
 
 /** The loop for services that sleep when they are idle. Start it while leading. */
 export function sleepLoop(deps: SleepLoopDeps): StoreLoop {

@@ -1,6 +1,6 @@
 import { invalid, notFound } from '#base/errors.js'
 import type { Network } from '#model/network.js'
-import type { TaskSpec } from '#model/service.js'
+import type { ServiceSpec } from '#model/service.js'
 import type { ReadTx, TableName, Tables } from './store.js'
 
 /** The most matches that are counted. */
@@ -29,17 +29,18 @@ export function resolveNetwork(tx: ReadTx, ref: string): Network {
   return network
 }
 
-/** An object that a spec refers to and that was removed since, such as `network x9k2…`. Undefined if there is none. */
-export function missingReference(tx: ReadTx, { networks, container }: TaskSpec): string | undefined {
-  const network = networks.find(({ target }) => {
-    const found = tx.get('network', target) ?? tx.byName('network', target)
-    return !found || found.pendingDelete
-  })
-  const secret = container?.secrets.find(({ id }) => !tx.get('secret', id))
-  const config = container?.configs.find(({ id }) => !tx.get('config', id))
-  if (network) return `network ${network.target}`
-  if (secret) return `secret ${secret.name}`
-  return config && `config ${config.name}`
+/** The spec with the ids of those secrets and configs that it gives by name only, as far as they exist. */
+export function withFileIds(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
+  const { container } = spec.task
+  if (!container) return spec
+  const withIds = (table: 'secret' | 'config') =>
+    container[`${table}s`].map((reference) => {
+      const found = tx.get(table, reference.id) ?? tx.byName(table, reference.name)
+      // The admission takes a reference without an id for malformed, and would not say what is missing.
+      return { ...reference, id: found?.id ?? (reference.id || reference.name) }
+    })
+  const next = { ...container, secrets: withIds('secret'), configs: withIds('config') }
+  return { ...spec, task: { ...spec.task, container: next } }
 }
 
 /** A task name such as `web.1.<id>` ends with the id. */

@@ -1,13 +1,13 @@
 import { invalid } from '#base/errors.js'
 import { parseDurationMs, parsePercent } from '#base/values.js'
+import { hasActivity } from './activity.js'
+import { awakeReplicasMin, type Autoscale } from './autoscale.js'
 import type { Service, ServiceSpec } from './service.js'
 import { settingsLabel } from './settings-label.js'
 import type { Task } from './task.js'
 
 /** The label of a service whose updates stop after some tasks: `skep.canary=1,weight=10%,time=5m,max-failures=2%`. */
 export const canaryLabel = 'skep.canary'
-
-export const canariesSince = '0.2.0'
 
 export interface CanarySettings {
   /** The slots that get the new version. */
@@ -61,8 +61,14 @@ export function isCanaryTask({ canary }: Pick<Service, 'canary'>, task: Pick<Tas
 }
 
 /** Whether the update is paused because the canary did not start, or cannot be rolled back. */
-export function hasCanaryFailed({ canary, updateStatus }: Pick<Service, 'canary' | 'updateStatus'>): boolean {
-  return canary?.isWaiting === false && updateStatus?.state === 'paused'
+export function hasCanaryFailed(service: Service): boolean {
+  return service.canary !== undefined && hasActivity(service, 'failed')
+}
+
+/** The fewest replicas of a service that scales by itself, while it has a canary: one is stable, if `max` allows it. */
+export function replicasBesideCanary(spec: Pick<ServiceSpec, 'labels'>, autoscale: Autoscale): number {
+  const count = canarySettingsOf(spec)?.count ?? 0
+  return Math.max(awakeReplicasMin(autoscale), Math.min(autoscale.max, count + 1))
 }
 
 const canaryParser = settingsLabel('canary', readSettings)
@@ -94,7 +100,7 @@ function readSettings(text: string): CanarySettings {
   if (given.has('weight')) {
     settings.weight = parsePercent(given.get('weight') ?? '') ?? 0
     if (settings.weight < 1 || settings.weight > 99)
-      throw invalid('weight needs a percentage from 1% to 99%, as in 1,weight=10%')
+      throw invalid('weight needs a percentage from 1% to 99%, with the sign %, as in 1,weight=10%')
     given.delete('weight')
   }
   return given.size === 0 ? settings : { ...settings, limits: readLimits(given) }
@@ -108,7 +114,7 @@ function readLimits(given: ReadonlyMap<string, string>): CanaryLimits {
   if (timeMs < 1_000 || timeMs > timeMsMax) throw invalid(`time needs a duration from 1s to 720h, ${example}`)
   const maxFailures = parsePercent(given.get('max-failures') ?? '')
   if (maxFailures === undefined || maxFailures >= 100)
-    throw invalid(`max-failures needs a percentage below 100%, ${example}`)
+    throw invalid(`max-failures needs a percentage below 100%, with the sign %, ${example}`)
   const minRequests = readCount(given.get('min-requests') ?? String(minRequestsDefault))
   if (minRequests === undefined) throw invalid(`min-requests needs a number from 1, ${example},min-requests=100`)
   return { timeMs, maxFailures, minRequests }

@@ -1,9 +1,11 @@
+import type { Actor } from './actor.js'
 import type { ManualBackup } from './backup-record.js'
 import type { LogPosition } from './log-positions.js'
-import type { ChangePlan, ChangeRequest } from './change-plan.js'
+import type { ApplyResult, ChangePlan, ChangeRequest } from './change-plan.js'
 import type { Cluster, ClusterSpec } from './cluster.js'
 import type { Network, NetworkSpec } from './network.js'
 import type { Node, NodeSpec } from './node.js'
+import type { OneOff, OneOffRequest } from './one-off.js'
 import type { RebalancePlan } from './rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from './secret.js'
 import type { Service, ServiceSpec } from './service.js'
@@ -24,7 +26,7 @@ export interface TaskSelection {
  * The control API of a cluster. The leader's handlers implement it, the gRPC client offers it on every other manager,
  * and the Engine API uses it. A reference (`ref`) is an id, a full name or a unique prefix of an id. Errors are
  * `StatusError`s with Docker's texts. Updates name their base version, and are refused with `outOfSequence` if it is
- * not the current one.
+ * not the current one. Calls that may write a service's spec name their `actor`.
  */
 export interface Control {
   getCluster(): Promise<Cluster>
@@ -37,11 +39,21 @@ export interface Control {
 
   listServices(): Promise<Service[]>
   getService(ref: string): Promise<Service>
-  createService(spec: ServiceSpec): Promise<Service>
+  createService(spec: ServiceSpec, actor?: Actor): Promise<WrittenService>
   /** `rollback` restores the previous spec instead of the given one. `registryAuthFrom` is reserved. */
-  updateService(id: string, version: number, spec: ServiceSpec, rollback: boolean): Promise<Service>
+  updateService(
+    id: string,
+    version: number,
+    spec: ServiceSpec,
+    rollback: boolean,
+    actor?: Actor,
+  ): Promise<WrittenService>
   /** Starts a run of a service that has a schedule. It is the last one in the result's `runs`. */
   runService(ref: string): Promise<Service>
+  /** See one-off.ts. `removeService` with the id of its job ends it. */
+  createOneOff(request: OneOffRequest, actor?: Actor): Promise<OneOff>
+  /** Keeps a one-off from expiring. With `start`, its prepared task starts. */
+  renewOneOff(id: string, start: boolean): Promise<void>
   /** Lets an update go on from its canary. */
   promoteService(ref: string): Promise<void>
   removeService(ref: string): Promise<void>
@@ -60,6 +72,11 @@ export interface Control {
 
   /** Reports the effects that changes would have on the cluster now. Changes nothing. */
   plan(changes: ChangeRequest): Promise<ChangePlan>
+  /**
+   * Makes all of the changes or none. With `planId`, throws `conflict` unless that is still their plan. Throws `unsupported`
+   * only if the leader is too old for it.
+   */
+  apply(changes: ChangeRequest, planId?: string, actor?: Actor): Promise<ApplyResult>
 
   listNetworks(): Promise<Network[]>
   getNetwork(ref: string): Promise<Network>
@@ -71,13 +88,13 @@ export interface Control {
   getSecret(ref: string): Promise<Secret>
   createSecret(spec: SecretSpec): Promise<Secret>
   /** Only labels can change, or with `content` everything: see `NewContent`. */
-  updateSecret(id: string, version: number, spec: SecretSpec, content?: NewContent): Promise<Secret>
+  updateSecret(id: string, version: number, spec: SecretSpec, content?: NewContent, actor?: Actor): Promise<Secret>
   removeSecret(ref: string): Promise<void>
 
   listConfigs(): Promise<Config[]>
   getConfig(ref: string): Promise<Config>
   createConfig(spec: ConfigSpec): Promise<Config>
-  updateConfig(id: string, version: number, spec: ConfigSpec, content?: NewContent): Promise<Config>
+  updateConfig(id: string, version: number, spec: ConfigSpec, content?: NewContent, actor?: Actor): Promise<Config>
   removeConfig(ref: string): Promise<void>
 
   /** Cluster volumes. */
@@ -130,6 +147,11 @@ export interface Control {
    * throws `unsupported`.
    */
   mergedLogs(selector: LogSelector, options: LogOptions, signal: AbortSignal): AsyncIterable<MergedLogBatch>
+}
+
+/** A service after a write, with what the writer should know. A leader before 0.3.0 has no warnings. */
+export interface WrittenService extends Service {
+  warnings?: string[]
 }
 
 /**

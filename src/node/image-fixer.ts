@@ -10,8 +10,9 @@ import type { Service, ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { ImageIntent, ServiceImagesBackend } from '#api/services/image-backend.js'
 import { isDigest } from '#engine/image/descriptor.js'
-import { withNetworks } from '#manager/control/service-conflicts.js'
+import { withNetworkIds } from '#manager/specs/networks.js'
 import { listWithReleases, managersBefore } from '#manager/store/releases.js'
+import { withFileIds } from '#manager/store/resolve.js'
 import type { ReadTx } from '#manager/store/store.js'
 import { eligibleNodes, listNodes, shortIdOf, warnOfUnservedNodes } from './image-warnings.js'
 import { namedImageQuestion, readNamedImage, type NamedImage } from './named-image.js'
@@ -278,21 +279,13 @@ function isSameButForBuild(a: ServiceSpec, b: ServiceSpec): boolean {
   return deepEqual(toComparable(a), toComparable(b))
 }
 
-/** Stored specs have networks by id. A plan may name a network that does not exist yet. */
-function withNetworkIds(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
-  try {
-    return withNetworks(tx, spec)
-  } catch {
-    return spec
-  }
-}
-
 /**
  * Whether fixing the image would only restart tasks that run it: the service is from before images were fixed, nothing
  * else replaces its tasks, and they all were created after the image got its name.
  */
 function isRunningAlready(tx: ReadTx, stored: Service, next: ServiceSpec, image: FixedImage): boolean {
-  if (!taskSpecsEqual(stored.spec.task, withFixedImage(withNetworkIds(tx, next).task, undefined))) return false
+  if (!taskSpecsEqual(stored.spec.task, withFixedImage(withNetworkIds(tx, withFileIds(tx, next)).task, undefined)))
+    return false
   const wanted = tx.tasksByService(stored.id).filter(({ desiredState }) => desiredState <= TaskState.running)
   return (
     wanted.length > 0 &&

@@ -1,12 +1,6 @@
 import type { Timer } from '#base/clock.js'
-import {
-  canarySettingsOf,
-  hasCanaryFailed,
-  isCanaryTask,
-  type Canary,
-  type CanaryFigures,
-  type CanaryLimits,
-} from '#model/canary.js'
+import { obstacleTo } from '#model/activity.js'
+import { canarySettingsOf, isCanaryTask, type Canary, type CanaryFigures, type CanaryLimits } from '#model/canary.js'
 import { taskSpecsEqual } from '#model/equality.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
@@ -114,7 +108,7 @@ class Canaries implements LoopHandler {
 
     const { kind, reason } = judgeCanary(limits, { ...watch.figures, isRunning, isFresh })
     if (kind === 'rollback') {
-      rollBack(tx, id, `update rolled back because of its canary: ${reason}`)
+      rollBack(tx, id, `update rolled back because of its canary: ${reason}`, clock.nowMs())
       const outcome = tx.get('service', id)?.canary ? 'cannot roll back' : 'rolled back'
       const decision = { timeMs: clock.nowMs(), kind: 'canary-failed', reason: `${outcome} the canary: ${reason}` }
       recordDecision(tx, id, decision)
@@ -152,7 +146,7 @@ class Canaries implements LoopHandler {
 }
 
 function limitsOf(service: Service): CanaryLimits | undefined {
-  const isOpen = service.canary && !service.pendingDelete && !hasCanaryFailed(service)
+  const isOpen = service.canary && !obstacleTo('canary', service)
   return isOpen ? canarySettingsOf(service.spec)?.limits : undefined
 }
 

@@ -1,11 +1,15 @@
 import { deepEqual } from '#model/equality.js'
 import type { ServiceId } from '#model/ids.js'
 import { isUpdateOver, mayStart, UpdateState, type Service, type StartOrder } from '#model/service.js'
+import { preStartOwnerOf } from '#model/settings/own-labels.js'
 import { isPlaced } from '#model/task.js'
+import { fallbackOf } from '#model/worked.js'
+import { tryWriteSpec, writeSpec, type Origin } from '../../specs/write-spec.js'
+import { batch } from '../../store/batch.js'
 import type { ReadTx, WriteTx } from '../../store/store.js'
 import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
 import { rolloutProgress, unmetDependencies, type DependencyView } from './conditions.js'
-import { hookOf, jobName, jobSpec, outcomeOf, ownerOf } from './pre-start.js'
+import { hookOf, jobName, jobSpec, outcomeOf } from './pre-start.js'
 
 /**
  * Decides when the tasks of services that depend on others may start, and writes it into the service. The scheduler
@@ -39,18 +43,15 @@ class StartOrderLoop implements LoopHandler {
     while (this.dirty.size > 0) {
       const ids = [...this.dirty]
       this.dirty.clear()
-      await this.deps.store.update((tx) => {
-        for (const id of ids) this.advance(tx, id)
-      })
+      await batch(this.deps.store, ids, (tx, id) => this.advance(tx, id))
     }
   }
 
   private noteService(service: Service, removed: boolean): void {
-    const owner = ownerOf(service) as ServiceId | undefined
+    const owner = preStartOwnerOf(service) as ServiceId | undefined
     if (owner !== undefined) this.dirty.add(owner)
     const { dependsOn = [], preStart = [] } = service.spec.before ?? {}
-    if (!removed && !service.pendingDelete && dependsOn.length + preStart.length > 0)
-      this.followers.set(service.id, service)
+    if (!removed && dependsOn.length + preStart.length > 0) this.followers.set(service.id, service)
     else this.followers.delete(service.id)
     if (removed || this.followers.has(service.id)) this.dirty.add(service.id)
   }
@@ -68,7 +69,7 @@ class StartOrderLoop implements LoopHandler {
 
   private advance(tx: WriteTx, id: ServiceId): void {
     const service = tx.get('service', id)
-    if (!service || service.pendingDelete) return this.removeJobOf(tx, id)
+    if (!service) return this.removeJobOf(tx, id)
     if (!this.followers.has(id)) return
     if (mayStart(service, service.specVersion)) return this.followUpdates(tx, service)
     const order = this.orderOf(tx, service)
@@ -87,8 +88,10 @@ class StartOrderLoop implements LoopHandler {
   }
 
   /** The versions that have run may start again, also those from before the service depended on anything. */
-  private orderOf(tx: ReadTx, { id, specVersion, startOrder = { waitsFor: '', followed: {} } }: Service): StartOrder {
-    let readyVersion = startOrder.readyVersion ?? -1
+  private orderOf(tx: ReadTx, service: Service): StartOrder {
+    const { id, specVersion, startOrder = { waitsFor: '', followed: {} } } = service
+    const fallback = fallbackOf(service)?.specVersion ?? -1
+    let readyVersion = Math.max(startOrder.readyVersion ?? -1, fallback < specVersion ? fallback : -1)
     for (const task of tx.tasksByService(id))
       if (task.specVersion < specVersion && isPlaced(task)) readyVersion = Math.max(readyVersion, task.specVersion)
     return readyVersion < 0 ? startOrder : { ...startOrder, readyVersion }
@@ -119,26 +122,24 @@ class StartOrderLoop implements LoopHandler {
       next = at + 1
     }
     // A user's service may have the name by chance.
-    if (job && ownerOf(job) !== service.id) {
+    if (job && preStartOwnerOf(job) !== service.id) {
       this.write(tx, service, { ...order, waitsFor: `waits until there is no other service ${job.spec.name}` })
       return false
     }
     const hook = hooks[next]
     if (!hook) return true
     if (job) tx.remove('service', job.id)
-    tx.create('service', {
-      id: this.deps.ids.objectId() as ServiceId,
-      spec: jobSpec(service, hook, next),
-      specVersion: 0,
-      pendingDelete: false,
-      jobStatus: { jobIteration: 0, lastExecutionMs: this.deps.clock.nowMs() },
-    })
-    this.write(tx, service, { ...order, waitsFor: 'waits until its pre_start has completed' })
+    const id = this.deps.ids.objectId() as ServiceId
+    const spec = jobSpec(service, hook, next)
+    const refusal = tryWriteSpec(tx, { cause: 'pre-start', id, spec, owner: service }, this.origin())
+    const waitsFor =
+      refusal === undefined ? 'waits until its pre_start has completed' : `pre_start cannot run: ${refusal}`
+    this.write(tx, service, { ...order, waitsFor })
     return false
   }
 
   private removeJobOf(tx: WriteTx, id: ServiceId): void {
-    for (const job of tx.list('service')) if (ownerOf(job) === id) tx.remove('service', job.id)
+    for (const job of tx.list('service')) if (preStartOwnerOf(job) === id) tx.remove('service', job.id)
   }
 
   /** The versions of the services whose updates replace the tasks of this one. */
@@ -163,17 +164,21 @@ class StartOrderLoop implements LoopHandler {
       return state !== undefined && isUpdateOver(state) && order.followed[id] !== version
     })
     if (changed.length === 0) return
-    const { updateStatus: _, ...rest } = service
-    tx.update('service', {
-      ...rest,
-      spec: { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } },
-      specVersion: meta.version,
-      startOrder: {
-        ...order,
-        readyVersion: meta.version,
-        followed: { ...order.followed, ...Object.fromEntries(changed) },
+    const followed = { ...order.followed, ...Object.fromEntries(changed) }
+    writeSpec(
+      tx,
+      {
+        cause: 'restart',
+        // The new spec gets this version, and has nothing to wait for.
+        service: { ...service, startOrder: { ...order, readyVersion: meta.version, followed } },
+        spec: { ...spec, task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 } },
       },
-    })
+      this.origin(),
+    )
+  }
+
+  private origin(): Origin {
+    return { actor: { kind: 'loop', name: this.name }, nowMs: this.deps.clock.nowMs() }
   }
 
   private write(tx: WriteTx, service: Service, startOrder: StartOrder): void {

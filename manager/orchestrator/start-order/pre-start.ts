@@ -1,25 +1,13 @@
-import { autoscaleLabel } from '#model/autoscale.js'
-import { canaryLabel } from '#model/canary.js'
 import type { ContainerSpec } from '#model/container-spec.js'
 import { isSameImageName } from '#model/fixed-image.js'
-import { httpLabel } from '#model/http-route.js'
 import { isScheduleLabel } from '#model/job-schedule.js'
 import type { PreStartHook, Service, ServiceSpec, TaskSpec } from '#model/service.js'
+import { PreStartLabel, preStartOwnerOf } from '#model/settings/own-labels.js'
+import { isInherited } from '#model/settings/settings.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 
-/** Labels of the job that runs a service's `pre_start`: the service's id, its version, and the number of the hook. */
-const ownerLabel = 'skep.pre-start.service'
-const versionLabel = 'skep.pre-start.version'
-const hookLabel = 'skep.pre-start.hook'
-
-const isInherited = (label: string): boolean =>
-  label !== httpLabel && label !== autoscaleLabel && label !== canaryLabel && !isScheduleLabel(label)
-
-/** The id of the service that a job belongs to. Undefined for other services. */
-export function ownerOf({ spec }: Pick<Service, 'spec'>): string | undefined {
-  return spec.labels[ownerLabel]
-}
+const { owner: ownerLabel, version: versionLabel, hook: hookLabel } = PreStartLabel
 
 export function jobName(service: Pick<Service, 'spec'>): string {
   return `${service.spec.name}_pre-start`
@@ -28,7 +16,7 @@ export function jobName(service: Pick<Service, 'spec'>): string {
 /** The number of the hook that a job runs. Undefined if it is for another version of the service. */
 export function hookOf(job: Service, service: Service): number | undefined {
   const { [versionLabel]: version, [hookLabel]: hook } = job.spec.labels
-  return ownerOf(job) === service.id && version === String(service.specVersion) ? Number(hook) : undefined
+  return preStartOwnerOf(job) === service.id && version === String(service.specVersion) ? Number(hook) : undefined
 }
 
 /** The service's fixed image does not hold for a hook with another image. */
@@ -41,44 +29,49 @@ function withImage(container: ContainerSpec, image: string): ContainerSpec {
 /** A job with the settings of the service's tasks, and the command of one hook. */
 export function jobSpec(service: Service, hook: PreStartHook, index: number): ServiceSpec {
   const { spec } = service
-  const { container, placement, restart: _, ...task } = spec.task
   const runs = hook.perReplica && spec.mode.kind === 'replicated' ? Math.max(1, spec.mode.replicas) : 1
   return {
     name: jobName(service),
     labels: {
-      ...Object.fromEntries(Object.entries(spec.labels).filter(([key]) => isInherited(key))),
+      ...Object.fromEntries(Object.entries(spec.labels).filter(([key]) => isInherited(key) && !isScheduleLabel(key))),
       [ownerLabel]: service.id,
       [versionLabel]: String(service.specVersion),
       [hookLabel]: String(index),
     },
-    task: {
-      ...task,
-      ...jobResources(spec.task),
-      ...(container && {
-        container: {
-          ...withImage(container, hook.image),
-          args: hook.command.length > 0 ? hook.command : container.args,
-          env: [...container.env, ...hook.env],
-          user: hook.user || container.user,
-          dir: hook.dir || container.dir,
-          ...(hook.privileged && { privileged: true }),
-          healthCheck: { ...noHealthCheck },
-          postStart: [],
-          preStop: [],
-        },
-      }),
-      ...(placement && { placement: { ...placement, maxReplicas: 0 } }),
-      restart: { condition: 'none', maxAttempts: 0, windowNs: 0 },
-      // The service's own tasks have its names and addresses.
-      networks: task.networks.map(({ target, driverOptions }) => ({
-        target,
-        driverOptions,
-        aliases: [],
-        addresses: [],
-      })),
-    },
+    task: commandTask(spec.task, hook),
     mode: { kind: 'replicatedJob', maxConcurrent: 1, totalCompletions: runs },
     networks: [],
+  }
+}
+
+/** A task with the settings of a service's tasks, which runs the hook's command once. */
+export function commandTask(spec: TaskSpec, hook: PreStartHook): TaskSpec {
+  const { container, placement, restart: _, ...task } = spec
+  return {
+    ...task,
+    ...jobResources(spec),
+    ...(container && {
+      container: {
+        ...withImage(container, hook.image),
+        args: hook.command.length > 0 ? hook.command : container.args,
+        env: [...container.env, ...hook.env],
+        user: hook.user || container.user,
+        dir: hook.dir || container.dir,
+        ...(hook.privileged && { privileged: true }),
+        healthCheck: { ...noHealthCheck },
+        postStart: [],
+        preStop: [],
+      },
+    }),
+    ...(placement && { placement: { ...placement, maxReplicas: 0 } }),
+    restart: { condition: 'none', maxAttempts: 0, windowNs: 0 },
+    // The service's own tasks have its names and addresses.
+    networks: task.networks.map(({ target, driverOptions }) => ({
+      target,
+      driverOptions,
+      aliases: [],
+      addresses: [],
+    })),
   }
 }
 

@@ -1,5 +1,6 @@
 import { must } from '#base/assert.js'
 import { invalid } from '#base/errors.js'
+import { autoscaleWarningsOf } from '#model/autoscale-warnings.js'
 import { deepEqual } from '#model/equality.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Exchange } from '../exchange.js'
@@ -8,12 +9,12 @@ import { takeLookUp } from '../images/look-ups.js'
 import { rawAuthHeader, withAuth } from '../registry-auth.js'
 import type { Handler, Route } from '../route.js'
 import type { ApiDeps } from '../backends.js'
-import { autoscaleWarningsOf } from './autoscale-warnings.js'
 import { completeSpec, type CompletionDeps } from './completed-spec.js'
 import { decodeServiceSpec } from './empty-objects.js'
 import { encodeRun, encodeService, withDefaults } from './encode.js'
 import { serviceLogHandlers } from './log-handlers.js'
 import { mergedLogHandler } from './merged-log-handler.js'
+import { oneOffRoutes } from './one-off-handlers.js'
 import { volumeWarningsOf } from './volume-warnings.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'randomName'> & CompletionDeps
@@ -32,6 +33,7 @@ export function serviceRoutes(deps: Deps): Route[] {
     { method: 'POST', path: '/skep/v1/services/:id/run', handle: handlers.run },
     { method: 'POST', path: '/skep/v1/services/:id/promote', handle: handlers.promote },
     { method: 'GET', path: '/skep/v1/logs', handle: mergedLogHandler(deps.swarm) },
+    ...oneOffRoutes(deps),
   ]
 }
 
@@ -78,7 +80,8 @@ function serviceHandlers(deps: Deps) {
     const named = sent.name === '' ? { ...sent, name: randomName() } : sent
     const intent = { wasLookedUp: isLookedUp(exchange, sent), isRollback: false }
     const { spec, warnings } = await completeSpec(deps, named, undefined, intent)
-    const created = await control.createService(spec)
+    const created = await control.createService(spec, exchange.actor)
+    warnings.push(...(created.warnings ?? []))
     warnings.push(...autoscaleWarningsOf(spec, created.spec))
     warnings.push(...(await volumeWarningsOf(control, created)))
     exchange.json(201, { ID: created.id, ...(warnings.length > 0 && { Warnings: warnings }) })
@@ -109,7 +112,8 @@ function serviceHandlers(deps: Deps) {
     const known = authFrom === 'previous-spec' ? service.previousSpec : service.spec
     const auth = rawAuthHeader(exchange.headers) ?? known?.task.container?.registryAuth
     const { spec: wanted, warnings } = await completeSpec(deps, withAuth(spec, auth), service, intent)
-    const updated = await control.updateService(service.id, version, wanted, intent.isRollback)
+    const updated = await control.updateService(service.id, version, wanted, intent.isRollback, exchange.actor)
+    warnings.push(...(updated.warnings ?? []))
     if (!intent.isRollback) warnings.push(...autoscaleWarningsOf(wanted, updated.spec, service.spec))
     warnings.push(...(await volumeWarningsOf(control, updated, deepEqual(service.spec, updated.spec))))
     exchange.json(200, { Warnings: warnings })

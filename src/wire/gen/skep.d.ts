@@ -7959,6 +7959,243 @@ export namespace skep {
         }
 
         /**
+         * Properties of a OneOffRequest.
+         * @deprecated Use skep.v1.OneOffRequest.$Properties instead.
+         */
+        interface IOneOffRequest extends skep.v1.OneOffRequest.$Properties {
+        }
+
+        /** Represents a OneOffRequest. */
+        class OneOffRequest {
+
+            /**
+             * Constructs a new OneOffRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.OneOffRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OneOffRequest ref. */
+            ref: string;
+
+            /** OneOffRequest command. */
+            command: string[];
+
+            /** OneOffRequest tty. */
+            tty: boolean;
+
+            /** OneOffRequest openStdin. */
+            openStdin: boolean;
+
+            /** OneOffRequest sharesVolumes. */
+            sharesVolumes: boolean;
+
+            /**
+             * Creates a new OneOffRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OneOffRequest instance
+             */
+            static create(properties: skep.v1.OneOffRequest.$Shape): skep.v1.OneOffRequest & skep.v1.OneOffRequest.$Shape;
+            static create(properties?: skep.v1.OneOffRequest.$Properties): skep.v1.OneOffRequest;
+
+            /**
+             * Encodes the specified OneOffRequest message. Does not implicitly {@link skep.v1.OneOffRequest.verify|verify} messages.
+             * @param message OneOffRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.OneOffRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a OneOffRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.OneOffRequest & skep.v1.OneOffRequest.$Shape} OneOffRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OneOffRequest & skep.v1.OneOffRequest.$Shape;
+        }
+
+        namespace OneOffRequest {
+
+            /** Properties of a OneOffRequest. */
+            interface $Properties {
+
+                /** OneOffRequest ref */
+                ref?: (string|null);
+
+                /** OneOffRequest command */
+                command?: (string[]|null);
+
+                /** OneOffRequest tty */
+                tty?: (boolean|null);
+
+                /** OneOffRequest openStdin */
+                openStdin?: (boolean|null);
+
+                /** OneOffRequest sharesVolumes */
+                sharesVolumes?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a OneOffRequest. */
+            type $Shape = skep.v1.OneOffRequest.$Properties;
+        }
+
+        /**
+         * Properties of a OneOff.
+         * @deprecated Use skep.v1.OneOff.$Properties instead.
+         */
+        interface IOneOff extends skep.v1.OneOff.$Properties {
+        }
+
+        /** Represents a OneOff. */
+        class OneOff {
+
+            /**
+             * Constructs a new OneOff.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.OneOff.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OneOff serviceId. */
+            serviceId: string;
+
+            /** OneOff taskId. */
+            taskId: string;
+
+            /** OneOff warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new OneOff instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OneOff instance
+             */
+            static create(properties: skep.v1.OneOff.$Shape): skep.v1.OneOff & skep.v1.OneOff.$Shape;
+            static create(properties?: skep.v1.OneOff.$Properties): skep.v1.OneOff;
+
+            /**
+             * Encodes the specified OneOff message. Does not implicitly {@link skep.v1.OneOff.verify|verify} messages.
+             * @param message OneOff message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.OneOff.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a OneOff message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.OneOff & skep.v1.OneOff.$Shape} OneOff
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OneOff & skep.v1.OneOff.$Shape;
+        }
+
+        namespace OneOff {
+
+            /** Properties of a OneOff. */
+            interface $Properties {
+
+                /** OneOff serviceId */
+                serviceId?: (string|null);
+
+                /** OneOff taskId */
+                taskId?: (string|null);
+
+                /** OneOff warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a OneOff. */
+            type $Shape = skep.v1.OneOff.$Properties;
+        }
+
+        /**
+         * Properties of a RenewOneOffRequest.
+         * @deprecated Use skep.v1.RenewOneOffRequest.$Properties instead.
+         */
+        interface IRenewOneOffRequest extends skep.v1.RenewOneOffRequest.$Properties {
+        }
+
+        /** Represents a RenewOneOffRequest. */
+        class RenewOneOffRequest {
+
+            /**
+             * Constructs a new RenewOneOffRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.RenewOneOffRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RenewOneOffRequest id. */
+            id: string;
+
+            /** RenewOneOffRequest start. */
+            start: boolean;
+
+            /**
+             * Creates a new RenewOneOffRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RenewOneOffRequest instance
+             */
+            static create(properties: skep.v1.RenewOneOffRequest.$Shape): skep.v1.RenewOneOffRequest & skep.v1.RenewOneOffRequest.$Shape;
+            static create(properties?: skep.v1.RenewOneOffRequest.$Properties): skep.v1.RenewOneOffRequest;
+
+            /**
+             * Encodes the specified RenewOneOffRequest message. Does not implicitly {@link skep.v1.RenewOneOffRequest.verify|verify} messages.
+             * @param message RenewOneOffRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.RenewOneOffRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RenewOneOffRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.RenewOneOffRequest & skep.v1.RenewOneOffRequest.$Shape} RenewOneOffRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.RenewOneOffRequest & skep.v1.RenewOneOffRequest.$Shape;
+        }
+
+        namespace RenewOneOffRequest {
+
+            /** Properties of a RenewOneOffRequest. */
+            interface $Properties {
+
+                /** RenewOneOffRequest id */
+                id?: (string|null);
+
+                /** RenewOneOffRequest start */
+                start?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RenewOneOffRequest. */
+            type $Shape = skep.v1.RenewOneOffRequest.$Properties;
+        }
+
+        /**
          * Properties of a RemoveNodeRequest.
          * @deprecated Use skep.v1.RemoveNodeRequest.$Properties instead.
          */
@@ -9206,6 +9443,71 @@ export namespace skep {
 
             /** Shape of an UpdateServiceRequest. */
             type $Shape = skep.v1.UpdateServiceRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ServiceWarnings.
+         * @deprecated Use skep.v1.ServiceWarnings.$Properties instead.
+         */
+        interface IServiceWarnings extends skep.v1.ServiceWarnings.$Properties {
+        }
+
+        /** Represents a ServiceWarnings. */
+        class ServiceWarnings {
+
+            /**
+             * Constructs a new ServiceWarnings.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ServiceWarnings.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ServiceWarnings warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new ServiceWarnings instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ServiceWarnings instance
+             */
+            static create(properties: skep.v1.ServiceWarnings.$Shape): skep.v1.ServiceWarnings & skep.v1.ServiceWarnings.$Shape;
+            static create(properties?: skep.v1.ServiceWarnings.$Properties): skep.v1.ServiceWarnings;
+
+            /**
+             * Encodes the specified ServiceWarnings message. Does not implicitly {@link skep.v1.ServiceWarnings.verify|verify} messages.
+             * @param message ServiceWarnings message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ServiceWarnings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ServiceWarnings message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ServiceWarnings & skep.v1.ServiceWarnings.$Shape} ServiceWarnings
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceWarnings & skep.v1.ServiceWarnings.$Shape;
+        }
+
+        namespace ServiceWarnings {
+
+            /** Properties of a ServiceWarnings. */
+            interface $Properties {
+
+                /** ServiceWarnings warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ServiceWarnings. */
+            type $Shape = skep.v1.ServiceWarnings.$Properties;
         }
 
         /**
@@ -10765,6 +11067,15 @@ export namespace skep {
             /** ChangeRequest rolledBackServices. */
             rolledBackServices: string[];
 
+            /** ChangeRequest stack. */
+            stack?: (string|null);
+
+            /** ChangeRequest prune. */
+            prune?: (boolean|null);
+
+            /** ChangeRequest external. */
+            external: string[];
+
             /**
              * Creates a new ChangeRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -10815,12 +11126,252 @@ export namespace skep {
                 /** ChangeRequest rolledBackServices */
                 rolledBackServices?: (string[]|null);
 
+                /** ChangeRequest stack */
+                stack?: (string|null);
+
+                /** ChangeRequest prune */
+                prune?: (boolean|null);
+
+                /** ChangeRequest external */
+                external?: (string[]|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a ChangeRequest. */
             type $Shape = skep.v1.ChangeRequest.$Properties;
+        }
+
+        /**
+         * Properties of an ApplyRequest.
+         * @deprecated Use skep.v1.ApplyRequest.$Properties instead.
+         */
+        interface IApplyRequest extends skep.v1.ApplyRequest.$Properties {
+        }
+
+        /** Represents an ApplyRequest. */
+        class ApplyRequest {
+
+            /**
+             * Constructs a new ApplyRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ApplyRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ApplyRequest changes. */
+            changes?: (skep.v1.ChangeRequest.$Properties|null);
+
+            /** ApplyRequest planId. */
+            planId?: (string|null);
+
+            /**
+             * Creates a new ApplyRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ApplyRequest instance
+             */
+            static create(properties: skep.v1.ApplyRequest.$Shape): skep.v1.ApplyRequest & skep.v1.ApplyRequest.$Shape;
+            static create(properties?: skep.v1.ApplyRequest.$Properties): skep.v1.ApplyRequest;
+
+            /**
+             * Encodes the specified ApplyRequest message. Does not implicitly {@link skep.v1.ApplyRequest.verify|verify} messages.
+             * @param message ApplyRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ApplyRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ApplyRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ApplyRequest & skep.v1.ApplyRequest.$Shape} ApplyRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ApplyRequest & skep.v1.ApplyRequest.$Shape;
+        }
+
+        namespace ApplyRequest {
+
+            /** Properties of an ApplyRequest. */
+            interface $Properties {
+
+                /** ApplyRequest changes */
+                changes?: (skep.v1.ChangeRequest.$Properties|null);
+
+                /** ApplyRequest planId */
+                planId?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ApplyRequest. */
+            type $Shape = skep.v1.ApplyRequest.$Properties;
+        }
+
+        /**
+         * Properties of an ApplyResult.
+         * @deprecated Use skep.v1.ApplyResult.$Properties instead.
+         */
+        interface IApplyResult extends skep.v1.ApplyResult.$Properties {
+        }
+
+        /** Represents an ApplyResult. */
+        class ApplyResult {
+
+            /**
+             * Constructs a new ApplyResult.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.ApplyResult.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ApplyResult changes. */
+            changes: skep.v1.AppliedChange.$Properties[];
+
+            /** ApplyResult errors. */
+            errors: string[];
+
+            /**
+             * Creates a new ApplyResult instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ApplyResult instance
+             */
+            static create(properties: skep.v1.ApplyResult.$Shape): skep.v1.ApplyResult & skep.v1.ApplyResult.$Shape;
+            static create(properties?: skep.v1.ApplyResult.$Properties): skep.v1.ApplyResult;
+
+            /**
+             * Encodes the specified ApplyResult message. Does not implicitly {@link skep.v1.ApplyResult.verify|verify} messages.
+             * @param message ApplyResult message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.ApplyResult.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an ApplyResult message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.ApplyResult & skep.v1.ApplyResult.$Shape} ApplyResult
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ApplyResult & skep.v1.ApplyResult.$Shape;
+        }
+
+        namespace ApplyResult {
+
+            /** Properties of an ApplyResult. */
+            interface $Properties {
+
+                /** ApplyResult changes */
+                changes?: (skep.v1.AppliedChange.$Properties[]|null);
+
+                /** ApplyResult errors */
+                errors?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an ApplyResult. */
+            type $Shape = skep.v1.ApplyResult.$Properties;
+        }
+
+        /**
+         * Properties of an AppliedChange.
+         * @deprecated Use skep.v1.AppliedChange.$Properties instead.
+         */
+        interface IAppliedChange extends skep.v1.AppliedChange.$Properties {
+        }
+
+        /** Represents an AppliedChange. */
+        class AppliedChange {
+
+            /**
+             * Constructs a new AppliedChange.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.AppliedChange.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** AppliedChange kind. */
+            kind: string;
+
+            /** AppliedChange name. */
+            name: string;
+
+            /** AppliedChange id. */
+            id: string;
+
+            /** AppliedChange action. */
+            action: string;
+
+            /** AppliedChange warnings. */
+            warnings: string[];
+
+            /**
+             * Creates a new AppliedChange instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns AppliedChange instance
+             */
+            static create(properties: skep.v1.AppliedChange.$Shape): skep.v1.AppliedChange & skep.v1.AppliedChange.$Shape;
+            static create(properties?: skep.v1.AppliedChange.$Properties): skep.v1.AppliedChange;
+
+            /**
+             * Encodes the specified AppliedChange message. Does not implicitly {@link skep.v1.AppliedChange.verify|verify} messages.
+             * @param message AppliedChange message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.AppliedChange.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AppliedChange message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.AppliedChange & skep.v1.AppliedChange.$Shape} AppliedChange
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AppliedChange & skep.v1.AppliedChange.$Shape;
+        }
+
+        namespace AppliedChange {
+
+            /** Properties of an AppliedChange. */
+            interface $Properties {
+
+                /** AppliedChange kind */
+                kind?: (string|null);
+
+                /** AppliedChange name */
+                name?: (string|null);
+
+                /** AppliedChange id */
+                id?: (string|null);
+
+                /** AppliedChange action */
+                action?: (string|null);
+
+                /** AppliedChange warnings */
+                warnings?: (string[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an AppliedChange. */
+            type $Shape = skep.v1.AppliedChange.$Properties;
         }
 
         /**
@@ -11439,9 +11990,6 @@ export namespace skep {
             /** Service jobStatus. */
             jobStatus?: (skep.v1.JobStatus.$Properties|null);
 
-            /** Service pendingDelete. */
-            pendingDelete: boolean;
-
             /** Service startOrder. */
             startOrder?: (skep.v1.StartOrder.$Properties|null);
 
@@ -11465,6 +12013,9 @@ export namespace skep {
 
             /** Service sleep. */
             sleep?: (skep.v1.SleepPhase.$Properties|null);
+
+            /** Service worked. */
+            worked?: (skep.v1.Worked.$Properties|null);
 
             /**
              * Creates a new Service instance using the specified properties.
@@ -11525,9 +12076,6 @@ export namespace skep {
                 /** Service jobStatus */
                 jobStatus?: (skep.v1.JobStatus.$Properties|null);
 
-                /** Service pendingDelete */
-                pendingDelete?: (boolean|null);
-
                 /** Service startOrder */
                 startOrder?: (skep.v1.StartOrder.$Properties|null);
 
@@ -11552,12 +12100,86 @@ export namespace skep {
                 /** Service sleep */
                 sleep?: (skep.v1.SleepPhase.$Properties|null);
 
+                /** Service worked */
+                worked?: (skep.v1.Worked.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a Service. */
             type $Shape = skep.v1.Service.$Properties;
+        }
+
+        /**
+         * Properties of a Worked.
+         * @deprecated Use skep.v1.Worked.$Properties instead.
+         */
+        interface IWorked extends skep.v1.Worked.$Properties {
+        }
+
+        /** Represents a Worked. */
+        class Worked {
+
+            /**
+             * Constructs a new Worked.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.Worked.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Worked current. */
+            current: boolean;
+
+            /** Worked previous. */
+            previous: boolean;
+
+            /**
+             * Creates a new Worked instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Worked instance
+             */
+            static create(properties: skep.v1.Worked.$Shape): skep.v1.Worked & skep.v1.Worked.$Shape;
+            static create(properties?: skep.v1.Worked.$Properties): skep.v1.Worked;
+
+            /**
+             * Encodes the specified Worked message. Does not implicitly {@link skep.v1.Worked.verify|verify} messages.
+             * @param message Worked message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.Worked.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Worked message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.Worked & skep.v1.Worked.$Shape} Worked
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Worked & skep.v1.Worked.$Shape;
+        }
+
+        namespace Worked {
+
+            /** Properties of a Worked. */
+            interface $Properties {
+
+                /** Worked current */
+                current?: (boolean|null);
+
+                /** Worked previous */
+                previous?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Worked. */
+            type $Shape = skep.v1.Worked.$Properties;
         }
 
         /**
@@ -16318,6 +16940,9 @@ export namespace skep {
             /** StoreChange released. */
             released: skep.v1.ReleasedAddress.$Properties[];
 
+            /** StoreChange writeId. */
+            writeId?: (string|null);
+
             /**
              * Creates a new StoreChange instance using the specified properties.
              * @param [properties] Properties to set
@@ -16359,6 +16984,9 @@ export namespace skep {
                 /** StoreChange released */
                 released?: (skep.v1.ReleasedAddress.$Properties[]|null);
 
+                /** StoreChange writeId */
+                writeId?: (string|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
@@ -16368,6 +16996,7 @@ export namespace skep {
               actions?: skep.v1.StoreAction.$Shape[]|null;
               timeMs?: number|null;
               released?: skep.v1.ReleasedAddress.$Shape[]|null;
+              writeId?: string|null;
               $unknowns?: Uint8Array[];
             };
         }
@@ -18103,6 +18732,9 @@ export namespace skep {
             /** NetworkEndpoint starting. */
             starting?: (boolean|null);
 
+            /** NetworkEndpoint ownPorts. */
+            ownPorts?: (skep.v1.OwnPorts.$Properties|null);
+
             /**
              * Creates a new NetworkEndpoint instance using the specified properties.
              * @param [properties] Properties to set
@@ -18168,12 +18800,80 @@ export namespace skep {
                 /** NetworkEndpoint starting */
                 starting?: (boolean|null);
 
+                /** NetworkEndpoint ownPorts */
+                ownPorts?: (skep.v1.OwnPorts.$Properties|null);
+
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
             }
 
             /** Shape of a NetworkEndpoint. */
             type $Shape = skep.v1.NetworkEndpoint.$Properties;
+        }
+
+        /**
+         * Properties of an OwnPorts.
+         * @deprecated Use skep.v1.OwnPorts.$Properties instead.
+         */
+        interface IOwnPorts extends skep.v1.OwnPorts.$Properties {
+        }
+
+        /** Represents an OwnPorts. */
+        class OwnPorts {
+
+            /**
+             * Constructs a new OwnPorts.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: skep.v1.OwnPorts.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** OwnPorts byRoutePort. */
+            byRoutePort: { [k: string]: number };
+
+            /**
+             * Creates a new OwnPorts instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns OwnPorts instance
+             */
+            static create(properties: skep.v1.OwnPorts.$Shape): skep.v1.OwnPorts & skep.v1.OwnPorts.$Shape;
+            static create(properties?: skep.v1.OwnPorts.$Properties): skep.v1.OwnPorts;
+
+            /**
+             * Encodes the specified OwnPorts message. Does not implicitly {@link skep.v1.OwnPorts.verify|verify} messages.
+             * @param message OwnPorts message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: skep.v1.OwnPorts.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OwnPorts message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {skep.v1.OwnPorts & skep.v1.OwnPorts.$Shape} OwnPorts
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnPorts & skep.v1.OwnPorts.$Shape;
+        }
+
+        namespace OwnPorts {
+
+            /** Properties of an OwnPorts. */
+            interface $Properties {
+
+                /** OwnPorts byRoutePort */
+                byRoutePort?: ({ [k: string]: number }|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an OwnPorts. */
+            type $Shape = skep.v1.OwnPorts.$Properties;
         }
 
         /**

@@ -1,5 +1,5 @@
 import type { ManualBackup } from '#model/backup-record.js'
-import type { ChangePlan, ChangeRequest } from '#model/change-plan.js'
+import type { ApplyResult, ChangePlan, ChangeRequest } from '#model/change-plan.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type {
   ClusterEvent,
@@ -9,9 +9,11 @@ import type {
   ServiceTaskCounts,
   TaskSelection,
   TokenRotation,
+  WrittenService,
 } from '#model/control.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
+import type { OneOff, OneOffRequest } from '#model/one-off.js'
 import type { RebalancePlan } from '#model/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
@@ -53,10 +55,20 @@ export interface ListPart<T> {
 
 const managers: readonly CallerRole[] = ['manager']
 const readOnly = { readOnly: true }
-const onceOnly = { onceOnly: true }
 const refCodec = codec<RefRequest>(skep.v1.RefRequest)
 const get = <T>(object: Codec<T>) => unary(refCodec, object, managers, readOnly)
 const remove = unary(refCodec, emptyCodec, managers)
+
+const warningsCodec = codec<{ warnings: string[] }>(skep.v1.ServiceWarnings)
+/** A `Service` and its `ServiceWarnings`, one after the other. Each decoder skips the fields of the other message. */
+const writtenServiceCodec: Codec<WrittenService> = {
+  encode: (written) => Buffer.concat(writtenServiceCodec.encodeParts(written)),
+  encodeParts: ({ warnings = [], ...written }) => [serviceCodec.encode(written), warningsCodec.encode({ warnings })],
+  decode(bytes) {
+    const { warnings } = warningsCodec.decode(bytes)
+    return { ...serviceCodec.decode(bytes), ...(warnings.length > 0 && { warnings }) }
+  },
+}
 
 /** `Control` over gRPC: one method for each of its methods, with the same name. */
 export const controlService = service('Control', {
@@ -65,24 +77,24 @@ export const controlService = service('Control', {
     codec<{ version: number; spec: ClusterSpec; rotate: TokenRotation }>(skep.v1.UpdateClusterRequest),
     clusterCodec,
     managers,
-    onceOnly,
   ),
 
   listNodes: serverStream(emptyCodec, codec<ListPart<Node>>(skep.v1.NodesPart), managers, readOnly),
   getNode: get(nodeCodec),
-  updateNode: unary(codec<UpdateRequest<NodeSpec>>(skep.v1.UpdateNodeRequest), nodeCodec, managers, onceOnly),
+  updateNode: unary(codec<UpdateRequest<NodeSpec>>(skep.v1.UpdateNodeRequest), nodeCodec, managers),
   removeNode: unary(codec<{ ref: string; force: boolean }>(skep.v1.RemoveNodeRequest), emptyCodec, managers),
 
   listServices: serverStream(emptyCodec, codec<ListPart<Service>>(skep.v1.ServicesPart), managers, readOnly),
   getService: get(serviceCodec),
-  createService: unary(codec<{ spec: ServiceSpec }>(skep.v1.CreateServiceRequest), serviceCodec, managers, onceOnly),
+  createService: unary(codec<{ spec: ServiceSpec }>(skep.v1.CreateServiceRequest), writtenServiceCodec, managers),
   updateService: unary(
     codec<UpdateRequest<ServiceSpec> & { rollback: boolean }>(skep.v1.UpdateServiceRequest),
-    serviceCodec,
+    writtenServiceCodec,
     managers,
-    onceOnly,
   ),
   runService: unary(refCodec, serviceCodec, managers),
+  createOneOff: unary(codec<OneOffRequest>(skep.v1.OneOffRequest), codec<OneOff>(skep.v1.OneOff), managers),
+  renewOneOff: unary(codec<{ id: string; start: boolean }>(skep.v1.RenewOneOffRequest), emptyCodec, managers),
   promoteService: remove,
   removeService: remove,
   serviceStatuses: serverStream(
@@ -109,6 +121,11 @@ export const controlService = service('Control', {
   removeTask: remove,
 
   plan: unary(codec<ChangeRequest>(skep.v1.ChangeRequest), codec<ChangePlan>(skep.v1.ChangePlan), managers, readOnly),
+  apply: unary(
+    codec<{ changes: ChangeRequest; planId?: string }>(skep.v1.ApplyRequest),
+    codec<ApplyResult>(skep.v1.ApplyResult),
+    managers,
+  ),
 
   volumeWarnings: unary(
     codec<{ serviceId?: string; nodeId?: string; onlyWaits?: boolean }>(skep.v1.VolumeWarningsRequest),
@@ -117,7 +134,7 @@ export const controlService = service('Control', {
     readOnly,
   ),
 
-  moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers, onceOnly),
+  moveVolume: unary(codec<MoveRequest>(skep.v1.MoveVolumeRequest), volumeMoveCodec, managers),
   listVolumeMoves: serverStream(emptyCodec, codec<ListPart<VolumeMove>>(skep.v1.VolumeMovesPart), managers, readOnly),
   cancelVolumeMove: unary(refCodec, volumeMoveCodec, managers),
   rebalance: unary(emptyCodec, emptyCodec, managers),
@@ -131,40 +148,30 @@ export const controlService = service('Control', {
     managers,
     readOnly,
   ),
-  promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers, onceOnly),
+  promoteVolume: unary(codec<PromotionRequest>(skep.v1.PromotionRequest), volumeMoveCodec, managers),
   planDrain: unary(refCodec, codec<{ moves: PlannedMove[] }>(skep.v1.DrainPlan), managers, readOnly),
 
   listNetworks: serverStream(emptyCodec, codec<ListPart<Network>>(skep.v1.NetworksPart), managers, readOnly),
   getNetwork: get(networkCodec),
-  createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers, onceOnly),
+  createNetwork: unary(codec<{ spec: NetworkSpec }>(skep.v1.CreateNetworkRequest), networkCodec, managers),
   removeNetwork: remove,
 
   listSecrets: serverStream(emptyCodec, codec<ListPart<Secret>>(skep.v1.SecretsPart), managers, readOnly),
   getSecret: get(secretCodec),
-  createSecret: unary(codec<{ spec: SecretSpec }>(skep.v1.CreateSecretRequest), secretCodec, managers, onceOnly),
-  updateSecret: unary(
-    codec<UpdateFileRequest<SecretSpec>>(skep.v1.UpdateSecretRequest),
-    secretCodec,
-    managers,
-    onceOnly,
-  ),
+  createSecret: unary(codec<{ spec: SecretSpec }>(skep.v1.CreateSecretRequest), secretCodec, managers),
+  updateSecret: unary(codec<UpdateFileRequest<SecretSpec>>(skep.v1.UpdateSecretRequest), secretCodec, managers),
   removeSecret: remove,
 
   listConfigs: serverStream(emptyCodec, codec<ListPart<Config>>(skep.v1.ConfigsPart), managers, readOnly),
   getConfig: get(configCodec),
-  createConfig: unary(codec<{ spec: ConfigSpec }>(skep.v1.CreateConfigRequest), configCodec, managers, onceOnly),
-  updateConfig: unary(
-    codec<UpdateFileRequest<ConfigSpec>>(skep.v1.UpdateConfigRequest),
-    configCodec,
-    managers,
-    onceOnly,
-  ),
+  createConfig: unary(codec<{ spec: ConfigSpec }>(skep.v1.CreateConfigRequest), configCodec, managers),
+  updateConfig: unary(codec<UpdateFileRequest<ConfigSpec>>(skep.v1.UpdateConfigRequest), configCodec, managers),
   removeConfig: remove,
 
   listVolumes: serverStream(emptyCodec, codec<ListPart<Volume>>(skep.v1.VolumesPart), managers, readOnly),
   getVolume: get(volumeCodec),
-  createVolume: unary(codec<{ spec: VolumeSpec }>(skep.v1.CreateVolumeRequest), volumeCodec, managers, onceOnly),
-  updateVolume: unary(codec<UpdateRequest<VolumeSpec>>(skep.v1.UpdateVolumeRequest), volumeCodec, managers, onceOnly),
+  createVolume: unary(codec<{ spec: VolumeSpec }>(skep.v1.CreateVolumeRequest), volumeCodec, managers),
+  updateVolume: unary(codec<UpdateRequest<VolumeSpec>>(skep.v1.UpdateVolumeRequest), volumeCodec, managers),
   removeVolume: unary(codec<{ ref: string; force: boolean }>(skep.v1.RemoveVolumeRequest), emptyCodec, managers),
 
   watch: serverStream(emptyCodec, codec<{ events: ClusterEvent[] }>(skep.v1.ClusterEventBatch), managers),
@@ -199,9 +206,12 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
 
     listServices: () => parts(control.listServices()),
     getService: ({ ref }) => control.getService(ref),
-    createService: ({ spec }) => control.createService(spec),
-    updateService: ({ id, version, spec, rollback }) => control.updateService(id, version, spec, rollback),
+    createService: ({ spec }, { actor }) => control.createService(spec, actor),
+    updateService: ({ id, version, spec, rollback }, { actor }) =>
+      control.updateService(id, version, spec, rollback, actor),
     runService: ({ ref }) => control.runService(ref),
+    createOneOff: (request, { actor }) => control.createOneOff(request, actor),
+    renewOneOff: ({ id, start }) => done(control.renewOneOff(id, start)),
     promoteService: ({ ref }) => done(control.promoteService(ref)),
     removeService: ({ ref }) => done(control.removeService(ref)),
     serviceStatuses: async function* ({ ids }) {
@@ -217,6 +227,7 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     removeTask: ({ ref }) => done(control.removeTask(ref)),
 
     plan: (changes) => control.plan(changes),
+    apply: ({ changes, planId }, { actor }) => control.apply(changes, planId, actor),
     volumeWarnings: async (about) => ({ warnings: await control.volumeWarnings(about) }),
 
     moveVolume: (request) => control.moveVolume(request),
@@ -239,13 +250,15 @@ export function controlHandlers(control: Control): Handlers<ControlMethods> {
     listSecrets: () => parts(control.listSecrets()),
     getSecret: ({ ref }) => control.getSecret(ref),
     createSecret: ({ spec }) => control.createSecret(spec),
-    updateSecret: ({ id, version, spec, content }) => control.updateSecret(id, version, spec, content),
+    updateSecret: ({ id, version, spec, content }, { actor }) =>
+      control.updateSecret(id, version, spec, content, actor),
     removeSecret: ({ ref }) => done(control.removeSecret(ref)),
 
     listConfigs: () => parts(control.listConfigs(), (config) => config.spec.data.length),
     getConfig: ({ ref }) => control.getConfig(ref),
     createConfig: ({ spec }) => control.createConfig(spec),
-    updateConfig: ({ id, version, spec, content }) => control.updateConfig(id, version, spec, content),
+    updateConfig: ({ id, version, spec, content }, { actor }) =>
+      control.updateConfig(id, version, spec, content, actor),
     removeConfig: ({ ref }) => done(control.removeConfig(ref)),
 
     listVolumes: () => parts(control.listVolumes()),

@@ -24,8 +24,11 @@ import { hostPortFilter } from '#manager/scheduler/filters/host-port.js'
 import { readyFilter } from '#manager/scheduler/filters/ready.js'
 import { GenericPool } from '#manager/scheduler/generic.js'
 import { NodeInfo } from '#manager/scheduler/node-info.js'
+import type { WriteTx } from '#manager/store/store.js'
 import { Transaction } from '#manager/store/transaction.js'
 import { VolumeHomes } from '#manager/store/volume-homes.js'
+import { LeaderTracker } from '#manager/leader-tracker.js'
+import { WriteOnce } from '#manager/write-once.js'
 import { RaftNode } from '#manager/raft/node.js'
 import { AddressRange } from '#model/address-range.js'
 import { isEarlierVersion } from '#model/file-version.js'
@@ -33,12 +36,16 @@ import type { NodeId } from '#model/ids.js'
 import { TaskState } from '#model/task-state.js'
 import { ManagerRole } from '#node/manager-role.js'
 import type { NewTask } from '#manager/orchestrator/task-factory.js'
+import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
 import { createTestStore } from '#test/support/memory-cluster.js'
 import { service, task } from '#test/support/objects.js'
 import type { NetworkChange } from '#wire/services/dispatcher-service.js'
 import { restartsWithoutManager, returnsWithVolume, stopsOnDisconnect } from '../cluster/cut-off-node.js'
+import { servesAfterFailedChanges } from '../cluster/failed-changes.js'
 import { live, shortLife, shortSeeds, spareSeeds } from '../cluster/life.js'
+import { pausesAtTakenPort } from '../cluster/refused-rollback.js'
+import { arrivesAfterRefusal, repeatsAfterRemoval } from '../cluster/repeated-writes.js'
 import { readsAtReplacedLeader } from '../cluster/replaced-leader.js'
 import { allocatesAtNewLeader } from '../cluster/reused-addresses.js'
 import { followsLabel, scalesDownAndUp } from '../cluster/slow-stops.js'
@@ -102,6 +109,21 @@ export const clusterFaults: readonly PlantedFault[] = [
     name: 'a port is published by two services',
     plant: () => replaceMethod(PortSpace.prototype, 'choose', () => () => 30_000),
     check: life(123),
+  },
+  {
+    name: 'an automatic rollback passes no admission',
+    plant: () =>
+      replaceMethod(
+        UpdateSupervisor.prototype,
+        'act',
+        (original) =>
+          function (this: unknown, tx: WriteTx, id: string, action: { kind: string }) {
+            if (action.kind !== 'rollback') return original.call(this, tx, id, action)
+            const failed = must(tx.get('service', id), 'the service is there')
+            return tx.update('service', { ...failed, spec: failed.previousSpec ?? failed.spec })
+          },
+      ),
+    check: pausesAtTakenPort,
   },
   {
     name: 'two networks have one VXLAN identifier',
@@ -357,6 +379,33 @@ export const clusterFaults: readonly PlantedFault[] = [
     name: 'a node without a manager ignores the limit of restarts',
     plant: () => replaceMethod(LocalRestarts.prototype, 'hasAttemptLeft', () => () => true),
     check: restartsWithoutManager,
+  },
+  {
+    name: 'a leader does not recognise a repeated write',
+    plant: () => replaceMethod(WriteOnce.prototype, 'admit', nothing),
+    check: repeatsAfterRemoval,
+  },
+  {
+    name: 'a leader serves a write that was sent in an earlier term',
+    plant: () => replaceMethod(LeaderTracker.prototype, 'term', () => () => 1),
+    check: arrivesAfterRefusal,
+  },
+  {
+    name: 'each version counts as one that has worked',
+    plant: () =>
+      replaceMethod(
+        Transaction.prototype,
+        'update',
+        (original) =>
+          function (this: Transaction, table: string, object: Service) {
+            original.call(
+              this,
+              table,
+              table === 'service' ? { ...object, worked: { current: true, previous: true } } : object,
+            )
+          },
+      ),
+    check: servesAfterFailedChanges,
   },
   {
     name: 'a promoted node does not become a manager',

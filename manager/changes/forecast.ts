@@ -1,0 +1,193 @@
+import type { Clock } from '#base/clock.js'
+import type { IdSource } from '#base/id.js'
+import { seededRng } from '#base/rng.js'
+import type { PlannedChange } from '#model/change-plan.js'
+import { deepEqual } from '#model/equality.js'
+import { UpdateOrder, type Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import { AddressForecast } from './address-forecast.js'
+import { volumeRisksOf } from '../control/volume-warnings.js'
+import { rolloutProgress, unmetDependencies, type DependencyView } from '../orchestrator/start-order/conditions.js'
+import { groupBySlot, isGlobal, type Slot } from '../orchestrator/slots.js'
+import { newTask, serviceForEmptySlot, type Place } from '../orchestrator/task-factory.js'
+import { rolloutConfigOf } from '../orchestrator/update/order.js'
+import { volumeHomeFilter } from '../scheduler/filters/volume-home.js'
+import { NodeSet } from '../scheduler/node-set.js'
+import { defaultFilters, Pipeline } from '../scheduler/pipeline.js'
+import { confirm, place } from '../scheduler/place.js'
+import { routeDifferences, specDifferences } from './spec-differences.js'
+import type { ReadTx } from '../store/store.js'
+import { VolumeHomes } from '../store/volume-homes.js'
+import { forecastTasks, isIdle, isLive, type TaskChanges } from './task-forecast.js'
+
+/** Tasks that are placed before others get their turn. */
+const placedMax = 50
+
+/** Foretells what the orchestrator and the scheduler do about services that differ between two views of the store. */
+export class Forecast {
+  private readonly nodes = new NodeSet()
+  private readonly addresses: AddressForecast
+  private readonly homes: VolumeHomes
+  private placed = 0
+
+  constructor(
+    private readonly before: ReadTx,
+    private readonly after: ReadTx,
+    private readonly deps: { ids: IdSource; clock: Clock },
+  ) {
+    for (const node of before.list('node')) this.nodes.setNode(node)
+    for (const task of before.list('task')) this.nodes.setTask(task)
+    this.homes = new VolumeHomes(after)
+    this.addresses = new AddressForecast(before, after, deps.clock)
+  }
+
+  /** Removed services first, because they make room, then the others by name. */
+  async changes(): Promise<PlannedChange[]> {
+    const changes: PlannedChange[] = []
+    const byName = (a: Service, b: Service): number => (a.spec.name < b.spec.name ? -1 : 1)
+    for (const service of this.before.list('service').sort(byName)) {
+      if (this.after.get('service', service.id)) continue
+      const stopped = this.before.tasksByService(service.id).filter(isLive)
+      for (const task of stopped) this.end(task)
+      this.addresses.removeService(service)
+      const differences = routeDifferences(service.spec, undefined)
+      changes.push(this.change(service, 'remove', { differences, stopped: groupBySlot(service, stopped).size }))
+    }
+    const foretold = [...forecastTasks(this.before, this.after, this.deps).values()]
+    for (const tasks of foretold.sort((a, b) => byName(a.service, b.service))) {
+      const old = this.before.get('service', tasks.service.id)
+      if (!isIdle(tasks) || !deepEqual(old?.spec, tasks.service.spec)) changes.push(await this.apply(old, tasks))
+    }
+    return changes
+  }
+
+  private async apply(old: Service | undefined, tasks: TaskChanges): Promise<PlannedChange> {
+    const { service, started, stopped, replaced } = tasks
+    let problem = this.addresses.addService(service)
+    for (const task of stopped) this.end(task)
+    for (const where of started)
+      problem ||= await this.place(service.canary ? serviceForEmptySlot(this.after, service) : service, where)
+    const wantsStartFirst = rolloutConfigOf(service).order === UpdateOrder.startFirst
+    let lacksRoom = false
+    for (const slot of replaced) {
+      if (problem !== '') break
+      lacksRoom ||= wantsStartFirst && !this.fitsBeside(service, slot)
+      problem = await this.replace(service, slot)
+    }
+    const { mode } = service.spec
+    // Where tasks of this version run already, others follow at once.
+    const isNew = started.length + replaced.length > 0 && rolloutProgress(service, this.dependencyView()) !== 'whole'
+    const change = this.change(service, old ? 'update' : 'create', {
+      differences: old
+        ? [...specDifferences(old.spec, service.spec), ...otherCauses(old, tasks)]
+        : routeDifferences(undefined, service.spec),
+      replaced: replaced.length,
+      // The other tasks of a job follow when the first ones have completed.
+      started: mode.kind === 'replicatedJob' && started.length > 0 ? mode.totalCompletions : started.length,
+      stopped: groupBySlot(service, stopped).size,
+      problem,
+      waitsFor: isNew ? this.waitsFor(service) : '',
+    })
+    if (tasks.afterCanary !== undefined) change.afterCanary = tasks.afterCanary
+    if (!lacksRoom || problem !== '') return change
+    const warning = `${service.spec.name} has the order start-first, but no node has room for a new task beside the old one (host port, reservation or limit of replicas), so the old one stops first`
+    return { ...change, startFirst: false, warnings: [...change.warnings, warning] }
+  }
+
+  /** Whether some node accepts the slot's new task while the old one runs. */
+  private fitsBeside(service: Service, [old]: Slot): boolean {
+    if (!old) return true
+    const task = this.newTask(service, placeOf(service, old))
+    const pipeline = new Pipeline(task, [...defaultFilters, volumeHomeFilter(this.homes)])
+    const nodes = isGlobal(service) ? [this.nodes.get(old.nodeId)] : this.nodes.all()
+    return nodes.some((node) => node !== undefined && pipeline.accepts(node))
+  }
+
+  /** Places the task that replaces a slot, in the room of the old one if need be. Returns why there is no node for it. */
+  private async replace(service: Service, slot: Slot): Promise<string> {
+    const [task] = slot
+    if (!task) return ''
+    for (const old of slot) this.end(old)
+    const problem = await this.place(service, placeOf(service, task))
+    // Then the old task runs on.
+    if (problem !== '') for (const old of slot) this.nodes.setTask(old)
+    return problem
+  }
+
+  private async place(service: Service, where: Place): Promise<string> {
+    if (++this.placed % placedMax === 0) await new Promise<void>((resolve) => setImmediate(resolve))
+    const task = this.newTask(service, where)
+    const withoutAddress = this.addresses.addTask(task, service)
+    if (withoutAddress !== '') return withoutAddress
+    const decision =
+      task.nodeId === ''
+        ? place([task], this.nodes.all(), defaultFilters, 0, seededRng(1), undefined, undefined, this.homes)[0]
+        : confirm(task, this.nodes.get(task.nodeId), defaultFilters)
+    if (!decision || decision.nodeId !== undefined) return ''
+    this.addresses.removeTask(task)
+    return decision.why
+  }
+
+  private newTask(service: Service, where: Place): Task {
+    const factory = { ids: this.deps.ids, nowMs: () => this.deps.clock.nowMs() }
+    const made = newTask(factory, undefined, service, where)
+    const endpoint = service.spec.endpoint ?? { mode: 'vip', ports: [] }
+    return {
+      ...made,
+      meta: service.meta,
+      networks: service.spec.task.networks.flatMap(({ target }) => {
+        const network = this.after.get('network', target)
+        return network ? [{ network, addresses: [], aliases: [], driverOptions: {} }] : []
+      }),
+      endpoint: { spec: endpoint, ports: endpoint.ports, virtualIps: [] },
+    }
+  }
+
+  private end(task: Task): void {
+    this.nodes.removeTask(task)
+    this.addresses.removeTask(task)
+  }
+
+  /** Conditions for the start of new tasks: `waits until db is healthy`. */
+  private waitsFor(service: Service): string {
+    const unmet = unmetDependencies(service, this.dependencyView())
+    if ((service.spec.before?.preStart ?? []).length === 0) return unmet ?? ''
+    return `${unmet === undefined ? 'waits until' : `${unmet} and`} its pre_start has completed`
+  }
+
+  private dependencyView(): DependencyView {
+    return {
+      service: (name) => this.after.byName('service', name),
+      tasks: (id) => this.before.tasksByService(id),
+      node: (id) => (id === '' ? undefined : this.before.get('node', id)),
+    }
+  }
+
+  private change(
+    service: Service,
+    action: PlannedChange['action'],
+    counts: Partial<Pick<PlannedChange, 'differences' | 'replaced' | 'started' | 'stopped' | 'problem' | 'waitsFor'>>,
+  ): PlannedChange {
+    const { name, task } = service.spec
+    const { parallelism, order } = rolloutConfigOf(service)
+    const { differences = [], replaced = 0, started = 0, stopped = 0, problem = '', waitsFor = '' } = counts
+    return {
+      ...{ kind: 'service', name, action, differences, replaced, started, stopped, problem, waitsFor },
+      warnings: action === 'remove' ? [] : volumeRisksOf(this.after, service),
+      parallelism,
+      startFirst: order === UpdateOrder.startFirst,
+      hasVolumes: replaced + stopped > 0 && (task.container?.mounts ?? []).some(({ type }) => type === 'volume'),
+    }
+  }
+}
+
+function placeOf(service: Service, { nodeId, slot }: Task): Place {
+  return isGlobal(service) ? { nodeId } : { slot }
+}
+
+/** Why tasks start or are replaced, other than for a difference of the specs. */
+function otherCauses(old: Service, { service, replaced, follows }: TaskChanges): string[] {
+  if (follows !== undefined) return [`restarts after ${follows}`]
+  if (old.jobStatus?.jobIteration !== service.jobStatus?.jobIteration) return ['runs again']
+  return replaced.length > 0 && deepEqual(old.spec, service.spec) ? ['goes on with its update'] : []
+}

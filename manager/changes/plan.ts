@@ -1,0 +1,81 @@
+import { createHmac } from 'node:crypto'
+import { unknownActor } from '#model/actor.js'
+import type { AppliedChange, ChangePlan, ChangeRequest, PlannedChange } from '#model/change-plan.js'
+import { withoutCredentials } from '#model/equality.js'
+import { withoutTagTime } from '#model/fixed-image.js'
+import type { ControlDeps } from '../control/deps.js'
+import { TransactionTooLargeError } from '../store/memory-store.js'
+import type { ReadTx } from '../store/store.js'
+import { prepareDeployment, type Deployment } from './deployment.js'
+import { Forecast } from './forecast.js'
+import { deploymentBytesMax, writeChanges, type Outcome } from './write-changes.js'
+
+/**
+ * Says what changes would do, without doing them: they are written to a copy of the store, and the scheduler places the
+ * new tasks on copies of the nodes.
+ */
+export async function planChanges(deps: ControlDeps, request: ChangeRequest): Promise<ChangePlan> {
+  return (await planDeployment(deps, await prepareDeployment(deps, request))).plan
+}
+
+/** The plan, with the state of the objects that it has started from. */
+export async function planDeployment(
+  deps: ControlDeps,
+  deployment: Deployment,
+): Promise<{ plan: ChangePlan; bases: Outcome['bases'] }> {
+  const before = deps.store.view()
+  const copy = deps.store.fork()
+  let outcome: Outcome = { changes: [], errors: [], bases: {} }
+  try {
+    await copy.update((tx) => {
+      outcome = writeChanges(tx, deployment, deps.ids, { actor: unknownActor, nowMs: deps.clock.nowMs() })
+    }, deploymentBytesMax)
+  } catch (thrown) {
+    if (!(thrown instanceof TransactionTooLargeError)) throw thrown
+    outcome.errors.push(thrown.message)
+  }
+  const { errors, bases } = outcome
+  const warningsOf = new Map(outcome.changes.map(({ kind, name, warnings }) => [`${kind} ${name}`, warnings]))
+  const forecast = (await new Forecast(before, copy.view(), deps).changes()).map((change) => ({
+    ...change,
+    warnings: [...(warningsOf.get(`service ${change.name}`) ?? []), ...change.warnings],
+  }))
+  const changes = [...outcome.changes.flatMap(plannedChangeOf), ...forecast]
+  return { plan: { id: planIdOf(before, deployment.request, changes, errors), changes, errors }, bases }
+}
+
+/** The new or changed secret, config or network. The forecast has the services. */
+function plannedChangeOf({ kind, name, action }: AppliedChange): PlannedChange[] {
+  if (kind === 'service' || (action !== 'create' && action !== 'update')) return []
+  return [
+    {
+      kind,
+      name,
+      action,
+      differences: action === 'update' ? ['content'] : [],
+      replaced: 0,
+      started: 0,
+      stopped: 0,
+      parallelism: 0,
+      startFirst: false,
+      hasVolumes: false,
+      problem: '',
+      waitsFor: '',
+      warnings: [],
+    },
+  ]
+}
+
+function planIdOf(before: ReadTx, request: ChangeRequest, changes: PlannedChange[], errors: string[]): string {
+  // Versions tell that somebody else has changed a service since, even if the changes to make are the same.
+  const versions = changes.map(({ kind, name }) =>
+    kind === 'service' ? before.byName(kind, name)?.specVersion : before.byName(kind, name)?.id,
+  )
+  // Credentials differ after each login to some registries.
+  const services = request.services.map((spec) => ({ ...spec, task: withoutTagTime(withoutCredentials(spec.task)) }))
+  // The id covers the content of secrets, and ends up in logs: without the key nobody can test guesses against it.
+  const digest = createHmac('sha256', before.list('cluster')[0]?.rootCa.joinTokens.manager ?? '')
+  digest.update(JSON.stringify([changes, versions, errors, services]))
+  for (const { data } of [...request.secrets, ...request.configs]) digest.update(`${data.length} `).update(data)
+  return digest.digest('hex').slice(0, 12)
+}

@@ -1,0 +1,124 @@
+import type { Clock } from '#base/clock.js'
+import type { IdSource } from '#base/id.js'
+import { UpdateState, type Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import { chooseCanarySlots } from '../orchestrator/canary/slots.js'
+import { reconcileGlobal } from '../orchestrator/global/reconcile.js'
+import { inFlight } from '../orchestrator/init-tasks.js'
+import { reconcileGlobalJob, reconcileReplicatedJob } from '../orchestrator/jobs/reconcile.js'
+import { reconcileReplicated } from '../orchestrator/replicated/reconcile.js'
+import { RestartSupervisor } from '../orchestrator/restart/supervisor.js'
+import { isJob, isOver, isWanted, type Slot } from '../orchestrator/slots.js'
+import { isTaskDirty, type Place } from '../orchestrator/task-factory.js'
+import type { ReadTx } from '../store/store.js'
+import { ownLocation } from '../store/volume-homes.js'
+
+/** The changes that the orchestrator makes to the tasks of a service. */
+export interface TaskChanges {
+  /** The service as it is rolled out. */
+  service: Service
+  started: Place[]
+  stopped: Task[]
+  replaced: Slot[]
+  /** If the update stops at a canary: the slots that are replaced only after its promotion. */
+  afterCanary?: number
+  /** The dependency after whose update the tasks are replaced, because of `restart`. */
+  follows?: string
+}
+
+/** Whether no task starts, stops or is replaced. */
+export function isIdle({ started, stopped, replaced }: TaskChanges): boolean {
+  return started.length + stopped.length + replaced.length === 0
+}
+
+const reconcilers = {
+  replicated: reconcileReplicated,
+  global: reconcileGlobal,
+  replicatedJob: reconcileReplicatedJob,
+  globalJob: reconcileGlobalJob,
+}
+
+/**
+ * Asks the orchestrator's own functions what they would do about each service that was written between two views of the
+ * store, and about those that restart after them. Returns the answers by the names of the services.
+ */
+export function forecastTasks(
+  before: ReadTx,
+  after: ReadTx,
+  deps: { ids: IdSource; clock: Clock },
+): Map<string, TaskChanges> {
+  const found = new Map<string, TaskChanges>()
+  const followers = new Map<string, Service[]>()
+  for (const service of after.list('service')) {
+    const old = before.get('service', service.id)
+    if (old?.meta.version !== service.meta.version) found.set(service.spec.name, reconcile(after, service, deps))
+    if (!old || isJob(service) || service.updateStatus?.state.endsWith(UpdateState.paused)) continue
+    const followed = new Set(followedBy(old))
+    for (const name of followedBy(service))
+      if (followed.has(name)) followers.set(name, (followers.get(name) ?? []).concat(service))
+  }
+  // A rollback ends like an update, also if it replaces no task. Jobs have no rollout that could end.
+  const isNewRollback = ({ id, spec, specVersion, updateStatus }: Service): boolean =>
+    updateStatus?.state === UpdateState.rollbackStarted &&
+    (followers.get(spec.name) ?? []).some(({ startOrder }) => startOrder?.followed[id] !== specVersion)
+  const updated = [...found.values()]
+    .filter(({ service, replaced }) => replaced.length > 0 || (!isJob(service) && isNewRollback(service)))
+    .map(({ service }) => service)
+  // The loop also visits the services that it adds.
+  for (const { spec: dependency } of updated) {
+    for (const service of followers.get(dependency.name) ?? []) {
+      const { spec } = service
+      if (found.get(spec.name)?.replaced.length) continue
+      const task = { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 }
+      const changes = reconcile(after, { ...service, spec: { ...spec, task }, specVersion: after.index + 1 }, deps)
+      if (changes.replaced.length === 0) continue
+      found.set(spec.name, { ...changes, service, follows: dependency.name })
+      updated.push(service)
+    }
+  }
+  return found
+}
+
+function followedBy({ spec }: Service): string[] {
+  return (spec.before?.dependsOn ?? []).flatMap(({ service, restart }) => (restart ? service : []))
+}
+
+function reconcile(tx: ReadTx, service: Service, { ids, clock }: { ids: IdSource; clock: Clock }): TaskChanges {
+  if (service.runs) return { service, started: [], stopped: [], replaced: [] }
+  const tasks = tx.tasksByService(service.id)
+  // Slots that have used up their restarts are found as a new leader finds them.
+  const supervisor = new RestartSupervisor(clock, { ids, nowMs: () => clock.nowMs() }, () => undefined)
+  const { restarts, ended } = inFlight(service, tasks, clock.nowMs())
+  supervisor.restoreHistory(isJob(service), restarts, ended)
+  const { steps, update } = reconcilers[service.spec.mode.kind]({
+    service,
+    tasks,
+    nodes: tx.list('node'),
+    node: (id) => tx.get('node', id),
+    restarts: (slot) => supervisor.history.get(service.id, slot),
+    slotWithVolume: (name) => ownLocation(tx, service, name)?.slot,
+  })
+  const isDirty = (task: Task): boolean => isTaskDirty(service, task, tx.get('node', task.nodeId))
+  // In a slot with two tasks, the first one is what the slot has now, and the second one is on its way.
+  const servingTasks = (slot: Slot): Slot => {
+    const first = slot.reduce((found, task) => Math.max(found, task.desiredState), 0)
+    return slot.filter(({ desiredState }) => desiredState === first)
+  }
+  const outdated = (slots: typeof update): Slot[] =>
+    slots.flatMap(({ tasks: slot }) => (servingTasks(slot).every(isDirty) ? [slot] : []))
+  const canary = service.canary && chooseCanarySlots(service, tasks, update, isDirty)
+  const replaced = outdated(canary ? [...canary.kept, ...canary.added] : update)
+  const started = steps.flatMap((step) => (step.kind === 'create' ? step.place : []))
+  return {
+    service,
+    started,
+    stopped: steps.flatMap((step) => (step.kind !== 'create' && isLive(step.task) ? step.task : [])),
+    replaced,
+    ...(canary && { afterCanary: outdated(update).length - replaced.length + started.length }),
+  }
+}
+
+/** Whether the task runs or is about to. */
+export function isLive(task: Task): boolean {
+  return isWanted(task) && !isOver(task)
+}

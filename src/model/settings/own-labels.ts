@@ -1,0 +1,41 @@
+import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../kept-volume.js'
+import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
+import type { Service } from '../service.js'
+import { awaitedLabel } from '../sleep.js'
+import { backedUpWithLabel, backupSeriesLabel } from '../volume-backup.js'
+import type { Carrier, DeclaredLabel } from './setting.js'
+
+/** The labels of the job that runs a service's `pre_start`. */
+export const PreStartLabel = {
+  owner: 'skep.pre-start.service',
+  version: 'skep.pre-start.version',
+  hook: 'skep.pre-start.hook',
+} as const
+
+/** The id of the service whose `pre_start` a job runs. Undefined for other services. */
+export function preStartOwnerOf({ spec }: Pick<Service, 'spec'>): string | undefined {
+  return spec.labels[PreStartLabel.owner]
+}
+
+const own = (label: string, on: Carrier, since: string, help: string): DeclaredLabel => ({ label, on, since, help })
+
+/** The labels that skep sets itself. */
+export const ownLabels: readonly DeclaredLabel[] = [
+  own(PreStartLabel.owner, 'service', '0.1.0', 'the ID of the service whose `pre_start` this job runs'),
+  own(PreStartLabel.version, 'service', '0.1.0', 'the version of the service whose `pre_start` this job runs'),
+  own(PreStartLabel.hook, 'service', '0.1.0', 'the entry of `pre_start` that this job runs'),
+  own(
+    oneOffServiceLabel,
+    'service',
+    oneOffsSince,
+    'the ID of the service whose [one-off command](services.md#one-off-commands) this job runs',
+  ),
+  own(oneOffSharesLabel, 'service', oneOffsSince, 'the task of a one-off command was run with `--share-volumes`'),
+  own(awaitedLabel, 'container', '0.2.0', 'requests may be waiting for it to start'),
+  own(backedUpWithLabel, 'volume', '0.2.0', 'the other volumes in its last backup'),
+  own(backupSeriesLabel, 'volume', '0.2.0', 'tells its backups from those of same-named volumes'),
+  own(keptAsideLabel, 'volume', '0.2.0', "an [old copy](volumes.md#old-copies)'s original name"),
+  own(keptUntilLabel, 'volume', '0.2.0', 'when an old copy is deleted'),
+  own(supersededLabel, 'volume', '0.2.0', 'time of the snapshot that replaced an old copy'),
+  own(changedLaterLabel, 'volume', '0.2.0', 'whether an old copy has writes that a failover lost'),
+]
