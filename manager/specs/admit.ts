@@ -35,6 +35,9 @@ const formChecks: readonly FormCheck[] = [
   checkCopyLabels,
 ]
 
+/** What these find does not stop a rollback, which is how users get out of a bad update. It only warns. */
+const mendableChecks: readonly Check[] = [...routeSecretChecks, checkBackupSecrets, checkStartOrder]
+
 /** Whether it fits the service that is to get it, and the rest of the swarm. */
 const fitChecks: readonly Check[] = [
   checkSameService,
@@ -43,10 +46,8 @@ const fitChecks: readonly Check[] = [
   checkIngress,
   checkPorts,
   ...routeConflictChecks,
-  ...routeSecretChecks,
   checkFilesExist,
-  checkBackupSecrets,
-  checkStartOrder,
+  ...mendableChecks,
   checkScheduleRemoval,
   checkFeatures,
 ]
@@ -54,8 +55,8 @@ const fitChecks: readonly Check[] = [
 /** Every spec passes these, in this order. */
 const checks: readonly Check[] = [checkName, ...formChecks, checkScheduleLabels, ...fitChecks]
 
-/** How many of a service's old faults one answer names. */
-const keptFaultsMax = 10
+/** How many of a service's old faults one answer names, and how many new ones. */
+const namedFaultsMax = 10
 
 export interface Candidate extends Omit<CheckContext, 'tx'> {
   spec: ServiceSpec
@@ -66,7 +67,7 @@ export interface Candidate extends Omit<CheckContext, 'tx'> {
 export interface Admitted {
   /** As it is stored: with ids for its networks. */
   spec: ServiceSpec
-  /** The routes and protections that the service has, and the spec lacks. */
+  /** The routes and protections that the service has, and the spec lacks or, after a rollback, cannot use. */
   losses: string[]
   /** The losses, and what else the user should know. */
   warnings: string[]
@@ -83,16 +84,20 @@ export function admit(tx: ReadTx, { spec: given, owner, ...rest }: Candidate): A
   const stored = old ?? owner?.spec
   // The form of a restored or derived spec was accepted once, but its ports or secrets may be gone by now.
   const isFormAccepted = rest.isRollback || owner !== undefined
-  const kept = new Set<string>()
+  const [kept, gained] = [new Set<string>(), new Set<string>()]
   for (const check of checks) {
     let known: Set<string> | undefined
     for (const fault of check(spec, context)) {
       known ??= new Set(stored && messagesOf(check(stored, context)))
-      if (!known.has(fault.message) && !(isFormAccepted && !fitChecks.includes(check))) throw fault
-      if (kept.size < keptFaultsMax) kept.add(`service ${spec.name} keeps a fault that it had before: ${fault.message}`)
+      const isOld = known.has(fault.message) || (isFormAccepted && !fitChecks.includes(check))
+      if (!isOld && !(rest.isRollback && mendableChecks.includes(check))) throw fault
+      const [faults, what] = isOld
+        ? [kept, 'keeps a fault that it had before']
+        : [gained, 'has a fault after the rollback']
+      if (faults.size < namedFaultsMax) faults.add(`service ${spec.name} ${what}: ${fault.message}`)
     }
   }
-  const losses = old ? lostSettings(old, spec) : []
+  const losses = [...(old ? lostSettings(old, spec) : []), ...gained]
   return { spec, losses, warnings: [...losses, ...settingWarnings(spec), ...kept] }
 }
 

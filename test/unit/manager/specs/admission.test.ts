@@ -89,29 +89,29 @@ describe('the admission of specs', () => {
     assert.deepEqual([running('a'), running('b'), faults()], [1, 2, []])
   })
 
-  it('refuses a rollback to backups whose secret was removed', async () => {
+  it('warns of a rollback to backups whose secret was removed, and accepts the next update', async () => {
     for (const name of ['old', 'new']) await succeed(`secret create ${name} -`, 'RESTIC_PASSWORD=x')
     await daemon.control.createService(serviceSpec('db', backedUpWith('old')))
     await settle()
     await update('db', backedUpWith('new'))
     await succeed('secret rm old')
-    const { code, stderr } = await run('service rollback -d db')
-    assert.notEqual(code, 0)
-    assert.match(stderr, /db cannot be rolled back: volume data: secret old not found: create it/)
-    assert.deepEqual(faults(), [])
+    const missing = /db has a fault after the rollback: volume data: secret old not found: create it/
+    assert.match(await succeed('service rollback -d db'), missing)
+    assert.match(stored('db').decisions?.recent.at(-1)?.reason ?? '', missing)
+    assert.match(await succeed('service update -d --env-add A=1 db'), /keeps a fault .* secret old not found/)
     await succeed('secret create old -', 'RESTIC_PASSWORD=x')
-    await succeed('service rollback -d db')
+    assert.deepEqual(faults(), [])
   })
 
-  it('refuses a rollback that closes a cycle of dependencies', async () => {
+  it('warns of a rollback that closes a cycle of dependencies, and still scales the other service', async () => {
     await daemon.control.createService(serviceSpec('b'))
     await daemon.control.createService(serviceSpec('a', dependingOn('b')))
     await settle()
     await update('a', dependingOn())
     await update('b', dependingOn('a'))
-    assert.match((await run('service rollback -d a')).stderr, /cannot be rolled back: dependency cycle .*a -> b -> a/)
+    assert.match(await succeed('service rollback -d a'), /fault after the rollback: dependency cycle .*a -> b -> a/)
     await succeed('service scale -d b=2')
-    assert.deepEqual([running('b'), faults()], [2, []])
+    assert.deepEqual([running('a'), running('b')], [1, 2])
   })
 
   it('lets a fault of the stored spec block nothing else, and names it', async () => {
