@@ -1,9 +1,8 @@
 import { atLargestScale } from '#model/autoscale.js'
 import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/local-volumes.js'
-import { UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
+import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { countSleepingSlots } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
 import { volumeLocationsSince } from '#model/volume-location.js'
 import { hasEnded } from '#model/volume-move.js'
 import { volumePolicyOf } from '#model/volume-policy.js'
@@ -56,12 +55,10 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
       `${spec.name} starts without the data of the volume ${volume}, which is on ${nodeName}: its constraints exclude that node`,
     )
   for (const { name } of boundVolumes(tx, service, first)) {
-    const job = ownLocation(tx, service, name)
-      ? undefined
-      : tx.tasksWithLocalVolume(name).find((one) => mayStray(one, spec))
+    const job = ownLocation(tx, service, name) ? undefined : findStrayJob(tx, name, spec)
     if (job)
       warnings.push(
-        `the job ${job.serviceAnnotations.name} may fill the volume ${name} on another node than that of ${spec.name}: give it the same constraints`,
+        `the job ${job.spec.name} may fill the volume ${name} on another node than that of ${spec.name}: give it the same constraints`,
       )
   }
   const older = boundVolumes(tx, service, first).length > 0 ? managersBefore(tx, volumeLocationsSince) : []
@@ -72,11 +69,19 @@ export function volumeRisksOf(tx: ReadTx, service: Service): string[] {
   return warnings
 }
 
-/** Whether the task is a job's, has no node yet, and lacks a constraint of the service. It may be placed first. */
-function mayStray({ jobIteration, nodeId, desiredState, spec }: Task, { mode, task }: ServiceSpec): boolean {
-  if (mode.kind !== 'replicated' || jobIteration === undefined) return false
-  const isLacking = (constraint: string): boolean => !spec.placement?.constraints.includes(constraint)
-  return nodeId === '' && desiredState <= TaskState.complete && (task.placement?.constraints ?? []).some(isLacking)
+/** A job with this volume that lacks a constraint of the service, and has no node yet. It may be placed first. */
+function findStrayJob(tx: ReadTx, volume: string, { mode, task }: ServiceSpec): Service | undefined {
+  const constraints = task.placement?.constraints ?? []
+  if (mode.kind !== 'replicated' || constraints.length === 0) return undefined
+  return tx.list('service').find((job) => {
+    if (!isJobMode(job.spec.mode) && !job.runs) return false
+    if (constraints.every((constraint) => job.spec.task.placement?.constraints.includes(constraint))) return false
+    if (!localVolumesOf(volumeUserOf(job, 1)).some(({ name }) => name === volume)) return false
+    const tasks = tx.tasksByService(job.id)
+    // In the deployment that creates it, a job has no tasks yet.
+    if (tasks.length === 0) return !job.runs
+    return tasks.some(({ nodeId, desiredState }) => nodeId === '' && desiredState <= TaskState.complete)
+  })
 }
 
 /** Says which tasks of the service wait for the node with their volume, and what can be done. */

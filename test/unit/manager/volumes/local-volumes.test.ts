@@ -390,6 +390,13 @@ describe('a service with a local volume', () => {
     assert.deepEqual(records(), ['data/db n1'])
   })
 
+  it('warns of a job without its constraints before it has a task, as in the deployment that creates both', async () => {
+    await manager.stop()
+    await deploy('init', job)
+    await deploy('db', { on: 'n2' })
+    assert.match(await warningsOf('db'), /^the job init may fill the volume data/)
+  })
+
   it('warns of a job that lacks its constraints and may be placed before it', async () => {
     await manager.stop()
     const loop = jobLoops(manager.deps)
