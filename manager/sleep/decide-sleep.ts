@@ -93,7 +93,7 @@ function wakesAsItIs({ service, tasks, fallback }: SleepInput): boolean {
 /** Whether the service was updated in its sleep, so that no rollout has watched the tasks of this version. */
 function isOnTrial(service: Service): boolean {
   const { current, previous } = workedOf(service)
-  if (current || !previous || service.spec.update?.failureAction === FailureAction.continue) return false
+  if (current || !previous) return false
   return isUpdateOver(service.updateStatus?.state) && !hasActivity(service, 'held')
 }
 
@@ -104,7 +104,8 @@ function watchTrial(input: SleepInput): SleepStep {
     ({ status: { state } }) =>
       state > TaskState.running && state !== TaskState.shutdown && state !== TaskState.orphaned,
   )
-  if (failed) {
+  const mayFail = service.spec.update?.failureAction !== FailureAction.continue
+  if (failed && mayFail) {
     const { err } = failed.status
     return {
       kind: 'fail-trial',
@@ -116,7 +117,7 @@ function watchTrial(input: SleepInput): SleepStep {
     return leftMs > 0 ? { kind: 'wait', forMs: leftMs } : { kind: 'pass-trial' }
   }
   const step = watchWake(input)
-  return step.kind === 'wake-failed' ? { kind: 'fail-trial', because: `because it ${step.reason}` } : step
+  return step.kind === 'wake-failed' && mayFail ? { kind: 'fail-trial', because: `because it ${step.reason}` } : step
 }
 
 /** The tasks of a wake. Those from before the sleep are being removed. */

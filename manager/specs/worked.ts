@@ -3,7 +3,7 @@ import { defaults } from '#model/defaults.js'
 import { emptyEndpointOf } from '#model/empty-endpoint.js'
 import { deepEqual, taskSpecsEqual, withoutCredentials } from '#model/equality.js'
 import { UpdateState, type Service, type ServiceSpec } from '#model/service.js'
-import { isAsleep } from '#model/sleep.js'
+import { isAsleep, maySleep } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { fallbackOf, workedOf, type ServiceVersion } from '#model/worked.js'
@@ -15,16 +15,20 @@ import { missingReferences } from './service-conflicts.js'
  * each change of the spec, and at the end of a rollout, of a scheduled run, and of a version's first wake.
  */
 
+/** Longer than a change of leader, during which a task that has crashed still seems to run. */
+const steadyAfterMs = 60_000
+
 /** The service with what its tasks show about its current version. */
 export function withWorked(tx: ReadTx, service: Service, nowMs: number): Service {
   const { current, previous } = workedOf(service)
   return { ...service, worked: { current: current || hasWorkingTask(tx, service, nowMs), previous } }
 }
 
+/** Call it after the tasks were watched for the update's monitor time, or have ended. */
 export function recordWorked(tx: WriteTx, serviceId: string, nowMs: number): void {
   const service = tx.get('service', serviceId)
   if (!service || workedOf(service).current) return
-  if (hasWorkingTask(tx, service, nowMs))
+  if (hasWorkingTask(tx, service, nowMs, true))
     tx.update('service', { ...service, worked: { ...workedOf(service), current: true } })
 }
 
@@ -78,20 +82,25 @@ function keepsPrevious(tx: ReadTx, service: Service, next: ServiceSpec): boolean
 }
 
 /** An update that is paused has failed, and a canary has yet to be promoted, whatever their tasks do. */
-function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number): boolean {
+function hasWorkingTask(tx: ReadTx, service: Service, nowMs: number, wasMonitored = false): boolean {
   if (service.canary || hasActivity(service, 'failed')) return false
   const { id, spec, specVersion } = service
   const tasks = tx
     .tasksByService(id)
     .filter((task) => task.specVersion === specVersion || taskSpecsEqual(spec.task, task.spec))
-  // A program that crashes soon after each start runs now and then.
-  const hasCrashed = tasks.some(({ status }) => status.state === TaskState.failed)
-  const monitorMs = hasCrashed ? (spec.update?.monitorNs ?? defaults.monitorNs) / 1e6 : -Infinity
-  const works = ({ jobIteration, status: { state, appliedAtMs, timestampMs } }: Task): boolean =>
+  const state = service.updateStatus?.state
+  const isRollingOut = state === UpdateState.updating
+  // A program that crashes soon after each start runs now and then. Its failed tasks may have left the history, but an
+  // update or a first wake that has ended without a record had no task that lasted.
+  const hadTrial = state === UpdateState.completed || (maySleep(spec) && workedOf(service).previous && !isRollingOut)
+  const isSuspect = hadTrial || tasks.some(({ status }) => status.state === TaskState.failed)
+  const monitorMs = (spec.update?.monitorNs ?? defaults.monitorNs) / 1e6
+  const lastingMs = wasMonitored ? monitorMs : isSuspect ? Math.max(monitorMs, steadyAfterMs) : -Infinity
+  const works = ({ jobIteration, status }: Task): boolean =>
     jobIteration === undefined
-      ? state === TaskState.running && nowMs - (appliedAtMs ?? timestampMs) >= monitorMs
-      : state === TaskState.complete
-  // Older tasks count unless they are being replaced, as for a constraint that no node may meet.
-  const isRollingOut = service.updateStatus?.state === UpdateState.updating
-  return tasks.some((task) => works(task) && (task.specVersion === specVersion || !isRollingOut))
+      ? status.state === TaskState.running && nowMs - (status.appliedAtMs ?? status.timestampMs) >= lastingMs
+      : status.state === TaskState.complete
+  // Older tasks count unless they are being replaced or removed, as for a constraint that no node may meet.
+  const stays = ({ desiredState }: Task): boolean => !isRollingOut && desiredState < TaskState.shutdown
+  return tasks.some((task) => works(task) && (task.specVersion === specVersion || stays(task)))
 }
