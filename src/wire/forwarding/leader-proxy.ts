@@ -83,15 +83,13 @@ export class LeaderRouter {
           return this.handleLocally(() => handle(requests, call), call)
         return this.route(method, requests, call.signal, (leader, input, signal, attempt) => {
           if (leader.self) return handle(input, { ...call, signal, attempt })
-          return this.options.connections
-            .to(leader.address)
-            .call(path, input, {
-              signal,
-              attempt,
-              onBehalfOf: call,
-              actor: call.actor,
-              multiplexed: isMultiplexed(method),
-            })
+          return this.options.connections.to(leader.address).call(path, input, {
+            signal,
+            attempt,
+            onBehalfOf: call,
+            actor: call.actor,
+            multiplexed: isMultiplexed(method),
+          })
         })
       }
       return { path, method, handle: routed, ...(answer && { answer: this.answerThroughLeader(path, answer, routed) }) }
