@@ -51,7 +51,9 @@ export interface ActContext {
 export function act(tx: WriteTx, step: Step, { cluster, service, factory, restarts }: ActContext): void {
   switch (step.kind) {
     case 'create': {
-      const version = step.old ? serviceForReplacement(tx, service, step.old) : serviceForEmptySlot(tx, service)
+      const version = step.old
+        ? serviceForReplacement(tx, service, step.old)
+        : serviceForEmptySlot(tx, service, step.place)
       return restarts.create(tx, newTask(factory, cluster, version, step.place))
     }
     case 'restart': {

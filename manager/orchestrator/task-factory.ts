@@ -15,7 +15,7 @@ import { findFallback } from '../specs/worked.js'
 import type { ReadTx } from '../store/store.js'
 import { matchesPlacement } from './placement.js'
 import { deepEqual, taskSpecsEqual } from '#model/equality.js'
-import { isJob, runState } from './slots.js'
+import { isGlobal, isJob, runState } from './slots.js'
 
 /** A task as `WriteTx.create` accepts it. */
 export type NewTask = Omit<Task, 'meta'>
@@ -106,14 +106,22 @@ export function serviceForReplacement(tx: ReadTx, service: Service, task: Task):
   const hasFailed = task.status.state === TaskState.failed || task.status.state === TaskState.rejected
   // The older program may not understand what the newer one has written. Whether to risk that is for a rollback to say.
   const hasData = writtenSources(task).length > 0 || clusterMounts(task).length > 0
-  const fallback = hasFailed && !hasData && !service.canary ? findFallback(tx, service) : undefined
-  return fallback ? inVersion(service, fallback.spec, fallback.specVersion) : serviceInVersionOf(service, task)
+  const fallback = hasFailed && !hasData && !service.canary ? inFallback(tx, service, task.nodeId) : undefined
+  return fallback ?? serviceInVersionOf(service, task)
 }
 
 /** The service whose task fills an empty slot, for a wake, a scheduled run, a new replica or a new node. */
-export function serviceForEmptySlot(tx: ReadTx, service: Service): Service {
+export function serviceForEmptySlot(tx: ReadTx, service: Service, place?: Place): Service {
+  return inFallback(tx, service, place && 'nodeId' in place ? place.nodeId : '') ?? service
+}
+
+/** A task of a global service has no other node to go to, so the version that worked has to allow this one. */
+function inFallback(tx: ReadTx, service: Service, nodeId: string): Service | undefined {
   const fallback = findFallback(tx, service)
-  return fallback ? inVersion(service, fallback.spec, fallback.specVersion) : service
+  if (!fallback) return undefined
+  const node = isGlobal(service) ? tx.get('node', nodeId) : undefined
+  if (node && !matchesPlacement(fallback.spec.task.placement, node)) return undefined
+  return inVersion(service, fallback.spec, fallback.specVersion)
 }
 
 /** The service with the spec that the task was made from. */

@@ -1,10 +1,12 @@
 import { defaults } from '#model/defaults.js'
 import type { JobRun } from '#model/job-runs.js'
 import type { JobSchedule } from '#model/job-schedule.js'
+import type { Node } from '#model/node.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import type { Task } from '#model/task.js'
 import { exclusionReason } from '../orchestrator/global/reconcile.js'
+import { matchesPlacement } from '../orchestrator/placement.js'
 import { raiseDesired } from '../orchestrator/plan.js'
 import { taskToAwait } from '../orchestrator/restart/predecessors.js'
 import { isGlobal, isInvalidNode, isOver, isWanted } from '../orchestrator/slots.js'
@@ -66,10 +68,14 @@ export function advanceRun(
   run: JobRun,
   { schedule, factory, budget }: { schedule: JobSchedule; factory: TaskFactory; budget: Budget },
 ): number {
-  const service = serviceForEmptySlot(tx, getScheduled(tx, id))
+  const stored = getScheduled(tx, id)
+  const service = serviceForEmptySlot(tx, stored)
   const nowMs = factory.nowMs()
   const tasks = tx.tasksByService(id).filter(({ jobIteration }) => jobIteration === run.number)
-  const plan = planRun({ service, schedule, tasks, nodes: isGlobal(service) ? tx.list('node') : [], nowMs })
+  // A run of the version that worked leaves out the nodes from which `mustLeave` would stop it.
+  const isAllowed = (node: Node): boolean => service === stored || matchesPlacement(stored.spec.task.placement, node)
+  const nodes = isGlobal(service) ? tx.list('node').filter(isAllowed) : []
+  const plan = planRun({ service, schedule, tasks, nodes, nowMs })
   if (plan.outcome) {
     recordWorked(tx, id, nowMs)
     endRun(tx, id, run, plan.outcome, nowMs)

@@ -64,6 +64,16 @@ const emptyRollback: typeof story extends fc.Arbitrary<infer T> ? T : never = {
 /** The rollback of a job restarts nothing. */
 const jobRollback: typeof emptyRollback = { ...emptyRollback, kinds: ['replicated-job', 'replicated', 'replicated'] }
 
+/** A global service that waits for a job gets a node which its old version does not allow. */
+const heldOnNewNode: typeof emptyRollback = {
+  kinds: ['replicated', 'global-job', 'global'],
+  first: [plain, plain, { ...plain, constraint: 'node.id!=n1', dependency: 'restarts' }],
+  steps: [
+    { edits: [], content: 'one' },
+    { edits: [{ at: 2, change: { constraint: 'node.id!=n2' } }], content: 'one' },
+  ],
+}
+
 function stackFile(kinds: readonly string[], all: readonly Settings[], content: string): string {
   const services = all.flatMap((one, at) => {
     if (!one.isPresent) return []
@@ -173,6 +183,6 @@ describe('a random plan', () => {
         assert.deepEqual(effectsBetween(before, slotsOf(manager)), effects(expected), `${line}\n${stdout}`)
       }
     })
-    await fc.assert(holds, { numRuns: 60, examples: [[emptyRollback], [jobRollback]] })
+    await fc.assert(holds, { numRuns: 60, examples: [[emptyRollback], [jobRollback], [heldOnNewNode]] })
   })
 })

@@ -186,6 +186,15 @@ describe('the last version that worked', () => {
     assert.equal([...swarm.jobs.values()].at(-1), 'v2')
   })
 
+  it('starts no run on a node that a held version excludes', async () => {
+    await using swarm = await Swarm.with({ ...scheduled, ...afterApi, mode: { kind: 'globalJob' } })
+    const { task } = withImage('v2')
+    const placement = { constraints: ['node.id!=n1'], preferences: [], platforms: [], maxReplicas: 0 }
+    await swarm.deployWithBadApi({ task: { ...task, placement } })
+    await swarm.pass(20)
+    assert.match(swarm.web.runs?.recent.at(-1)?.error ?? '', /^no node .* meets its constraints/)
+  })
+
   it('does not run again in place of a job without a schedule', async () => {
     await using swarm = await Swarm.with({ mode: scheduled.mode, ...afterApi })
     await swarm.deployWithBadApi(withImage('v2'))
