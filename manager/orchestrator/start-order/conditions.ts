@@ -64,9 +64,7 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
   if (setbackOf(service)) return false
   if (condition !== StartCondition.completed && !isRolledOut(service, tasks, view)) return false
   const { jobIteration } = service.jobStatus ?? {}
-  const current = tasks.filter(
-    (task) => task.jobIteration === jobIteration && !isTaskDirty(service, task, view.node(task.nodeId)),
-  )
+  const current = tasks.filter((task) => task.jobIteration === jobIteration && !isOutdated(service, task, view))
   const ready = current.filter((task) => isReady(task, condition))
   const slots = groupBySlot(service, ready).size
   if (mode.kind === 'replicated') return slots >= mode.replicas
@@ -83,7 +81,13 @@ function isMet({ service: name, condition, optional }: ServiceDependency, view: 
 function isRolledOut(service: Service, tasks: readonly Task[], view: DependencyView): boolean {
   const state = service.updateStatus?.state
   if (state !== undefined) return state === UpdateState.completed
-  return !tasks.some((task) => isWanted(task) && isTaskDirty(service, task, view.node(task.nodeId)))
+  return !tasks.some((task) => isWanted(task) && isOutdated(service, task, view))
+}
+
+/** A restart after a dependency's update changes a job's spec without another run, so its last run still counts. */
+function isOutdated(service: Service, task: Task, view: DependencyView): boolean {
+  if (service.jobStatus && !service.runs && task.jobIteration === service.jobStatus.jobIteration) return false
+  return isTaskDirty(service, task, view.node(task.nodeId))
 }
 
 /** A task with a health check runs, in the managers' sense, once it is healthy. */

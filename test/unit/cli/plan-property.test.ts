@@ -74,6 +74,20 @@ const heldOnNewNode: typeof emptyRollback = {
   ],
 }
 
+/** A job that was told to restart does not run again, and holds up nothing that depends on it. */
+const restartedJob: typeof emptyRollback = {
+  kinds: ['replicated', 'replicated-job', 'replicated-job'],
+  first: [
+    { ...plain, replicas: 1 },
+    { ...plain, dependency: 'restarts' },
+    { ...plain, dependency: 'waits' },
+  ],
+  steps: [
+    { line: 'service update -d --force shop_m', content: '' },
+    { line: 'service update -d --label-add a=b shop_a', content: '' },
+  ],
+}
+
 function stackFile(kinds: readonly string[], all: readonly Settings[], content: string): string {
   const services = all.flatMap((one, at) => {
     if (!one.isPresent) return []
@@ -183,6 +197,12 @@ describe('a random plan', () => {
         assert.deepEqual(effectsBetween(before, slotsOf(manager)), effects(expected), `${line}\n${stdout}`)
       }
     })
-    await fc.assert(holds, { numRuns: 60, examples: [[emptyRollback], [jobRollback], [heldOnNewNode]] })
+    // A run is the same for every commit. PLAN_SEED looks for new faults.
+    const seed = Number(process.env['PLAN_SEED'] ?? 1)
+    await fc.assert(holds, {
+      seed,
+      numRuns: 60,
+      examples: [[emptyRollback], [jobRollback], [heldOnNewNode], [restartedJob]],
+    })
   })
 })
