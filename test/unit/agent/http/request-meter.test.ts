@@ -141,6 +141,7 @@ describe('the access log and the request figures of a proxy', function () {
     await eventually('the task has the request', () => open.length === 1)
     await proxy.load()
     streams.push(proxy.request('a.test/stream'))
+    await eventually('the task has both requests', () => open.length === 2)
     await eventually('both are open', async () => (await openRequests(meter)) === 'web/one 2')
     for (const response of open) response.end()
     await Promise.all(streams)
