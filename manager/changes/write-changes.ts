@@ -24,11 +24,11 @@ import { pruneUnused, servicesToPrune } from './prune.js'
  */
 export const deploymentBytesMax = 12 * 1024 * 1024
 
-/** What a request has written. If there are errors, the transaction may be committed to a copy of the store only. */
+/** The result of writing a request. With errors, only a plan may commit the transaction, to its copy of the store. */
 export interface Outcome {
   changes: AppliedChange[]
   errors: string[]
-  /** What each object was before, by kind and name: the spec of a service, the id of anything else. */
+  /** The state before the request, by keys such as `service web`: a service's spec, or another object's id. */
   bases: Record<string, ServiceSpec | string>
 }
 

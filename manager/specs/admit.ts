@@ -35,7 +35,7 @@ const formChecks: readonly FormCheck[] = [
   checkCopyLabels,
 ]
 
-/** What these find does not stop a rollback, which is how users get out of a bad update. It only warns. */
+/** In a rollback these checks only warn, because a rollback is how users get out of a bad update. */
 const mendableChecks: readonly Check[] = [...routeSecretChecks, checkBackupSecrets, checkStartOrder]
 
 /** Whether it fits the service that is to get it, and the rest of the swarm. */

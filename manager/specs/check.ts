@@ -3,7 +3,7 @@ import type { ServiceId } from '#model/ids.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { ReadTx } from '../store/store.js'
 
-/** What a check may know besides the spec. */
+/** The store, the time and the service against which a spec is checked. */
 export interface CheckContext {
   tx: ReadTx
   nowMs: number

@@ -14,7 +14,7 @@ interface ServiceFeature {
   isUsedBy(spec: ServiceSpec): boolean
 }
 
-/** Those in fields of the spec. The features in labels follow from the declarations of the settings. */
+/** The features that a field of the spec turns on. Features in labels are declared in `src/model/settings`. */
 const fieldFeatures: readonly ServiceFeature[] = [
   { name: '--log-opt without --log-driver', since: '0.2.0', isUsedBy: ({ task }) => task.logDriver?.name === '' },
   {

@@ -22,7 +22,7 @@ function notForServices(name: string): StatusError {
 
 /**
  * The spec with its networks given by id, as it is stored. Networks that older clients name beside the task move into it.
- * What cannot be resolved stays as it is, for `networkChecks` to name.
+ * An unknown network keeps its name, so that `networkChecks` can report it.
  */
 export function withNetworkIds(tx: ReadTx, spec: ServiceSpec): ServiceSpec {
   const asked = spec.task.networks.length > 0 ? spec.task.networks : spec.networks

@@ -7,7 +7,7 @@ import type { WriteTx } from '../store/store.js'
 import { writeSpec, type Origin, type Written } from './write-spec.js'
 
 /*
- * What users do to services, within a transaction. `service` is as the transaction has it. A refusal throws a
+ * Creates, updates, rolls back and removes services in a transaction. `service` is as the transaction has it. A refusal throws a
  * `StatusError` and writes no service.
  */
 

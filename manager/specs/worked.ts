@@ -32,7 +32,7 @@ export function recordWorked(tx: WriteTx, serviceId: string, nowMs: number): voi
     tx.update('service', { ...service, worked: { ...workedOf(service), current: true } })
 }
 
-/** What `service` keeps of its history when an update gives it `spec` as `specVersion`. */
+/** The previous spec and the `worked` flags that `service` has after an update to this version. */
 export function historyAfterUpdate(
   tx: ReadTx,
   service: Service,

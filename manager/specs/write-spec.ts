@@ -29,7 +29,7 @@ export type SpecChange =
   /** An automatic rollback. `message` says what has failed. */
   | { cause: 'failed-update'; service: Service; message: string }
 
-/** Who asks, and when. */
+/** The client or loop that asks for a change, and the time of the change. */
 export interface Origin {
   actor: Actor
   nowMs: number

@@ -63,12 +63,12 @@ export class VolumeHomes {
 
   /** One for each volume that the task has to stay with, and that some node has. */
   of(task: VolumeUser): VolumeHome[] {
-    return this.lookUp(task).flatMap(({ home }) => (home ? this.withCurrentName(home) : []))
+    return this.findHomes(task).flatMap(({ home }) => (home ? this.withCurrentName(home) : []))
   }
 
   /** Volumes that a removed service or a job has filled on nodes which the task's constraints exclude. */
   leftBehindBy(task: VolumeUser): VolumeHome[] {
-    return this.lookUp(task).flatMap(({ home, excluded }) => (home ? [] : (excluded ?? [])))
+    return this.findHomes(task).flatMap(({ home, excluded }) => (home ? [] : (excluded ?? [])))
   }
 
   /** The task was given to the node, so later tasks with its volumes follow it. */
@@ -88,7 +88,7 @@ export class VolumeHomes {
     return service && volumePolicyOf(service.spec) !== 'fresh' ? service : undefined
   }
 
-  private lookUp(user: VolumeUser): { home: VolumeHome | undefined; excluded?: VolumeHome | undefined }[] {
+  private findHomes(user: VolumeUser): { home: VolumeHome | undefined; excluded?: VolumeHome | undefined }[] {
     // A one-off finds its volumes as a task of its service would.
     const ownerId = oneOffServiceId(user.serviceAnnotations)
     const task = ownerId === undefined ? user : { ...user, serviceId: ownerId }
