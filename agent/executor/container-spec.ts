@@ -1,8 +1,10 @@
 import { isAddress } from '#model/address-text.js'
-import { withoutBackupLabels } from '#model/backup-labels.js'
+import { parseCdiDeviceName } from '#model/cdi-device-name.js'
 import { blockLimits as blockLimitsKind, deviceRequest as deviceRequestKind } from '#model/container-extensions.js'
 import type { ContainerSpec, HealthCheck, MountSpec } from '#model/container-spec.js'
-import { withoutCopyLabels } from '#model/copy-labels.js'
+import { withoutBackupLabels } from '#model/data/backup-labels.js'
+import { withoutCopyLabels } from '#model/data/copy-labels.js'
+import { deviceResource, isPartOf } from '#model/device-resource.js'
 import type {
   ContainerConfig,
   HealthConfig,
@@ -14,12 +16,10 @@ import type {
 } from '#model/engine-api/container.js'
 import type { Driver } from '#model/object.js'
 import { isOneOff } from '#model/one-off.js'
-import { parseCdiDeviceName } from '#model/cdi-device-name.js'
-import { deviceResource, isPartOf } from '#model/device-resource.js'
 import { gpuResource, type GenericResource, type ResourceRequirements } from '#model/resources.js'
 import { awaitedLabel, mayBeAwaited } from '#model/sleep.js'
-import type { TaskTemplateValues } from '#model/task-template.js'
 import { taskName, type Task } from '#model/task.js'
+import type { TaskTemplateValues } from '#model/task-template.js'
 import type { MountedSource } from './cluster-volumes.js'
 import { TaskError } from './controller.js'
 import type { AttachmentPlan } from './network-attachment.js'

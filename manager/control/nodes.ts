@@ -5,12 +5,12 @@ import type { Cluster } from '#model/cluster.js'
 import { defaults } from '#model/defaults.js'
 import { Availability, NodeRole, NodeState, type Node, type NodeSpec } from '#model/node.js'
 import { TaskState } from '#model/task-state.js'
-import { followAvailability } from '../moves/transitions.js'
+import type { ControlDeps } from './deps.js'
+import { followAvailability } from '../data/moves/transitions.js'
+import { validateChoice } from '../specs/annotations-validate.js'
 import { checkNodeMayManage } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { WriteTx } from '../store/store.js'
-import { validateChoice } from '../specs/annotations-validate.js'
-import type { ControlDeps } from './deps.js'
 
 /** How often an update waits for other writes to a node that changes all the time. */
 const settlingTriesMax = 20

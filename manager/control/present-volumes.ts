@@ -2,23 +2,23 @@ import { TimeLimit } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { withScaledReplicas } from '#model/autoscale.js'
-import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/local-volumes.js'
-import { NodeState, nodeName, type Node } from '#model/node.js'
-import { runsAtLeast } from '#model/release.js'
-import type { Service } from '#model/service.js'
+import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf } from '#model/data/local-volumes.js'
 import {
   volumeKindsQuestion,
   volumeLocationId,
   volumeLocationsSince,
   type VolumeKind,
   type VolumeLocation,
-} from '#model/volume-location.js'
-import { volumePolicyOf } from '#model/volume-policy.js'
+} from '#model/data/volume-location.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service } from '#model/service.js'
+import type { ControlDeps } from './deps.js'
 import { isWellFormed } from '../specs/admit.js'
 import { managersBefore, useRelease } from '../store/releases.js'
 import type { ReadTx, WriteTx } from '../store/store.js'
 import { VolumeHomes } from '../store/volume-homes.js'
-import type { ControlDeps } from './deps.js'
 
 /*
  * A volume may be older than its service: restored from a backup, or left by a Compose project. The swarm has no record

@@ -3,15 +3,15 @@ import type { ServiceTaskCounts, WrittenService } from '#model/control.js'
 import type { ServiceId } from '#model/ids.js'
 import { isJobMode, type Service, type ServiceSpec } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
-import { runNow } from '../schedules/runs.js'
+import type { ControlDeps } from './deps.js'
+import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
+import { runNow } from '../activities/schedules/runs.js'
 import { createService, removeService, rollBackService, updateService } from '../specs/services.js'
 import type { Written } from '../specs/write-spec.js'
 import { promoteCanary } from '../store/canary-phases.js'
 import { madeFrom, resolve } from '../store/resolve.js'
 import { stepForAWhile, type Steps } from '../store/steps.js'
 import type { ReadTx } from '../store/store.js'
-import type { ControlDeps } from './deps.js'
-import { findPresentVolumes, recordPresentVolumes } from './present-volumes.js'
 
 /** How often an update waits for other writes to the same service before it competes with them. */
 const settlingTriesMax = 20

@@ -1,15 +1,15 @@
 import { must } from '#base/assert.js'
 import { conflict, invalid, notFound } from '#base/errors.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { byCreation, hasEnded, volumeMovesSince, type MoveRequest, type VolumeMove } from '#model/data/volume-move.js'
 import { NodeState, nodeName, type Node } from '#model/node.js'
-import { volumeLocationId } from '#model/volume-location.js'
-import { byCreation, hasEnded, volumeMovesSince, type MoveRequest, type VolumeMove } from '#model/volume-move.js'
-import { MovePlanner } from '../moves/plan.js'
-import { createMove, endMove } from '../moves/transitions.js'
+import type { ControlDeps } from './deps.js'
+import { findNodesWithVolume } from './present-volumes.js'
+import { MovePlanner } from '../data/moves/plan.js'
+import { createMove, endMove } from '../data/moves/transitions.js'
 import { checkManagersHave } from '../store/releases.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
-import type { ControlDeps } from './deps.js'
-import { findNodesWithVolume } from './present-volumes.js'
 
 /** The control API's methods for moves of local volumes. */
 export class VolumeMoveControl {

@@ -1,11 +1,11 @@
 import { must } from '#base/assert.js'
 import { conflict, notFound } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
-import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/volume-move.js'
-import { confirmPromotion, isPrimaryLost, switchToStandby } from '../moves/promotions.js'
+import type { PlannedPromotion, PromotionRequest, VolumeMove } from '#model/data/volume-move.js'
+import type { ControlDeps } from './deps.js'
+import { confirmPromotion, isPrimaryLost, switchToStandby } from '../data/moves/promotions.js'
 import { resolve } from '../store/resolve.js'
 import type { ReadTx } from '../store/store.js'
-import type { ControlDeps } from './deps.js'
 
 /** What promoting the volume's standby copy would do. Changes nothing. */
 export async function previewPromotion(deps: ControlDeps, request: PromotionRequest): Promise<PlannedPromotion> {

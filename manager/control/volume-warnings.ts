@@ -1,11 +1,17 @@
 import { atLargestScale } from '#model/autoscale.js'
-import { localVolumeMounts, localVolumesOf, slotCountOf, volumeUserOf, type VolumeUser } from '#model/local-volumes.js'
+import {
+  localVolumeMounts,
+  localVolumesOf,
+  slotCountOf,
+  volumeUserOf,
+  type VolumeUser,
+} from '#model/data/local-volumes.js'
+import { volumeLocationsSince } from '#model/data/volume-location.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { isJobMode, UpdateOrder, type Service, type ServiceSpec } from '#model/service.js'
 import { countSleepingSlots } from '#model/sleep.js'
 import { TaskState } from '#model/task-state.js'
-import { volumeLocationsSince } from '#model/volume-location.js'
-import { hasEnded } from '#model/volume-move.js'
-import { volumePolicyOf } from '#model/volume-policy.js'
 import { movesConcerning } from '../store/moving-volumes.js'
 import { listWithReleases, managersBefore } from '../store/releases.js'
 import type { ReadTx } from '../store/store.js'

@@ -15,7 +15,7 @@ import type { ControlDeps } from './deps.js'
 /** The driver gets the name, and the specification limits texts to 128 bytes. */
 const namePattern = /^[a-zA-Z0-9][a-zA-Z0-9_.-]{0,127}$/
 
-/** The control API's methods for cluster volumes. The loop in `manager/volumes` has the drivers carry them out. */
+/** The control API's methods for cluster volumes. The loop in `manager/data/csi` has the drivers carry them out. */
 export class VolumeControl {
   constructor(private readonly deps: Pick<ControlDeps, 'store' | 'ids'>) {}
 

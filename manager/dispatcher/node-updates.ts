@@ -1,16 +1,16 @@
-import { copyEveryMaxMs, copyEveryMinMs } from '#model/copy-labels.js'
+import type { Clock } from '#base/clock.js'
 import { isSubnet } from '#model/address-text.js'
-import { csiDriversMax, type CsiDriver } from '#model/csi.js'
-import { parseSubnet } from '#model/subnet.js'
+import { copyEveryMaxMs, copyEveryMinMs } from '#model/data/copy-labels.js'
+import { csiDriversMax, type CsiDriver } from '#model/data/csi.js'
+import { copiedVolumesMax, type CopiedVolume } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/equality.js'
 import { encryptionKeysMax } from '#model/network-table.js'
 import { hostSubnetsMax, restartGraceMs, type Node, type NodeDescription, type NodeRole } from '#model/node.js'
-import type { Clock } from '#base/clock.js'
+import { parseSubnet } from '#model/subnet.js'
 import { TaskState } from '#model/task-state.js'
-import { copiedVolumesMax, type CopiedVolume } from '#model/volume-standby.js'
-import type { Store, WriteTx } from '../store/store.js'
-import { batch } from '../store/batch.js'
 import { BatchWriter } from './batch-writer.js'
+import { batch } from '../store/batch.js'
+import type { Store, WriteTx } from '../store/store.js'
 
 interface NodeUpdate {
   status: Partial<Node['status']>

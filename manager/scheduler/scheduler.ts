@@ -1,7 +1,6 @@
-import { localVolumeMounts } from '#model/local-volumes.js'
+import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { reconnectSpreadMsOf } from '#model/reconnect-spread.js'
 import { mayStart } from '#model/service.js'
-import { TaskState } from '#model/task-state.js'
 import {
   clusterMounts,
   isPlaced,
@@ -11,19 +10,14 @@ import {
   type Task,
   type TaskStatus,
 } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
 import type { Volume } from '#model/volume.js'
-import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
-import { dependenciesToWake, isAboutToWake, waitForWake } from '../store/sleeping-dependencies.js'
-import type { Steps } from '../store/steps.js'
-import type { ReadTx, WriteTx } from '../store/store.js'
-import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
-import { VolumeHomes } from '../store/volume-homes.js'
 import type { Filter } from './filters/filter.js'
 import { volumeHomeFilter } from './filters/volume-home.js'
 import { volumesFilter } from './filters/volumes.js'
 import type { NodeInfo } from './node-info.js'
-import { OneOffWaits } from './one-off-waits.js'
 import { NodeSet } from './node-set.js'
+import { OneOffWaits } from './one-off-waits.js'
 import { defaultFilters } from './pipeline.js'
 import { confirm, place, type Decision } from './place.js'
 import { ReturningNodes } from './returning-nodes.js'
@@ -31,6 +25,12 @@ import { Succession } from './succession.js'
 import { inTurns } from './turns.js'
 import { VolumeSet } from './volume-set.js'
 import { nodesToWakeOn, type ImageHolders } from './waking-tasks.js'
+import { movesConcerning, waitForMove } from '../store/moving-volumes.js'
+import { dependenciesToWake, isAboutToWake, waitForWake } from '../store/sleeping-dependencies.js'
+import type { Steps } from '../store/steps.js'
+import type { ReadTx, WriteTx } from '../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../store/store-loop.js'
+import { VolumeHomes } from '../store/volume-homes.js'
 
 interface SchedulerDeps extends LoopDeps {
   /** Without it, a waking service is placed like any other. */

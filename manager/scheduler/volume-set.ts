@@ -1,5 +1,5 @@
 import type { MountSpec } from '#model/container-spec.js'
-import { isSameDriver, type CsiDriver } from '#model/csi.js'
+import { isSameDriver, type CsiDriver } from '#model/data/csi.js'
 import { NodeState, nodeName, storageDriverOn, type Node } from '#model/node.js'
 import { clusterMounts, isPlaced, type Task } from '#model/task.js'
 import { isAccessible, volumeGroup, type Volume, type VolumeAttachment } from '#model/volume.js'

@@ -1,10 +1,10 @@
 import { invalid } from '#base/errors.js'
 import { autoscaleLabel, fullUsageOf, parseAutoscale } from '#model/autoscale.js'
+import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
 import { httpRoutesOf } from '#model/http-route.js'
 import type { ServiceId } from '#model/ids.js'
-import { localVolumesOf, volumeUserOf } from '#model/local-volumes.js'
 import { Protocol, PublishMode } from '#model/service.js'
-import { volumePolicyOf } from '#model/volume-policy.js'
 import { once, type FormCheck } from './check.js'
 
 /** The service can scale as its label asks. */

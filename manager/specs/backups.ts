@@ -1,12 +1,12 @@
 import { invalid, messageOf } from '#base/errors.js'
 import { atLargestScale } from '#model/autoscale.js'
-import { mountsWithBackups } from '#model/backup-labels.js'
-import { parseBackupLabels } from '#model/backup-settings.js'
 import type { MountSpec } from '#model/container-spec.js'
+import { mountsWithBackups } from '#model/data/backup-labels.js'
+import { parseBackupLabels } from '#model/data/backup-settings.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
 import type { ServiceId } from '#model/ids.js'
-import { slotCountOf } from '#model/local-volumes.js'
-import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../store/backup-plans.js'
 import { forEach, listing, type Check, type FormCheck } from './check.js'
+import { findBackupSecret, scheduledMountsOf, volumeOfMount } from '../store/backup-plans.js'
 
 const about = ({ source, target }: MountSpec, reason: string): string => `volume ${source || `at ${target}`}: ${reason}`
 

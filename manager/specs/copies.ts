@@ -1,11 +1,11 @@
 import { invalid } from '#base/errors.js'
 import { atLargestScale } from '#model/autoscale.js'
-import { parseCopyLabels } from '#model/copy-labels.js'
+import { parseCopyLabels } from '#model/data/copy-labels.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
 import type { ServiceId } from '#model/ids.js'
-import { slotCountOf } from '#model/local-volumes.js'
-import { volumePolicyOf } from '#model/volume-policy.js'
-import { volumeOfMount } from '../store/backup-plans.js'
 import { forEach, type FormCheck } from './check.js'
+import { volumeOfMount } from '../store/backup-plans.js'
 
 /** The standby copies that the labels of the spec's volumes ask for can be made. */
 export const checkCopyLabels: FormCheck = forEach(

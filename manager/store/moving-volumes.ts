@@ -1,7 +1,7 @@
-import { localVolumesOf, type VolumeUser } from '#model/local-volumes.js'
+import { localVolumesOf, type VolumeUser } from '#model/data/local-volumes.js'
+import { awaitsSource, hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import { NodeState } from '#model/node.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { awaitsSource, hasEnded, type VolumeMove } from '#model/volume-move.js'
 import type { ReadTx } from './store.js'
 import { VolumeHomes } from './volume-homes.js'
 

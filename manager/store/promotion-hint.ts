@@ -1,5 +1,5 @@
+import { goodCopyOf } from '#model/data/volume-standby.js'
 import { nodeName } from '#model/node.js'
-import { goodCopyOf } from '#model/volume-standby.js'
 import type { ReadTx } from './store.js'
 
 /** Continues the remedy for a volume whose node is down or removed. Empty if the volume has no standby copy. */

@@ -1,10 +1,10 @@
 import type { Subscription } from '#base/watch-queue.js'
-import type { ObjectKind, ObjectsByKind } from '#model/objects.js'
+import type { VolumeMove } from '#model/data/volume-move.js'
+import type { VolumeStandby } from '#model/data/volume-standby.js'
 import type { Node } from '#model/node.js'
+import type { ObjectKind, ObjectsByKind } from '#model/objects.js'
 import type { Service } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import type { VolumeMove } from '#model/volume-move.js'
-import type { VolumeStandby } from '#model/volume-standby.js'
 import type { ReleasedAddress } from './change.js'
 
 export type Tables = ObjectsByKind

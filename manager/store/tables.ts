@@ -1,5 +1,5 @@
+import { localVolumeMounts } from '#model/data/local-volumes.js'
 import { addressesOf, httpLabel, httpRoutesOf, secretsOf as routeSecretsOf, type HttpRoute } from '#model/http-route.js'
-import { localVolumeMounts } from '#model/local-volumes.js'
 import type { Meta } from '#model/object.js'
 import type { TaskSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'

@@ -1,21 +1,21 @@
 import { matches, parseConstraints } from '#model/constraint.js'
-import type { NodeId } from '#model/ids.js'
 import {
   localVolumeMounts,
   localVolumesOf,
   slotCountOf,
   type LocalVolume,
   type VolumeUser,
-} from '#model/local-volumes.js'
+} from '#model/data/local-volumes.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import { byCreation, keepsSourceInUse, volumeMovesSince, type VolumeMove } from '#model/data/volume-move.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import type { PendingRestore } from '#model/data/volume-restore.js'
+import type { NodeId } from '#model/ids.js'
 import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
 import { oneOffServiceId } from '#model/one-off.js'
 import type { Service } from '#model/service.js'
-import { TaskState } from '#model/task-state.js'
 import { isPlaced, type Task } from '#model/task.js'
-import { volumeLocationId, type VolumeLocation } from '#model/volume-location.js'
-import { byCreation, keepsSourceInUse, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
-import { volumePolicyOf } from '#model/volume-policy.js'
-import type { PendingRestore } from '#model/volume-restore.js'
+import { TaskState } from '#model/task-state.js'
 import { suggestPromotion } from './promotion-hint.js'
 import { listWithReleases, managersBefore } from './releases.js'
 import type { ReadTx } from './store.js'

@@ -7,7 +7,7 @@ import {
   type BackupVerb,
   type RestoreResult,
   type VolumeBackup,
-} from '#model/volume-backup.js'
+} from '#model/data/volume-backup.js'
 import type { Client } from './client.js'
 import type { CallOptions } from './http.js'
 

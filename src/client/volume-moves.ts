@@ -1,4 +1,9 @@
-import type { DrainPlanJson, PromotionPlanJson, VolumeMoveDetails, VolumeMoveJson } from '#model/volume-move-json.js'
+import type {
+  DrainPlanJson,
+  PromotionPlanJson,
+  VolumeMoveDetails,
+  VolumeMoveJson,
+} from '#model/data/volume-move-json.js'
 import type { Client } from './client.js'
 
 /** Not in Docker's API: moves of local volumes between nodes. Needs a manager of 0.2.0 or later. */

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream'
+import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import type { ClusterVolumeSpec, Volume, VolumeCreateOptions, VolumeListResponse } from '#model/engine-api/volume.js'
-import type { VolumeStatusJson } from '#model/volume-status.js'
 import type { Client } from './client.js'
 import { filterText, type FilterValues } from './filters.js'
 import { VolumeBackupsClient } from './volume-backups.js'

@@ -1,5 +1,5 @@
 import { autoscaleOf, explainOwnReplicas } from './autoscale.js'
-import { slotCountOf } from './local-volumes.js'
+import { slotCountOf } from './data/local-volumes.js'
 import type { ServiceSpec } from './service.js'
 
 /** Says that a service did not get the number of replicas that the client chose. `old` is absent for a new service. */

@@ -1,5 +1,5 @@
-import { withoutBackupLabels } from './backup-labels.js'
-import { withoutCopyLabels } from './copy-labels.js'
+import { withoutBackupLabels } from './data/backup-labels.js'
+import { withoutCopyLabels } from './data/copy-labels.js'
 import { withoutTagTime } from './fixed-image.js'
 import type { TaskSpec } from './service.js'
 import type { Task, TaskStatus } from './task.js'

@@ -1,12 +1,12 @@
 import { invalid } from '#base/errors.js'
-import { isSameDriver, type CsiDriver } from './csi.js'
+import { isSameDriver, type CsiDriver } from './data/csi.js'
+import type { CopiedVolume } from './data/volume-standby.js'
 import type { NodeId } from './ids.js'
 import type { NodeEncryption } from './network-table.js'
 import type { Meta } from './object.js'
 import type { Resources } from './resources.js'
 import { labels, oneOf, text } from './schema/kinds.js'
 import { field, message, type ModelOf } from './schema/message.js'
-import type { CopiedVolume } from './volume-standby.js'
 
 /** A node's role in the cluster. Managers run tasks too. */
 export const NodeRole = { worker: 'worker', manager: 'manager' } as const

@@ -1,14 +1,14 @@
-import type { BackupRecord } from './backup-record.js'
 import type { Cluster } from './cluster.js'
+import type { BackupRecord } from './data/backup-record.js'
+import type { VolumeLocation } from './data/volume-location.js'
+import type { VolumeMove } from './data/volume-move.js'
+import type { VolumeStandby } from './data/volume-standby.js'
 import type { AcmeAccount, HttpAuthority, HttpCertificate } from './http-certificate.js'
 import type { Network } from './network.js'
 import type { Node } from './node.js'
 import type { Config, Secret } from './secret.js'
 import type { Service } from './service.js'
 import type { Task } from './task.js'
-import type { VolumeLocation } from './volume-location.js'
-import type { VolumeMove } from './volume-move.js'
-import type { VolumeStandby } from './volume-standby.js'
 import type { Volume } from './volume.js'
 
 /** The tables of the replicated store with their types. Objects are immutable: change a copy and write that. */

@@ -1,5 +1,5 @@
-import type { CsiDrivers } from '#agent/csi/drivers.js'
-import type { NodeVolumes } from '#agent/csi/node-volumes.js'
+import type { CsiDrivers } from '#agent/data/csi/drivers.js'
+import type { NodeVolumes } from '#agent/data/csi/node-volumes.js'
 import type { AttachedNetworks } from '#agent/executor/attached-networks.js'
 import type { ClusterTables } from '#agent/network/tables/cluster-tables.js'
 import type { Engine } from '#engine/containers/engine.js'

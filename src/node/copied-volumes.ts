@@ -1,7 +1,7 @@
-import { copyEveryMsOf } from '#model/copy-labels.js'
+import { copyEveryMsOf } from '#model/data/copy-labels.js'
+import type { CopiedVolume } from '#model/data/volume-standby.js'
 import { deepEqual } from '#model/equality.js'
 import type { NodeDescription } from '#model/node.js'
-import type { CopiedVolume } from '#model/volume-standby.js'
 import type { AgentHost } from './agent-host.js'
 
 /** Lists in the node's description its volumes whose labels ask for a standby copy. */

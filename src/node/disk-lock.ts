@@ -1,9 +1,9 @@
 import { join } from 'node:path'
+import type { IdentityFiles } from '#agent/identity/identity-files.js'
+import { keySeal } from '#agent/identity/key-seal.js'
 import { must } from '#base/assert.js'
 import type { Logger } from '#base/log.js'
 import { Sequencer } from '#base/sequencer.js'
-import type { IdentityFiles } from '#agent/identity/identity-files.js'
-import { keySeal } from '#agent/identity/key-seal.js'
 import {
   createDataKey,
   DataKeyFile,
@@ -12,7 +12,7 @@ import {
   type HeldKeys,
   type KeyFiles,
   type SealedKeys,
-} from '#manager/keys/data-key-file.js'
+} from '#manager/trust/keys/data-key-file.js'
 
 /**
  * Encrypts a manager's disk. A data key always encrypts the Raft log, and the node's private key while autolock is on.

@@ -1,6 +1,6 @@
 import { encodeJson } from '#base/json-bytes.js'
+import type { VolumeDriver } from '#model/data/volume-driver.js'
 import type { Volume } from '#model/engine-api/volume.js'
-import type { VolumeDriver } from '#model/volume-driver.js'
 
 /** The volumes of this host. */
 export interface KnownVolumes {

@@ -1,6 +1,6 @@
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import type { VolumeStore } from '#engine/volume/volume-store.js'
-import type { VolumeKind } from '#model/volume-location.js'
+import type { VolumeKind } from '#model/data/volume-location.js'
 
 /** Answers the managers' question about this host's volumes: see `volumeKindsQuestion`. */
 export async function answerVolumeKinds(

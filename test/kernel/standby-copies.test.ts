@@ -13,10 +13,10 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
-import { Restorer } from '#agent/backups/restorer.js'
-import { momentService } from '#agent/standby/standby-deps.js'
+import { Restorer } from '#agent/data/backups/restorer.js'
+import { momentService } from '#agent/data/standby/standby-deps.js'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
-import type { StandbyReport } from '#model/volume-standby-steps.js'
+import type { StandbyReport } from '#model/data/volume-standby-steps.js'
 import { mountDisk } from '../lab/lab-disk.js'
 import { eventually } from '../support/eventually.js'
 import { ManualClock } from '../support/manual-clock.js'

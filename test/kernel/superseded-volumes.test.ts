@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert'
 import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { supersededFindings } from '#daemon/doctor/move-findings.js'
-import type { MoveStep } from '#model/volume-move-steps.js'
+import type { MoveStep } from '#model/data/volume-move-steps.js'
 import { MoveNode } from '../support/move-node.js'
 
 describe('a node whose volumes another node has taken over', () => {

@@ -1,12 +1,12 @@
 import { strict as assert } from 'node:assert'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { BackupStatus } from '#model/backup-status.js'
+import type { BackupStatus } from '#model/data/backup-status.js'
+import { converged, printLogs, startSwarm } from '../e2e/support.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'
 import { busyboxArchive } from '../support/busybox-image.js'
 import { eventually } from '../support/eventually.js'
-import { converged, printLogs, startSwarm } from '../e2e/support.js'
 
 describe('backups that labels schedule', function () {
   this.timeout(180_000)

@@ -1,7 +1,7 @@
 import { strict as assert } from 'node:assert'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { backupSeriesLabel } from '#model/volume-backup.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
 import { converged, printLogs, startSwarm } from '../e2e/support.js'
 import type { Lab } from '../lab/lab.js'
 import type { LabHost } from '../lab/lab-host.js'

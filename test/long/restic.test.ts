@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { createServer, type AddressInfo } from 'node:net'
 import { delimiter, join } from 'node:path'
 import { mountsBelow, unmountAll } from '#engine/kernel/mount.js'
-import { backupSeriesLabel, type BackupCall } from '#model/volume-backup.js'
+import { backupSeriesLabel, type BackupCall } from '#model/data/volume-backup.js'
 import { BackupHost } from '../support/backup-host.js'
 import { backupToolOrSkip, s3Credentials, s3ServerArguments } from '../support/backup-tools.js'
 import { eventually } from '../support/eventually.js'

@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import type { VolumeMoveJson } from '#model/volume-move-json.js'
+import type { VolumeMoveJson } from '#model/data/volume-move-json.js'
 import { allWell, powerCut } from '../e2e/faults.js'
 import { printLogs } from '../e2e/support.js'
 import type { LabHost } from '../lab/lab-host.js'

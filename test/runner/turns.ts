@@ -28,7 +28,7 @@ const listWords = (path: string): string[] => path.split(/[^a-z]+/).map((word) =
 
 /**
  * How much a change concerns a test file: 2 if the file itself has changed, and 1 if it names a changed file or page.
- * Otherwise the share of the words in its name that occur in changed paths: `volume-moves` for `manager/volumes/move.ts`.
+ * Otherwise the share of the words in its name that occur in changed paths: `volume-moves` for `manager/data/moves/volume.ts`.
  */
 function rateConcern(file: string, paths: string[]): number {
   if (paths.includes(file)) return 2

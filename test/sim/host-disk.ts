@@ -1,5 +1,5 @@
-import type { KeyFiles } from '#manager/keys/data-key-file.js'
 import type { Disk, DiskFile } from '#manager/raft/wal/disk.js'
+import type { KeyFiles } from '#manager/trust/keys/data-key-file.js'
 
 /** Whether a process still runs. */
 export interface Life {

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, rmdirSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Server, ServerCredentials, type sendUnaryData, type ServerUnaryCall } from '@grpc/grpc-js'
-import { csiMethods, type CsiMethod } from '#agent/csi/messages.js'
+import { csiMethods, type CsiMethod } from '#agent/data/csi/messages.js'
 import { bindMount, isMounted, unmount } from '#engine/kernel/mount.js'
 
 type Methods = typeof csiMethods

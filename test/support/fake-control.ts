@@ -9,6 +9,7 @@ import type {
   MergedLogBatch,
   TokenRotation,
 } from '#model/control.js'
+import type { PlannedMove, VolumeMove } from '#model/data/volume-move.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
 import type { Meta } from '#model/object.js'
@@ -16,7 +17,6 @@ import type { RebalancePlan } from '#model/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import type { PlannedMove, VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { cluster, network, node, service } from './objects.js'
 

@@ -1,6 +1,6 @@
 import { conflict, notFound, unavailable } from '#base/errors.js'
-import { asideName, type KeptVolume } from '#model/kept-volume.js'
-import type { MoveStep, StepReport } from '#model/volume-move-steps.js'
+import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
+import type { MoveStep, StepReport } from '#model/data/volume-move-steps.js'
 
 interface FakeMoveNodeDeps {
   /** Another node, if this one reaches it. */

@@ -1,5 +1,5 @@
 import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
-import type { StandbyReport, StandbyStep, VolumeMark } from '#model/volume-standby-steps.js'
+import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
 
 export interface FakeStandbyNodeDeps {
   /** The node's volumes and those that it has kept aside. A volume is a list of writes, as in `FakeMoveNode`. */

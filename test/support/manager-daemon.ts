@@ -1,6 +1,6 @@
 import type { Reviewer } from '#api/review.js'
 import { watchSwarm } from '#daemon/backends/swarm-watch.js'
-import { planDrainedTasks } from '#manager/moves/drained-tasks.js'
+import { planDrainedTasks } from '#manager/data/moves/drained-tasks.js'
 import type { Control } from '#model/control.js'
 import { currentRelease } from '#model/release.js'
 import { systemClock } from '#sys/system-clock.js'

@@ -1,8 +1,8 @@
-import { BackupScheduler } from '#agent/backups/scheduler.js'
+import { BackupScheduler } from '#agent/data/backups/scheduler.js'
 import { delay, type Clock } from '#base/clock.js'
 import { nullLogger } from '#base/log.js'
-import type { Labels } from '#model/backup-labels.js'
-import type { BackupRequest, VolumeBackup } from '#model/volume-backup.js'
+import type { Labels } from '#model/data/backup-labels.js'
+import type { BackupRequest, VolumeBackup } from '#model/data/volume-backup.js'
 import { MemoryKeyValue } from './memory-key-value.js'
 
 /** A host with the real scheduler, whose backups only take time. */

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import { keptAsideLabel, keptUntilLabel } from '#model/kept-volume.js'
+import { keptAsideLabel, keptUntilLabel } from '#model/data/kept-volume.js'
 import { parseMountOptions } from './mount-options.js'
 
 export const localDriver = 'local'

@@ -1,5 +1,5 @@
+import type { CsiDriver } from '#model/data/csi.js'
 import type { Node as NodeJson, NodeDescription as DescriptionJson, TLSInfo } from '#model/engine-api/swarm.js'
-import type { CsiDriver } from '#model/csi.js'
 import { nodeSpec, type Node, type NodeDescription } from '#model/node.js'
 import { resources } from '#model/resources.js'
 import { encodeBytes, encodeMeta, omitEmpty } from '../encode.js'

@@ -1,9 +1,9 @@
 import { withTimeout } from '#base/clock.js'
 import { decodeJson } from '#base/json-bytes.js'
+import { volumeDriverQuestion, type VolumeDriver } from '#model/data/volume-driver.js'
 import { deepEqual } from '#model/equality.js'
 import { NodeState, nodeName } from '#model/node.js'
 import type { ServiceSpec } from '#model/service.js'
-import { volumeDriverQuestion, type VolumeDriver } from '#model/volume-driver.js'
 import type { ApiDeps } from '../backends.js'
 
 type Deps = Pick<ApiDeps, 'swarm' | 'clock'>

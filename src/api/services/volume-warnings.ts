@@ -1,8 +1,8 @@
 import { kindOf } from '#base/errors.js'
 import type { Control } from '#model/control.js'
-import { localVolumeMounts } from '#model/local-volumes.js'
+import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { volumeLocationsSince } from '#model/data/volume-location.js'
 import type { Service } from '#model/service.js'
-import { volumeLocationsSince } from '#model/volume-location.js'
 
 /**
  * The warnings for a service that was just written. The write has succeeded, so a failure is a warning too. Of a service

@@ -1,6 +1,6 @@
-import type { Labels } from '#model/backup-labels.js'
-import type { BackupStatus, VolumeBackupStatus } from '#model/backup-status.js'
-import type { RepositoryAccess, RestoredVolumes, VolumeBackups } from '#model/volume-backup.js'
+import type { Labels } from '#model/data/backup-labels.js'
+import type { BackupStatus, VolumeBackupStatus } from '#model/data/backup-status.js'
+import type { RepositoryAccess, RestoredVolumes, VolumeBackups } from '#model/data/volume-backup.js'
 
 /** What a manager adds to backups. It reads its own copy of the store, so most of it works without a leader. */
 export interface ClusterBackups {

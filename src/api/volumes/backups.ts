@@ -1,5 +1,5 @@
 import { conflict, invalid, kindOf, messageOf, unavailable } from '#base/errors.js'
-import { parseCredentials, parseRepository } from '#model/backup-repository.js'
+import { parseCredentials, parseRepository } from '#model/data/backup-repository.js'
 import {
   credentialsHeader,
   type BackupCall,
@@ -7,13 +7,13 @@ import {
   type RestoreRequest,
   type RestoreResult,
   type VolumeBackup,
-} from '#model/volume-backup.js'
+} from '#model/data/volume-backup.js'
+import type { BackupsBackend, ClusterBackups, VolumeNode } from './backups-backend.js'
+import { nodeBackups } from './node-backups.js'
 import type { ApiDeps } from '../backends.js'
 import type { Exchange } from '../exchange.js'
 import { withProgress } from '../progress-stream.js'
 import type { Route } from '../route.js'
-import type { BackupsBackend, ClusterBackups, VolumeNode } from './backups-backend.js'
-import { nodeBackups } from './node-backups.js'
 
 type Deps = Pick<ApiDeps, 'backups' | 'remote' | 'swarm'>
 

@@ -2,9 +2,9 @@ import { messageOf } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { Semaphore } from '#base/semaphore.js'
 import type { Control } from '#model/control.js'
-import type { PlannedMove } from '#model/volume-move.js'
-import type { DrainPlanJson, PlannedMoveJson } from '#model/volume-move-json.js'
-import { volumeMoveQuestion, type MoveStep, type StepReport } from '#model/volume-move-steps.js'
+import type { PlannedMove } from '#model/data/volume-move.js'
+import type { DrainPlanJson, PlannedMoveJson } from '#model/data/volume-move-json.js'
+import { volumeMoveQuestion, type MoveStep, type StepReport } from '#model/data/volume-move-steps.js'
 import type { SwarmBackend } from '../swarm/backend.js'
 
 /** The last pass reads the whole volume on both nodes. rsync takes about 5 s of CPU time for a gigabyte of a database. */

@@ -1,10 +1,8 @@
 import { rfc3339 } from '#base/clock.js'
 import { invalid, kindOf, notFound, StatusError } from '#base/errors.js'
 import type { Control } from '#model/control.js'
-import { localVolumesOf } from '#model/local-volumes.js'
-import { TaskState, taskStateName } from '#model/task-state.js'
-import type { Task } from '#model/task.js'
-import { byCreation, volumeMovesSince, type VolumeMove } from '#model/volume-move.js'
+import { localVolumesOf } from '#model/data/local-volumes.js'
+import { byCreation, volumeMovesSince, type VolumeMove } from '#model/data/volume-move.js'
 import {
   describeMove,
   encodePromotionPlan,
@@ -13,10 +11,12 @@ import {
   moveHasEnded,
   type VolumeMoveDetails,
   type VolumeMoveJson,
-} from '#model/volume-move-json.js'
+} from '#model/data/volume-move-json.js'
+import type { Task } from '#model/task.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
+import { planDrain } from './drain-plan.js'
 import type { ApiDeps } from '../backends.js'
 import type { Handler, Route } from '../route.js'
-import { planDrain } from './drain-plan.js'
 
 /** Not in Docker's API: moves of local volumes between nodes. */
 export function volumeMoveRoutes({ swarm }: Pick<ApiDeps, 'swarm'>): Route[] {

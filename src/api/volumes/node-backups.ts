@@ -9,9 +9,9 @@ import {
   type BackupMessage,
   type BackupQuery,
   type BackupVerb,
-} from '#model/volume-backup.js'
-import { httpStatusOf } from '../error-status.js'
+} from '#model/data/volume-backup.js'
 import type { BackupsBackend } from './backups-backend.js'
+import { httpStatusOf } from '../error-status.js'
 
 const lineCharactersMax = 64 * 1024 * 1024
 

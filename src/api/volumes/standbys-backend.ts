@@ -1,5 +1,5 @@
-import type { Labels } from '#model/backup-labels.js'
-import type { StandbyStatus, VolumeStandbyStatus } from '#model/standby-status.js'
+import type { Labels } from '#model/data/backup-labels.js'
+import type { StandbyStatus, VolumeStandbyStatus } from '#model/data/standby-status.js'
 
 /** The standby copies that labels ask for. Only a manager knows how they fare, from its own copy of the store. */
 export interface StandbysBackend {

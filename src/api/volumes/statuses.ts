@@ -1,4 +1,4 @@
-import type { VolumeStatusJson } from '#model/volume-status.js'
+import type { VolumeStatusJson } from '#model/data/volume-status.js'
 import type { ApiDeps } from '../backends.js'
 import type { Route } from '../route.js'
 

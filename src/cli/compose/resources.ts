@@ -9,19 +9,19 @@ import {
   maxPauseLabel,
   scheduleOff,
   withoutBackupLabels,
-} from '#model/backup-labels.js'
-import { CopyLabel, copyLabelsOf, parseCopyLabels, withoutCopyLabels } from '#model/copy-labels.js'
-import { respellLabels } from '#model/settings/settings.js'
-import { deepEqual } from '#model/equality.js'
+} from '#model/data/backup-labels.js'
+import { CopyLabel, copyLabelsOf, parseCopyLabels, withoutCopyLabels } from '#model/data/copy-labels.js'
 import type { EndpointSettings, Network } from '#model/engine-api/network.js'
-import type { Context } from '../context.js'
-import { ExitError } from '../errors.js'
-import { askYesNo } from '../prune.js'
+import { deepEqual } from '#model/equality.js'
+import { respellLabels } from '#model/settings/settings.js'
 import { networkHash, volumeHash } from './config-hash.js'
 import { labelOf, projectLabels } from './names.js'
 import type { ProjectContainer } from './observed.js'
 import type { Report } from './report.js'
 import { removeContainers, stopContainers } from './stop.js'
+import type { Context } from '../context.js'
+import { ExitError } from '../errors.js'
+import { askYesNo } from '../prune.js'
 
 type Labels = Readonly<Record<string, string>> | null | undefined
 

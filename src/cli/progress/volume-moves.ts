@@ -1,7 +1,7 @@
 import { onAbort } from '#base/abort.js'
 import { delay, withTimeout } from '#base/clock.js'
 import { unavailable } from '#base/errors.js'
-import { asideName, keptAsideLabel, keptUntilLabel } from '#model/kept-volume.js'
+import { asideName, keptAsideLabel, keptUntilLabel } from '#model/data/kept-volume.js'
 import {
   copiedShare,
   describeMove,
@@ -12,10 +12,10 @@ import {
   moveName,
   type VolumeMoveDetails,
   type VolumeMoveJson,
-} from '#model/volume-move-json.js'
+} from '#model/data/volume-move-json.js'
+import { ProgressLines } from './lines.js'
 import type { Context, OutputStream } from '../context.js'
 import { errorText } from '../errors.js'
-import { ProgressLines } from './lines.js'
 
 const pollPeriodMs = 300
 /** A move outlives a change of the leader and a restart of the daemon, so following it does too. */

@@ -1,18 +1,24 @@
 import { readFile, stat } from 'node:fs/promises'
 import { hostname } from 'node:os'
-import { BackupScheduler, type SchedulerDeps } from '#agent/backups/scheduler.js'
+import { BackupScheduler, type SchedulerDeps } from '#agent/data/backups/scheduler.js'
 import type { BackupSchedules } from '#api/volumes/backups-backend.js'
 import { invalid, messageOf } from '#base/errors.js'
 import { decodeJson, encodeJson } from '#base/json-bytes.js'
 import { holdsSchedules, withoutHeldTime } from '#manager/store/schedule-hold.js'
 import type { ReadTx } from '#manager/store/store.js'
-import { BackupLabel, backupLabelsOf, asksForBackups, withoutBackupLabels, type Labels } from '#model/backup-labels.js'
-import type { BackupOrder } from '#model/backup-record.js'
-import { credentialsBytesMax, parseCredentials, parseRepository } from '#model/backup-repository.js'
-import { parseBackupLabels } from '#model/backup-settings.js'
-import { backupStatusOf, type BackupStatus, type VolumeBackupStatus } from '#model/backup-status.js'
+import {
+  BackupLabel,
+  backupLabelsOf,
+  asksForBackups,
+  withoutBackupLabels,
+  type Labels,
+} from '#model/data/backup-labels.js'
+import type { BackupOrder } from '#model/data/backup-record.js'
+import { credentialsBytesMax, parseCredentials, parseRepository } from '#model/data/backup-repository.js'
+import { parseBackupLabels } from '#model/data/backup-settings.js'
+import { backupStatusOf, type BackupStatus, type VolumeBackupStatus } from '#model/data/backup-status.js'
+import type { RepositoryAccess } from '#model/data/volume-backup.js'
 import { NodeState } from '#model/node.js'
-import type { RepositoryAccess } from '#model/volume-backup.js'
 import type { AgentHost } from '#node/agent-host.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import { join } from 'node:path'
-import { HostBackups } from '#agent/backups/host-backups.js'
+import { HostBackups } from '#agent/data/backups/host-backups.js'
 import type { BackupsBackend, VolumeNode } from '#api/volumes/backups-backend.js'
 import type { Clock } from '#base/clock.js'
 import { invalid, notFound, unavailable } from '#base/errors.js'

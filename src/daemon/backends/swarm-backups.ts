@@ -1,8 +1,8 @@
 import type { SwarmBackupsBackend } from '#api/swarm/backups.js'
 import { must } from '#base/assert.js'
 import type { Clock } from '#base/clock.js'
-import { readBackup } from '#manager/backup/backup-file.js'
-import { takeBackup } from '#manager/backup/take-backup.js'
+import { readBackup } from '#manager/swarm-backup/backup-file.js'
+import { takeBackup } from '#manager/swarm-backup/take-backup.js'
 import type { SwarmNode } from '#node/swarm-node.js'
 
 /** Backups of the swarm, for the API and the schedule. */

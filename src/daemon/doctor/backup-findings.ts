@@ -1,5 +1,5 @@
 import { scheduleHoldRemedy, scheduleHoldText } from '#manager/store/schedule-hold.js'
-import { describeBackupFault, type VolumeBackupStatus } from '#model/backup-status.js'
+import { describeBackupFault, type VolumeBackupStatus } from '#model/data/backup-status.js'
 import type { Finding } from '#model/doctor-report.js'
 
 export const scheduleHoldFinding: Finding = {

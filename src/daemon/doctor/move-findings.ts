@@ -1,6 +1,6 @@
+import { changedLaterLabel, supersededLabel } from '#model/data/kept-volume.js'
+import { describeMove, type VolumeMoveJson } from '#model/data/volume-move-json.js'
 import type { Finding } from '#model/doctor-report.js'
-import { changedLaterLabel, supersededLabel } from '#model/kept-volume.js'
-import { describeMove, type VolumeMoveJson } from '#model/volume-move-json.js'
 
 /** One of `unfinishedMoves`. A task that waits for it is a finding of its own. */
 export function moveFinding(move: VolumeMoveJson): Finding {

@@ -1,5 +1,5 @@
+import { describeStandbyFault, type VolumeStandbyStatus } from '#model/data/standby-status.js'
 import type { Finding } from '#model/doctor-report.js'
-import { describeStandbyFault, type VolumeStandbyStatus } from '#model/standby-status.js'
 
 const check = 'standby copy'
 

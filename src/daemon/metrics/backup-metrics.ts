@@ -1,4 +1,4 @@
-import type { VolumeBackupStatus } from '#model/backup-status.js'
+import type { VolumeBackupStatus } from '#model/data/backup-status.js'
 import { MetricsWriter } from './metrics-writer.js'
 
 export const helps = {

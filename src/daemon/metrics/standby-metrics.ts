@@ -1,4 +1,4 @@
-import type { VolumeStandbyStatus } from '#model/standby-status.js'
+import type { VolumeStandbyStatus } from '#model/data/standby-status.js'
 import { MetricsWriter } from './metrics-writer.js'
 
 export const helps = {

@@ -1,4 +1,4 @@
-import type { BackupStatus } from '#model/backup-status.js'
+import type { BackupStatus } from '#model/data/backup-status.js'
 import type { Finding } from '#model/doctor-report.js'
 import { MetricsWriter } from '../metrics/metrics-writer.js'
 

@@ -1,6 +1,6 @@
 import { invalid, messageOf } from '#base/errors.js'
-import { BackupLabel, type Labels } from '#model/backup-labels.js'
 import { parseSchedule } from '#model/cron.js'
+import { BackupLabel, type Labels } from '#model/data/backup-labels.js'
 import { respellSchedules } from '#model/settings/spelling.js'
 import type { DaemonFlags } from '../flags.js'
 

@@ -1,9 +1,9 @@
-import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../kept-volume.js'
+import type { Carrier, DeclaredLabel } from './setting.js'
+import { changedLaterLabel, keptAsideLabel, keptUntilLabel, supersededLabel } from '../data/kept-volume.js'
+import { backedUpWithLabel, backupSeriesLabel } from '../data/volume-backup.js'
 import { oneOffServiceLabel, oneOffSharesLabel, oneOffsSince } from '../one-off.js'
 import type { Service } from '../service.js'
 import { awaitedLabel } from '../sleep.js'
-import { backedUpWithLabel, backupSeriesLabel } from '../volume-backup.js'
-import type { Carrier, DeclaredLabel } from './setting.js'
 
 /** The labels of the job that runs a service's `pre_start`. */
 export const PreStartLabel = {

@@ -1,5 +1,5 @@
 import { invalid } from '#base/errors.js'
-import type { Labels } from '../backup-labels.js'
+import type { Labels } from '../data/backup-labels.js'
 import type { ServiceSpec } from '../service.js'
 
 /** The kind of object whose labels hold a setting. For a service, a volume's labels are those in its mount. */

@@ -1,12 +1,12 @@
-import type { Labels } from '../backup-labels.js'
-import type { ServiceSpec as ServiceSpecJson } from '../engine-api/swarm.js'
-import { isAtLeast } from '../release.js'
-import type { ServiceSpec } from '../service.js'
 import { containerSettings } from './container-settings.js'
 import { scheduleSettings } from './schedule-settings.js'
 import { serviceSettings } from './service-settings.js'
 import type { Carrier, Setting } from './setting.js'
 import { volumeSettings } from './volume-settings.js'
+import type { Labels } from '../data/backup-labels.js'
+import type { ServiceSpec as ServiceSpecJson } from '../engine-api/swarm.js'
+import { isAtLeast } from '../release.js'
+import type { ServiceSpec } from '../service.js'
 
 export const settings: readonly Setting[] = [
   serviceSettings,

@@ -1,4 +1,7 @@
-import { checkAutoPromotion } from '../auto-promotion.js'
+import { declareSetting } from './setting.js'
+import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
+import { explainZone, parseSchedule, zoneOf } from '../cron.js'
+import { checkAutoPromotion } from '../data/auto-promotion.js'
 import {
   asksForBackups,
   BackupLabel,
@@ -7,9 +10,9 @@ import {
   parseMaxPauseMs,
   scheduleOff,
   type Labels,
-} from '../backup-labels.js'
-import { parseRepository } from '../backup-repository.js'
-import { parseCredentialsFile, parseKeep } from '../backup-settings.js'
+} from '../data/backup-labels.js'
+import { parseRepository } from '../data/backup-repository.js'
+import { parseCredentialsFile, parseKeep } from '../data/backup-settings.js'
 import {
   copyEveryMsOf,
   CopyLabel,
@@ -17,11 +20,8 @@ import {
   parseCopies,
   parseCopyEveryMs,
   parsePromote,
-} from '../copy-labels.js'
-import { explainZone, parseSchedule, zoneOf } from '../cron.js'
-import { volumeStandbysSince } from '../volume-standby.js'
-import { declareSetting } from './setting.js'
-import { lowerCase, respellDuration, respellSchedules } from './spelling.js'
+} from '../data/copy-labels.js'
+import { volumeStandbysSince } from '../data/volume-standby.js'
 
 /** They may be wrong while the schedule is off. Otherwise `parseBackupLabels` refuses them together. */
 const backupOption = {

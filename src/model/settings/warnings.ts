@@ -1,11 +1,11 @@
 import { closest } from '#base/suggest.js'
-import type { Labels } from '../backup-labels.js'
-import type { ServiceSpec } from '../service.js'
 import { guessSetting, howToSet, shownLabel } from './advice.js'
 import { explainWrongValue } from './faults.js'
 import { ownLabels } from './own-labels.js'
 import { valueOf, type Carrier, type Setting } from './setting.js'
 import { findSetting, labelSetsOf, usesIn, type LabelSet, type SettingUse } from './settings.js'
+import type { Labels } from '../data/backup-labels.js'
+import type { ServiceSpec } from '../service.js'
 
 const warningsMax = 20
 const labelLengthMax = 100

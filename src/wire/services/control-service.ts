@@ -1,4 +1,3 @@
-import type { ManualBackup } from '#model/backup-record.js'
 import type { ApplyResult, ChangePlan, ChangeRequest } from '#model/change-plan.js'
 import type { ClusterSpec } from '#model/cluster.js'
 import type {
@@ -11,6 +10,15 @@ import type {
   TokenRotation,
   WrittenService,
 } from '#model/control.js'
+import type { ManualBackup } from '#model/data/backup-record.js'
+import type { RestoredVolumes } from '#model/data/volume-backup.js'
+import type {
+  MoveRequest,
+  PlannedMove,
+  PlannedPromotion,
+  PromotionRequest,
+  VolumeMove,
+} from '#model/data/volume-move.js'
 import type { Network, NetworkSpec } from '#model/network.js'
 import type { Node, NodeSpec } from '#model/node.js'
 import type { OneOff, OneOffRequest } from '#model/one-off.js'
@@ -18,8 +26,6 @@ import type { RebalancePlan } from '#model/rebalance.js'
 import type { Config, ConfigSpec, Secret, SecretSpec } from '#model/secret.js'
 import type { Service, ServiceSpec } from '#model/service.js'
 import type { Task } from '#model/task.js'
-import type { RestoredVolumes } from '#model/volume-backup.js'
-import type { MoveRequest, PlannedMove, PlannedPromotion, PromotionRequest, VolumeMove } from '#model/volume-move.js'
 import type { Volume, VolumeSpec } from '#model/volume.js'
 import { codec, type Codec } from '../encoding/codec.js'
 import { skep } from '#wire/gen/skep.js'

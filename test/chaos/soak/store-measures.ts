@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { request, type IncomingMessage } from 'node:http'
-import { readBackup } from '#manager/backup/backup-file.js'
-import type { LabHost } from '../../lab/lab-host.js'
+import { readBackup } from '#manager/swarm-backup/backup-file.js'
 import type { Reading } from './growth.js'
+import type { LabHost } from '../../lab/lab-host.js'
 
 const passphrase = 'the passphrase of a long run'
 

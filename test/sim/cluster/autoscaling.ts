@@ -1,9 +1,9 @@
+import type { StoreEvent } from '#manager/store/store.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
 import { decisionsSince } from '#model/decision.js'
-import { slotCountOf } from '#model/local-volumes.js'
 import type { Service } from '#model/service.js'
 import { TaskState } from '#model/task-state.js'
 import { usagePeriodMsMin } from '#model/usage.js'
-import type { StoreEvent } from '#manager/store/store.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
 import type { SimCluster } from './cluster.js'
 

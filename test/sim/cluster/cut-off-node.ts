@@ -1,6 +1,6 @@
 import { must } from '#base/assert.js'
 import type { ContainerSpec } from '#model/container-spec.js'
-import { CopyLabel, mountsWithCopies } from '#model/copy-labels.js'
+import { CopyLabel, mountsWithCopies } from '#model/data/copy-labels.js'
 import type { RestartPolicy } from '#model/service.js'
 import { stopOnDisconnectLabel } from '#model/stop-on-disconnect.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'

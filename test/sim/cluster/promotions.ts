@@ -1,14 +1,14 @@
 import type { StoreEvent } from '#manager/store/store.js'
-import { CopyLabel, mountsWithCopies } from '#model/copy-labels.js'
+import { CopyLabel, mountsWithCopies } from '#model/data/copy-labels.js'
+import { hasEnded, type VolumeMove } from '#model/data/volume-move.js'
 import type { ServiceSpec } from '#model/service.js'
 import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
-import { hasEnded, type VolumeMove } from '#model/volume-move.js'
-import type { SimClock } from '../sim-clock.js'
 import type { SimCluster } from './cluster.js'
 import type { SimHost } from './host.js'
 import { volumesOf } from './one-writer.js'
 import { shortName, type Running } from './running-containers.js'
 import type { Users } from './users.js'
+import type { SimClock } from '../sim-clock.js'
 
 /** Enough for a node that has returned to connect again, and to stop a container. */
 const returnMs = 60_000

@@ -1,14 +1,14 @@
 import { HeldRequests, type HoldOutcome } from '#agent/network/tables/held-requests.js'
 import { nullLogger } from '#base/log.js'
-import { isServing } from '#manager/sleep/decide-sleep.js'
+import { isServing } from '#manager/activities/sleep/decide-sleep.js'
 import type { ReadTx, StoreEvent } from '#manager/store/store.js'
 import { decisionsSince } from '#model/decision.js'
 import type { Service } from '#model/service.js'
 import { isAsleep, sleepStateOf } from '#model/sleep.js'
 import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
-import type { SimClock } from '../sim-clock.js'
 import type { SimCluster } from './cluster.js'
 import type { SimHost } from './host.js'
+import type { SimClock } from '../sim-clock.js'
 
 const name = 'nap'
 const idleMs = 2_000

@@ -1,7 +1,7 @@
 import type { ReadTx, StoreEvent } from '#manager/store/store.js'
-import { TaskState } from '#model/task-state.js'
+import { volumePolicyLabel } from '#model/data/volume-policy.js'
 import type { Task } from '#model/task.js'
-import { volumePolicyLabel } from '#model/volume-policy.js'
+import { TaskState } from '#model/task-state.js'
 import { nameOf } from './committed-state.js'
 
 /**

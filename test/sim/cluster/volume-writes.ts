@@ -1,5 +1,5 @@
 import type { StoreEvent } from '#manager/store/store.js'
-import type { Takeover, VolumeMove } from '#model/volume-move.js'
+import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
 import type { SimContainer } from './engine.js'
 import type { SimHost } from './host.js'
 import { volumesOf } from './one-writer.js'

@@ -2,14 +2,14 @@ import { onAbort } from '#base/abort.js'
 import { delay } from '#base/clock.js'
 import { notFound, StatusError, unavailable } from '#base/errors.js'
 import type { Rng } from '#base/rng.js'
-import type { Connections, Listener, ManagerNetwork } from '#manager/manager-network.js'
+import type { Connections, Listener, ManagerNetwork } from '#manager/membership/manager-network.js'
 import type { EncodedMessage } from '#wire/encoding/encoded-message.js'
 import { ConnectionRefusedError, fromStatus, NotAppliedError, toStatus } from '#wire/grpc/error-status.js'
 import type { CallContext } from '#wire/service-table.js'
 import { only, type ServedMethod, type TransportOptions } from '#wire/transport.js'
-import type { SimClock } from '../sim-clock.js'
 import { Inbox } from './inbox.js'
 import { whenAwake, type Process } from './process.js'
+import type { SimClock } from '../sim-clock.js'
 
 interface Server {
   readonly process: Process

@@ -3,9 +3,9 @@ import { conflict, StatusError } from '#base/errors.js'
 import { Client } from '#client/client.js'
 import { EngineApi } from '#client/engine.js'
 import type { Control } from '#model/control.js'
+import type { VolumeMove } from '#model/data/volume-move.js'
+import type { MoveStep } from '#model/data/volume-move-steps.js'
 import type { NodeId } from '#model/ids.js'
-import type { VolumeMove } from '#model/volume-move.js'
-import type { MoveStep } from '#model/volume-move-steps.js'
 import { FakeDaemon } from '../../support/fake-backends.js'
 
 const moveOf = (fields: Partial<VolumeMove>): VolumeMove => ({

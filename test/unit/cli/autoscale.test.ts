@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { scaleService } from '#manager/specs/scale-service.js'
-import { slotCountOf } from '#model/local-volumes.js'
+import { slotCountOf } from '#model/data/local-volumes.js'
 import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
 import { runLine } from './support/run-line.js'
 

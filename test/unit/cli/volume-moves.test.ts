@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import type { VolumeMoveDetails } from '#model/volume-move-json.js'
+import type { VolumeMoveDetails } from '#model/data/volume-move-json.js'
 import { FakeDaemon, type Answers } from './support/fake-daemon.js'
 import { JumpingClock, runLine, type LineOptions } from './support/run-line.js'
 

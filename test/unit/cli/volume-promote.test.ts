@@ -1,5 +1,5 @@
 import { strict as assert } from 'node:assert'
-import type { PromotionPlanJson, VolumeMoveDetails } from '#model/volume-move-json.js'
+import type { PromotionPlanJson, VolumeMoveDetails } from '#model/data/volume-move-json.js'
 import { FakeDaemon } from './support/fake-daemon.js'
 import { runLine } from './support/run-line.js'
 

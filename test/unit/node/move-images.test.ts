@@ -1,6 +1,6 @@
 import { strict as assert } from 'node:assert'
 import { TemporaryError } from '#agent/executor/controller.js'
-import type { MoveImage } from '#model/volume-move-steps.js'
+import type { MoveImage } from '#model/data/volume-move-steps.js'
 import { MoveImages } from '#node/move-images.js'
 
 describe('the image for a task that a move brings', () => {

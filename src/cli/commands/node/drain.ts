@@ -1,5 +1,5 @@
 import { kindOf } from '#base/errors.js'
-import { describeMove, describePlannedMove, describePlannedTasks, moveHasEnded } from '#model/volume-move-json.js'
+import { describeMove, describePlannedMove, describePlannedTasks, moveHasEnded } from '#model/data/volume-move-json.js'
 import type { Context } from '../../context.js'
 import { followMoves } from '../../progress/volume-moves.js'
 import { escapeInLines } from '../../terminal-text.js'

@@ -1,6 +1,6 @@
 import { invalid, kindOf } from '#base/errors.js'
 import type { EngineApi } from '#client/engine.js'
-import { copyEveryMsOf, copyLabelsOf, parseCopyLabels } from '#model/copy-labels.js'
+import { copyEveryMsOf, copyLabelsOf, parseCopyLabels } from '#model/data/copy-labels.js'
 import type { Volume } from '#model/engine-api/volume.js'
 import { askMembers, listMembers } from '../../all-nodes.js'
 import type { Context } from '../../context.js'

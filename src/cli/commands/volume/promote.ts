@@ -1,6 +1,6 @@
 import { notFound } from '#base/errors.js'
 import { flag } from '#base/flags.js'
-import type { PromotionPlanJson } from '#model/volume-move-json.js'
+import type { PromotionPlanJson } from '#model/data/volume-move-json.js'
 import { verb } from '../../command.js'
 import { ExitError } from '../../errors.js'
 import { followMoves } from '../../progress/volume-moves.js'

@@ -1,4 +1,3 @@
-import type { Node } from '#model/engine-api/swarm.js'
 import {
   describeMove,
   describePlannedMove,
@@ -8,7 +7,8 @@ import {
   moveName,
   type DrainPlanJson,
   type VolumeMoveJson,
-} from '#model/volume-move-json.js'
+} from '#model/data/volume-move-json.js'
+import type { Node } from '#model/engine-api/swarm.js'
 import { nodeName, type Tone } from '../live/objects.js'
 
 /** A line of a plan, or of its progress. */

@@ -1,7 +1,8 @@
 import type { VNode } from 'preact'
 import { listSome } from '#base/list-some.js'
 import { shortId } from '#base/short-id.js'
-import { describeMove } from '#model/volume-move-json.js'
+import { describeMove } from '#model/data/volume-move-json.js'
+import { isAnonymous, listVolumeRows, protectionHealth, type VolumeRow } from './volume-rows.js'
 import type { HostVolumes, VolumeFacts } from '../../server/operations/volumes.js'
 import { DoctorFindings } from '../components/doctor-findings.js'
 import { FilterField, filterRows } from '../components/filter.js'
@@ -17,7 +18,6 @@ import { hasLeader, host, nodes } from '../live/state.js'
 import { listFindingsAbout } from '../overview/problem-list.js'
 import type { Page, PageProps, SearchEntry } from '../page.js'
 import { paths } from '../paths.js'
-import { isAnonymous, listVolumeRows, protectionHealth, type VolumeRow } from './volume-rows.js'
 
 const statusEveryMs = 2_000
 /** Each node is asked for its list, so a larger swarm is asked more rarely. */

@@ -1,0 +1,314 @@
+import { resolve } from 'node:path'
+import { delay } from '#base/clock.js'
+import { conflict, internal, invalid, notFound, unavailable } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import type { Bucket } from '#base/key-value.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { measureApparentBytes, measureTree } from '#engine/volume/tree-size.js'
+import type { Moment, VolumeMoments } from '#engine/volume/volume-moments.js'
+import { checkVolumeName } from '#engine/volume/volume-record.js'
+import { asksForBackups } from '#model/data/backup-labels.js'
+import {
+  backedUpWithLabel,
+  backupSeriesLabel,
+  type BackupCall,
+  type BackupRequest,
+  type RestoreRequest,
+  type RestoreResult,
+  type VolumeBackup,
+  type VolumeBackups,
+} from '#model/data/volume-backup.js'
+import { count, listOf, mapOf, shape, text } from '#model/json-check.js'
+import { checkLinkTargets } from './link-targets.js'
+import { ResticRepository } from './repository.js'
+import type { ResticDeps } from './restic.js'
+import { Restorer, type RestorerDeps } from './restorer.js'
+import {
+  chooseBackup,
+  isComplete,
+  listStored,
+  manifestFile,
+  manifestTag,
+  originOf,
+  seriesOf,
+  tagFlags,
+  type BackupIdentity,
+  type Manifest,
+  type ManifestVolume,
+  type StoredBackup,
+} from './snapshots.js'
+
+export interface HostBackupsDeps extends ResticDeps, RestorerDeps {
+  /** The repositories that this host has backed up to. One that is missing later is not created again unasked. */
+  usedRepositories: Bucket<true>
+  moments: Pick<VolumeMoments, 'capture'>
+  identity(): Promise<BackupIdentity>
+  ids: IdSource
+}
+
+export interface FoundBackup {
+  backup: VolumeBackup
+  /** Whether this host has made it, as whichever node. */
+  isMadeHere: boolean
+}
+
+/** Keeps a command far below the kernel's limit. */
+const idsPerCommandMax = 1_000
+
+/** Two restics that create a repository within a second or two damage it, and hosts' schedules often have the same time. */
+const creationSpreadMs = 120_000
+
+const manifestShape = shape<{ volumes?: Partial<ManifestVolume>[] }>({
+  volumes: listOf(
+    shape<Partial<ManifestVolume>>({
+      name: text,
+      labels: mapOf(text),
+      driver: text,
+      options: mapOf(text),
+      bytes: count,
+      apparentBytes: count,
+      inodes: count,
+    }),
+  ),
+})
+
+/** Backs up and restores the volumes of this host with restic. */
+export class HostBackups implements VolumeBackups {
+  private readonly restorer: Restorer
+  /** By repository. Two restics must not create one at the same time, and one that forgets locks out all others. */
+  private readonly writes = new KeyedSequencer()
+
+  constructor(private readonly deps: HostBackupsDeps) {
+    this.restorer = new Restorer(deps)
+  }
+
+  /** Finishes or undoes the restores that a crash interrupted. Call it before containers start. */
+  recover(): Promise<void> {
+    return this.restorer.recover()
+  }
+
+  async backUp(request: BackupRequest): Promise<VolumeBackup> {
+    const { volumes } = this.deps
+    const { volume } = request
+    if (!volumes.has(volume)) throw notFound(`get ${volume}: no such volume`)
+    const repository = await this.prepare(request)
+    if (repository.name.startsWith('/') && `${resolve(repository.name)}/`.startsWith(`${volumes.root}/${volume}/`))
+      throw invalid(`the repository is inside volume ${volume}: use a directory on another disk`)
+    return this.writes.run(repository.name, async () => {
+      await this.ensureExists(repository, request)
+      request.onProgress?.({ phase: 'capturing' })
+      await using moment = await this.deps.moments.capture(volume, request.signal, this.findIdleCompanions(request))
+      return await this.save(repository, moment, request)
+    })
+  }
+
+  async list(request: BackupCall): Promise<VolumeBackup[]> {
+    const stored = await this.listStored(await this.prepare(request), request.volume)
+    return stored.filter(isComplete).map(({ backup }) => backup)
+  }
+
+  /** The newest backup of this swarm in the series. Without one, it is the series that the node has backed up last. */
+  async findLast(request: BackupCall & { series?: string; nodeId: string }): Promise<FoundBackup | undefined> {
+    const { volume } = request
+    const stored = await this.listStored(await this.prepare(request), volume)
+    const own = stored.filter((one) => isComplete(one) && !one.backup.Foreign)
+    const ofNode = own.findLast(({ backup }) => backup.NodeID === request.nodeId)
+    const series = request.series ?? (ofNode && seriesOf(ofNode, volume))
+    const ofSeries = own.filter((one) => seriesOf(one, volume) === series)
+    if (ofSeries.length === 0) return undefined
+    const { backup, engineId } = chooseBackup(ofSeries, { volume }, series, this.deps.clock.nowMs())
+    return { backup, isMadeHere: engineId === (await this.deps.identity()).engineId }
+  }
+
+  async forget(request: BackupCall & { keep: number }): Promise<VolumeBackup[]> {
+    const { volume, keep } = request
+    if (!Number.isInteger(keep) || keep < 1) throw invalid('at least one backup has to be kept')
+    const repository = await this.prepare(request)
+    return this.writes.run(repository.name, async () => {
+      const series = this.labelsOf(volume)[backupSeriesLabel]
+      const own = (await this.listStored(repository, volume)).filter(({ backup }) => {
+        const [first] = backup.Volumes
+        // A backup that a wrong clock dated in the future must not replace the one that was just made.
+        const isPast = Date.parse(backup.Time) <= this.deps.clock.nowMs()
+        return isPast && !backup.Foreign && first?.Name === volume && first.Series === series
+      })
+      const expired = own.filter((one) => isComplete(one) && one.backup.Scheduled).slice(0, -keep)
+      const lastAt = own.findLastIndex(isComplete)
+      const failed = own.filter((one, at) => !isComplete(one) && at < lastAt)
+      const ids = [...expired, ...failed]
+        .flatMap(({ manifestId = '', backup }) => [manifestId, backup.ID])
+        .filter(Boolean)
+      for (let at = 0; at < ids.length; at += idsPerCommandMax)
+        await repository.run('forget old backups', ['forget', '--prune', ...ids.slice(at, at + idsPerCommandMax)])
+      return expired.map(({ backup }) => backup)
+    })
+  }
+
+  async restore(request: RestoreRequest): Promise<RestoreResult> {
+    const { volume } = request
+    const repository = await this.prepare(request)
+    this.restorer.checkReplaceable(volume)
+    const all = (await this.listStored(repository, volume)).filter(isComplete)
+    // A volume that is here already is outdated if this host takes over, and may be of an earlier series.
+    const ownSeries = request.takesOver ? undefined : this.labelsOf(volume)[backupSeriesLabel]
+    const chosen = chooseBackup(all, request, ownSeries, this.deps.clock.nowMs())
+    const { backup } = chosen
+    const names = request.isAlone ? [volume] : (request.only ?? backup.Volumes.map(({ Name }) => Name))
+    const isSuccessor =
+      !backup.Foreign && (request.takesOver || chosen.engineId === (await this.deps.identity()).engineId)
+    const continuesSeries = (name: string): boolean =>
+      isSuccessor || this.labelsOf(name)[backupSeriesLabel] === seriesOf(chosen, name)
+    for (const name of names) {
+      checkVolumeName(name)
+      this.restorer.checkReplaceable(name)
+      if (this.deps.volumes.has(name) && !continuesSeries(name) && !backup.Foreign && request.id === undefined)
+        throw conflict(
+          `the backup is of the volume ${name} on ${backup.Hostname}, and this host has another of that name: replace it all the same with --id ${backup.ID.slice(0, 8)}`,
+        )
+    }
+    if (request.isDryRun) return { Backup: backup, Volumes: names.map((name) => ({ Name: name })) }
+    const described = await readManifest(repository, chosen, names)
+    // A schedule in the labels goes on by itself if the old node returns. Its backups must not count as this volume's.
+    const hasRival = request.takesOver === true && described.some(({ labels }) => asksForBackups(labels))
+    const volumes = described.map((one) => {
+      // A copy beside the original must not forget the original's backups.
+      const series = (!hasRival && continuesSeries(one.name) && seriesOf(chosen, one.name)) || this.newSeries()
+      return { ...one, labels: { ...one.labels, ...this.labelsOf(one.name), [backupSeriesLabel]: series } }
+    })
+    const source = { repository, snapshotId: backup.ID, volumes }
+    return { Backup: backup, Volumes: await this.restorer.restore(this.deps.ids.hexId(), source, request) }
+  }
+
+  private async prepare(call: BackupCall): Promise<ResticRepository> {
+    checkVolumeName(call.volume)
+    const repository = await ResticRepository.prepare(this.deps, call)
+    call.onProgress?.({ phase: 'opening' })
+    return repository
+  }
+
+  /** The volumes that belong to a backup for which no running container names them. */
+  private findIdleCompanions({ volume, beside = [] }: BackupRequest): string[] {
+    if (this.deps.runningUsers(volume).length > 0) return []
+    const earlier = this.labelsOf(volume)[backedUpWithLabel]?.split(',') ?? []
+    return [...beside, ...earlier].filter((name) => this.deps.volumes.has(name))
+  }
+
+  private async ensureExists(repository: ResticRepository, request: BackupRequest): Promise<void> {
+    const { usedRepositories, clock, ids } = this.deps
+    const isForced = request.forceInit === true
+    const wasUsed = usedRepositories.get(repository.name) !== undefined
+    if (!(await repository.exists())) {
+      if (wasUsed && !isForced)
+        throw unavailable(
+          `the repository ${repository.name} is gone, though this host has backed up to it: mount its disk, or create a new one with "skep volume backup --init"`,
+        )
+      const mayRace = request.isScheduled === true && repository.isOnServer
+      if (mayRace) await delay(clock, Number.parseInt(ids.hexId().slice(0, 8), 16) % creationSpreadMs, request.signal)
+      if (!mayRace || !(await repository.exists())) await repository.create(isForced)
+    }
+    if (!wasUsed) await usedRepositories.put(repository.name, true)
+  }
+
+  private async save(repository: ResticRepository, moment: Moment, request: BackupRequest): Promise<VolumeBackup> {
+    const { volumes: sources, signal } = moment
+    const manifest: Manifest = { volumes: [] }
+    const names = sources.map(({ name }) => name)
+    for (const source of sources)
+      await checkLinkTargets(source, repository.resticVersion, this.deps.environment, signal)
+    for (const name of names) await this.labelVolume(name, names)
+    for (const source of sources) manifest.volumes.push(await this.describe(source, signal))
+    const identity = await this.deps.identity()
+    const backup: VolumeBackup = {
+      ID: '',
+      Time: new Date(moment.timeMs).toISOString(),
+      Volumes: manifest.volumes.map(({ name, labels }) => ({ Name: name, Series: labels[backupSeriesLabel] ?? '' })),
+      Bytes: manifest.volumes.reduce((total, { apparentBytes }) => total + apparentBytes, 0),
+      ...{ Origin: originOf(identity), Foreign: false, Hostname: identity.hostname },
+      ...{ NodeID: identity.swarm?.nodeId ?? '', Scheduled: request.isScheduled === true },
+    }
+    const command = ['backup', '--json', ...tagFlags(this.deps.ids.hexId().slice(0, 16), backup, identity.engineId)]
+    request.onProgress?.({ phase: 'saving', doneBytes: 0, totalBytes: backup.Bytes })
+    // `--force` reads every file: restic would trust the times, which a write through mmap may not change.
+    const end = await repository.attemptUnlocked([...command, '--force', '--cleanup-cache', ...names], {
+      sources,
+      signal,
+      onJson(value) {
+        const { snapshot_id: id, bytes_done: doneBytes } = value as { snapshot_id?: string; bytes_done?: number }
+        if (id !== undefined) backup.ID = id
+        if (doneBytes !== undefined) request.onProgress?.({ phase: 'saving', doneBytes, totalBytes: backup.Bytes })
+      },
+    })
+    if (end.code === 3)
+      throw internal(
+        `some files cannot be read, so the backup does not count: ${end.messages}. Check the volume's disk`,
+      )
+    if (end.code !== 0 || backup.ID === '') throw repository.explain(`back up volume ${request.volume}`, end)
+    // restic 0.14 prints only the start of the id.
+    if (backup.ID.length < 64)
+      await repository.run('find the new snapshot', ['snapshots', '--json', '--no-lock', backup.ID], {
+        onJson: (value) => (backup.ID = (value as { id: string }[])[0]?.id ?? backup.ID),
+      })
+    const manifestFlags = ['--tag', manifestTag, '--stdin', '--stdin-filename', manifestFile]
+    await repository.run('complete the backup', [...command, ...manifestFlags], {
+      input: `${JSON.stringify(manifest)}\n`,
+    })
+    return backup
+  }
+
+  private async labelVolume(name: string, namesInBackup: readonly string[]): Promise<void> {
+    const { volumes } = this.deps
+    const labels = volumes.labelsOf(name)
+    if (!/^\w+$/.test(labels[backupSeriesLabel] ?? ''))
+      await volumes.setLabel(name, backupSeriesLabel, this.newSeries())
+    const others = namesInBackup.filter((other) => other !== name).join(',')
+    // The backups of a volume that only rides along may have other volumes.
+    if (name !== namesInBackup[0] && backedUpWithLabel in labels) return
+    if (others !== (labels[backedUpWithLabel] ?? '')) await volumes.setLabel(name, backedUpWithLabel, others)
+  }
+
+  private async describe(
+    { name, folder }: { name: string; folder: string },
+    signal: AbortSignal,
+  ): Promise<ManifestVolume> {
+    const { volumes, environment } = this.deps
+    const size = await measureTree(folder, environment, signal)
+    const apparentBytes = await measureApparentBytes(folder, environment, signal)
+    const { Driver: driver = 'local', Options: options = {} } = await volumes.inspect(name)
+    return { name, labels: volumes.labelsOf(name), driver, options, ...size, apparentBytes }
+  }
+
+  private async listStored(repository: ResticRepository, volume: string): Promise<StoredBackup[]> {
+    await repository.checkExists()
+    return listStored(repository, volume, await this.deps.identity())
+  }
+
+  private labelsOf(name: string): Record<string, string> {
+    return this.deps.volumes.has(name) ? this.deps.volumes.labelsOf(name) : {}
+  }
+
+  private newSeries(): string {
+    return this.deps.ids.hexId().slice(0, 16)
+  }
+}
+
+async function readManifest(
+  repository: ResticRepository,
+  { manifestId = '', backup }: StoredBackup,
+  names: readonly string[],
+): Promise<ManifestVolume[]> {
+  let content: unknown = {}
+  const id = backup.ID.slice(0, 8)
+  await repository.run(
+    `read backup ${id}, so nothing was changed`,
+    ['dump', '--no-lock', manifestId, `/${manifestFile}`],
+    {
+      onJson: (value) => (content = value),
+    },
+  )
+  const { volumes = [] } = manifestShape(content, 'manifest')
+  return names.map((name) => {
+    const found = volumes.find((volume) => volume.name === name)
+    if (!found) throw internal(`backup ${id} does not describe volume ${name}: restore an earlier one with --at`)
+    return { labels: {}, driver: 'local', options: {}, bytes: 0, apparentBytes: 0, inodes: 0, ...found, name }
+  })
+}

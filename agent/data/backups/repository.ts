@@ -1,0 +1,130 @@
+import { existsSync } from 'node:fs'
+import { readdir, readFile, realpath } from 'node:fs/promises'
+import { basename, dirname, join } from 'node:path'
+import { delay, TimeLimit } from '#base/clock.js'
+import { conflict, internal, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import { parseCredentials, parseRepository, type Credentials, type Repository } from '#model/data/backup-repository.js'
+import type { BackupCall } from '#model/data/volume-backup.js'
+import { checkRestic, runRestic, type ResticDeps, type ResticEnd, type ResticOptions } from './restic.js'
+import { findUnmountedDisk } from './unmounted-disk.js'
+
+/** Since 0.17, restic tries a server for 15 minutes. */
+const openTimeoutMs = 60_000
+/** Hosts that share a repository lock each other out while one of them forgets backups. */
+const lockWaitMs = 120_000
+const lockRetryMs = 5_000
+
+/** restic's errors for a missing repository. Before 0.17, its exit code is 1 for every error. */
+const absentPattern =
+  /(unable to open config file|Stat\(<config\/\w*>\) returned error)[^;]*(no such file or directory|file does not exist|The specified (key|bucket) does not exist)/
+
+/** Answers of S3 after which restic 0.18 tries again, though they will not change. */
+const finalAnswerPattern = /retrying after .*(bucket does not exist|signature|access denied|access key).*\n/i
+
+/** restic stops at the first key that the password opens, even if it belongs to another `init` than the config does. */
+const damagedKeyPattern = /config or key \w+ is damaged/
+
+type RunOptions = Partial<ResticOptions>
+
+/** A repository for the time of one request. Exit codes are those of "Scripting" in restic's manual. */
+export class ResticRepository {
+  private constructor(
+    private readonly deps: ResticDeps,
+    private readonly access: { repository: Repository; credentials: Credentials },
+    private readonly signal: AbortSignal,
+    readonly resticVersion: string,
+  ) {}
+
+  /** Checks the request and restic. Does not touch the repository. */
+  static async prepare(deps: ResticDeps, call: BackupCall): Promise<ResticRepository> {
+    const repository = parseRepository(call.repository)
+    const credentials = parseCredentials(call.credentials, repository.kind)
+    return new ResticRepository(deps, { repository, credentials }, call.signal, await checkRestic(deps.environment))
+  }
+
+  get name(): string {
+    return this.access.repository.text
+  }
+
+  get isOnServer(): boolean {
+    return this.access.repository.kind !== 'directory'
+  }
+
+  /** False only if it is surely absent. Throws for a wrong password, and without an answer. */
+  async exists(): Promise<boolean> {
+    const tooSlow = (): Error =>
+      new StatusError('deadline', `the repository ${this.name} does not answer: check its address and the network`)
+    using limit = new TimeLimit(this.deps.clock, openTimeoutMs, tooSlow)
+    const end = await this.attempt(['cat', 'config', '--no-lock'], {
+      signal: AbortSignal.any([this.signal, limit.signal]),
+      stopAt: finalAnswerPattern,
+    })
+    if (end.code === 0) return true
+    if (absentPattern.test(end.messages)) return false
+    if (/wrong password or no key found/.test(end.messages))
+      throw invalid(`wrong password for the repository ${this.name}: correct RESTIC_PASSWORD in the credentials`)
+    if (damagedKeyPattern.test(end.messages)) throw this.explain('open the repository', end)
+    const suspects = this.access.repository.kind === 'sftp' ? 'SSH_KNOWN_HOSTS and SSH_PRIVATE_KEY' : 'the credentials'
+    throw unavailable(`cannot open the repository ${this.name}: ${end.messages}. Check its address, and ${suspects}`)
+  }
+
+  async checkExists(): Promise<void> {
+    if (!(await this.exists()))
+      throw notFound(`there is no repository at ${this.name}: check its name, and that its disk is mounted`)
+  }
+
+  /** Creates a repository that does not exist. `isForced` does so even on what seems to be the wrong disk. */
+  async create(isForced: boolean): Promise<void> {
+    if (this.access.repository.kind === 'directory') await checkNewFolder(this.name, isForced)
+    await this.run('create the repository', ['init'])
+  }
+
+  /** Throws unless restic succeeds. `goal` completes "cannot ...". */
+  async run(goal: string, args: readonly string[], options: RunOptions = {}): Promise<void> {
+    const end = await this.attemptUnlocked(args, options)
+    if (end.code !== 0) throw this.explain(goal, end)
+  }
+
+  /** Removes the locks of processes that have died, and waits for the others. */
+  async attemptUnlocked(args: readonly string[], options: RunOptions): Promise<ResticEnd> {
+    const { clock } = this.deps
+    const deadlineMs = clock.monotonicMs() + lockWaitMs
+    for (let tries = 0; ; tries++) {
+      const end = await this.attempt(args, options)
+      if (end.code === 0 || !/repository is already locked/.test(end.messages)) return end
+      if (clock.monotonicMs() > deadlineMs)
+        throw conflict(
+          `the repository ${this.name} is locked: try again later. The lock of a host that has died ends after 30 minutes (${end.messages})`,
+        )
+      if (tries > 0) await delay(clock, lockRetryMs, this.signal)
+      await this.attempt(['unlock'])
+    }
+  }
+
+  attempt(args: readonly string[], options: RunOptions = {}): Promise<ResticEnd> {
+    return runRestic(this.deps, this.access, args, { signal: this.signal, ...options })
+  }
+
+  explain(goal: string, { code, messages }: ResticEnd): Error {
+    const cause = `cannot ${goal}: ${messages || (code === null ? 'restic was killed' : `restic has ended with ${code}`)}`
+    if (/no space left on device|quota exceeded/i.test(messages))
+      return new StatusError('exhausted', `${cause}. Free space on that disk, or enlarge it`)
+    if (damagedKeyPattern.test(messages))
+      return internal(
+        `${cause}. If two hosts have created ${this.name} at the same time, it has two files in keys/: move the named one out of it`,
+      )
+    return internal(`${cause}. If ${this.name} can be reached, look for damage with "restic check --read-data"`)
+  }
+}
+
+async function checkNewFolder(path: string, isForced: boolean): Promise<void> {
+  const entries = existsSync(path) ? await readdir(path) : []
+  if (entries.some((name) => name !== 'lost+found'))
+    throw conflict(`${path} has files, but is no repository or has lost its file "config": use an empty directory`)
+  if (isForced) return
+  const remedy = 'mount its disk, or create the repository all the same with "skep volume backup --init"'
+  if (!existsSync(dirname(path))) throw notFound(`there is no directory ${dirname(path)}: ${remedy}`)
+  const real = existsSync(path) ? await realpath(path) : join(await realpath(dirname(path)), basename(path))
+  const point = findUnmountedDisk(await readFile('/etc/fstab', 'utf8').catch(() => ''), real)
+  if (point !== undefined) throw conflict(`${point} is in /etc/fstab, but is not mounted: ${remedy}`)
+}

@@ -1,0 +1,196 @@
+import { mkdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { onAbort } from '#base/abort.js'
+import type { Clock, Timer } from '#base/clock.js'
+import { internal, StatusError } from '#base/errors.js'
+import { spawnWithFds } from '#engine/kernel/spawn.js'
+import { envProgram, programEnvironment } from '#engine/volume/programs.js'
+import type { Credentials, Repository } from '#model/data/backup-repository.js'
+import { hostPrograms } from '#model/host-programs.js'
+import { isAtLeast } from '#model/release.js'
+import { exec } from '#sys/exec.js'
+
+const oldestVersion = hostPrograms.restic.versionMin
+/** restic removes its lock after SIGINT. One that hangs on a server is killed after this time. */
+const stopTimeoutMs = 5_000
+const messageCharactersMax = 4_000
+/** The list of snapshots is one line, of about 1 kB for each. */
+const lineCharactersMax = 64 * 1024 * 1024
+
+const inheritedVariables = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'http_proxy', 'https_proxy', 'no_proxy']
+
+/**
+ * The commands that start restic. Each replaces itself with the next, so the kernel kills restic when the daemon dies.
+ * There is no PID namespace, because restic recognizes a stale lock by its process id.
+ */
+const launcher = 'setpriv --pdeathsig KILL nice -n 10 ionice -t -c 2 -n 7 unshare --mount --propagation slave'.split(
+  ' ',
+)
+
+/**
+ * Arguments: a directory, pairs of a name and a source, `--`, and restic's arguments. The directory becomes a tmpfs that
+ * only restic sees. It has the key for ssh, and each source under its name, so that snapshots always have the same paths.
+ */
+const setUpScript = `set -e
+mount -n -t tmpfs -o mode=700 skep "$1"
+cd "$1"
+shift
+(umask 077; printf '%s\\n' "$SSH_PRIVATE_KEY" >.key; printf '%s\\n' "$SSH_KNOWN_HOSTS" >.known_hosts)
+unset SSH_PRIVATE_KEY SSH_KNOWN_HOSTS
+while [ "$1" != -- ]; do mkdir "$1"; mount -n --bind "$2" "$1"; shift 2; done
+shift
+exec restic "$@"`
+
+export interface ResticDeps {
+  /** An empty directory, on which each restic mounts a tmpfs of its own. */
+  workFolder: string
+  /** For restic's cache and temporary files, which are encrypted. */
+  cacheFolder: string
+  environment: NodeJS.ProcessEnv
+  clock: Clock
+}
+
+export interface ResticOptions {
+  signal: AbortSignal
+  /** Directories that restic finds in its working directory, under their names. */
+  sources?: readonly { name: string; folder: string }[]
+  input?: string
+  /** Ends restic once its standard error matches. */
+  stopAt?: RegExp
+  /** Gets each line of standard output that is JSON. */
+  onJson?(value: unknown): void
+}
+
+export interface ResticEnd {
+  /** Null if a signal ended it. */
+  code: number | null
+  /** The end of its standard error on one line, without credentials. */
+  messages: string
+}
+
+/** Returns restic's version. Throws `unsupported` with the remedy if it is missing or too old. */
+export async function checkRestic(environment: NodeJS.ProcessEnv): Promise<string> {
+  const { code, stdout, stderr } = await exec(envProgram, [...launcher, 'restic', 'version'], {
+    env: programEnvironment(environment),
+  })
+  const version = /^restic (\d+\.\d+\.\d+)/.exec(stdout)?.[1]
+  if (code === 0 && version !== undefined && isAtLeast(version, oldestVersion)) return version
+  let problem = `cannot run restic (${stderr.trim()})`
+  if (/restic: No such file/.test(stderr)) problem = 'restic is not installed'
+  else if (version !== undefined) problem = `restic ${version} is too old`
+  const remedy = `install restic ${oldestVersion} or later and util-linux on the volume's host, for example with "apt install restic"`
+  throw new StatusError('unsupported', `${problem}: ${remedy}`)
+}
+
+/** Runs restic with low priority. Throws the signal's reason once restic has ended because of it. */
+export async function runRestic(
+  deps: ResticDeps,
+  { repository, credentials }: { repository: Repository; credentials: Credentials },
+  args: readonly string[],
+  { signal, sources = [], input = '', stopAt, onJson }: ResticOptions,
+): Promise<ResticEnd> {
+  const temporary = join(deps.cacheFolder, 'tmp')
+  for (const folder of [deps.workFolder, temporary]) await mkdir(folder, { recursive: true, mode: 0o700 })
+  signal.throwIfAborted()
+  const env = {
+    ...Object.fromEntries(inheritedVariables.map((name) => [name, deps.environment[name] ?? ''])),
+    ...programEnvironment(deps.environment),
+    ...credentials,
+    RESTIC_REPOSITORY: repository.text,
+    RESTIC_CACHE_DIR: deps.cacheFolder,
+    RESTIC_PROGRESS_FPS: '2',
+    TMPDIR: temporary,
+  }
+  const script = ['sh', '-c', setUpScript, 'sh', deps.workFolder, ...sources.flatMap((one) => [one.name, one.folder])]
+  const child = spawnWithFds(envProgram, [...launcher, ...script, '--', ...sshOptions(repository), ...args], {
+    env,
+    cwd: '/',
+    descriptors: ['input', 'output', 'output'],
+  })
+  let killer: Timer | undefined
+  const stop = (): void => {
+    child.kill('SIGINT')
+    killer ??= deps.clock.setTimer(stopTimeoutMs, () => child.kill('SIGKILL'))
+  }
+  using _aborted = onAbort(signal, stop)
+  child.writer(0).end(input)
+  let [line, messages] = ['', '']
+  let failure: Error | undefined
+  child
+    .reader(2)
+    .setEncoding('utf8')
+    .on('data', (text: string) => {
+      messages = hideCredentials(`${messages}${text}`, credentials).slice(-messageCharactersMax)
+      if (!killer && stopAt?.test(messages)) stop()
+    })
+  child
+    .reader(1)
+    .setEncoding('utf8')
+    .on('data', (text: string) => {
+      if (failure || !onJson) return
+      const lines = text.split('\n')
+      lines[0] = `${line}${lines[0]}`
+      line = lines.pop() ?? ''
+      try {
+        if (line.length > lineCharactersMax) throw internal('restic has printed too much: forget old snapshots')
+        for (const whole of lines) if (/^(\{|\[[{\]])/.test(whole)) onJson(JSON.parse(whole))
+      } catch (thrown) {
+        failure = thrown as Error
+        stop()
+      }
+    })
+  const { code } = await child.ended
+  killer?.cancel()
+  if (failure) throw failure
+  if (code !== 0 && signal.aborted) throw withMessages(signal.reason, summarize(messages))
+  return { code, messages: summarize(messages) }
+}
+
+/** While restic waits for a server, it says why. */
+function withMessages(reason: unknown, messages: string): unknown {
+  const isTimeout = reason instanceof StatusError && reason.kind === 'deadline'
+  return isTimeout && messages !== '' ? new StatusError('deadline', `${reason.message} (${messages})`) : reason
+}
+
+/** ssh uses the credentials alone: neither the host's configuration nor its keys. */
+function sshOptions(repository: Repository): string[] {
+  if (repository.kind !== 'sftp') return []
+  const settings = [
+    ...['BatchMode=yes', 'IdentitiesOnly=yes', 'StrictHostKeyChecking=yes', 'UpdateHostKeys=no'],
+    ...['UserKnownHostsFile=.known_hosts', 'GlobalKnownHostsFile=/dev/null', 'ServerAliveInterval=20'],
+  ].map((setting) => `-o ${setting}`)
+  const { user, host, port } = repository
+  return ['-o', `sftp.command=ssh -F /dev/null -i .key ${settings.join(' ')} -l ${user} -p ${port} ${host} -s sftp`]
+}
+
+function hideCredentials(text: string, credentials: Credentials): string {
+  const { RESTIC_PASSWORD, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN } = credentials
+  // Hiding a value of a few letters in ordinary words would give it away.
+  return [RESTIC_PASSWORD, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN].reduce<string>(
+    (hidden, value = '') => (value.length < 8 ? hidden : hidden.replaceAll(value, '***')),
+    text,
+  )
+}
+
+/** The last distinct messages. With `--json`, some are objects. Go adds the calls that led to some errors. */
+function summarize(stderr: string): string {
+  const lines = stderr
+    .replace(/^\S+\n\t.*$/gm, '')
+    .replace(/Is there a repository at the following location\?(\n|\\n)[^"\n]*/g, '')
+    .split('\n')
+    .map((line) => textOf(line).replace(/\s+/g, ' ').trim())
+  return [...new Set(lines.filter(Boolean))].slice(-6).join('; ')
+}
+
+function textOf(line: string): string {
+  try {
+    const { message, error, item } = JSON.parse(line) as {
+      message?: string
+      error?: { message?: string }
+      item?: string
+    }
+    return message ?? error?.message ?? (item === undefined ? line : `cannot read ${item}`)
+  } catch {
+    return line
+  }
+}

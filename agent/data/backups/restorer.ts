@@ -1,0 +1,148 @@
+import { existsSync } from 'node:fs'
+import { lstat, mkdir, rename } from 'node:fs/promises'
+import { join } from 'node:path'
+import { conflict, internal, invalid } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import { syncFileSystem } from '#engine/kernel/files.js'
+import { checkRoom } from '#engine/volume/room.js'
+import { isCapture } from '#engine/volume/volume-moments.js'
+import { incomingFolder } from '#engine/volume/volume-renames.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import { asideName } from '#model/data/kept-volume.js'
+import type { RestoreRequest, RestoreResult } from '#model/data/volume-backup.js'
+import { isAtLeast } from '#model/release.js'
+import { removeTree } from '#sys/remove-tree.js'
+import type { ResticRepository } from './repository.js'
+import type { ManifestVolume } from './snapshots.js'
+
+/** A restore under way, by its id. After a crash, one that is verified is finished, and any other is undone. */
+export interface RestoreRecord {
+  volumes: { name: string; labels: Record<string, string> }[]
+  isVerified: boolean
+}
+
+export interface RestorerDeps {
+  volumes: VolumeStore
+  restores: Bucket<RestoreRecord>
+  /** The names of the containers that run, or are about to, with the volume. */
+  runningUsers(volume: string): string[]
+}
+
+/** Replaces volumes with their content in a snapshot: all of them or none. */
+export class Restorer {
+  constructor(private readonly deps: RestorerDeps) {}
+
+  /** Call it before containers start. */
+  async recover(): Promise<void> {
+    for (const { key: id, value: record } of this.deps.restores.list()) {
+      if (record.isVerified) await this.replace(id, record)
+      await this.cleanUp(id, record)
+    }
+  }
+
+  /** A capture for a backup or a standby copy counts only in the last check: the restore's lock ends it. */
+  checkReplaceable(name: string, isLast = false): void {
+    const { volumes } = this.deps
+    if (volumes.has(name) && !volumes.isPlainFolder(name))
+      throw invalid(`volume ${name} is a mount or belongs to a plugin: remove it, and it is restored as a local volume`)
+    const path = join(volumes.root, name)
+    if (!volumes.has(name) && existsSync(path)) throw conflict(`${path} is no volume: move the directory away`)
+    const running = this.deps.runningUsers(name)
+    const users =
+      running.length > 0 ? running : volumes.holdersOf(name).filter((holder) => isLast || !isCapture(holder))
+    if (users.length > 0)
+      throw conflict(
+        `volume ${name} is in use by container ${users.join(', ')}: stop it with "skep stop", or its service with "skep service scale SERVICE=0", and restore again`,
+      )
+  }
+
+  async restore(
+    id: string,
+    source: { repository: ResticRepository; snapshotId: string; volumes: ManifestVolume[] },
+    request: RestoreRequest,
+  ): Promise<RestoreResult['Volumes']> {
+    const { volumes, restores } = this.deps
+    const record = { volumes: source.volumes.map(({ name, labels }) => ({ name, labels })), isVerified: false }
+    await restores.put(id, record)
+    try {
+      for (const { name } of record.volumes) {
+        await volumes.lock(name, { owner: id, reason: 'is being restored: wait until the restore has ended' })
+        this.checkReplaceable(name)
+      }
+      await this.download(id, source, request)
+      // The lock does not keep a container from binding the directory.
+      for (const { name } of record.volumes) this.checkReplaceable(name, true)
+      request.signal.throwIfAborted()
+    } catch (thrown) {
+      await this.cleanUp(id, record)
+      throw thrown
+    }
+    request.onProgress?.({ phase: 'replacing' })
+    await restores.put(id, { ...record, isVerified: true })
+    await this.replace(id, record)
+    await this.cleanUp(id, record)
+    return source.volumes.map(({ name, driver, options }) => ({
+      Name: name,
+      // A rename cannot replace the content of a share, and the original may still be in use there.
+      ...((driver !== 'local' || 'device' in options) && { FormerDriver: options['type'] ?? driver }),
+      ...(volumes.has(asideName(name, id)) && { KeptAs: asideName(name, id) }),
+    }))
+  }
+
+  private async download(
+    id: string,
+    { repository, snapshotId, volumes }: Parameters<Restorer['restore']>[1],
+    request: RestoreRequest,
+  ): Promise<void> {
+    const target = join(this.folderOf(id), '.snapshot')
+    await mkdir(this.deps.volumes.root, { recursive: true, mode: 0o755 })
+    await mkdir(target, { recursive: true, mode: 0o700 })
+    const keepsHoles = isAtLeast(repository.resticVersion, '0.15.0')
+    const sum = (key: 'bytes' | 'apparentBytes' | 'inodes'): number =>
+      volumes.reduce((total, volume) => total + volume[key], 0)
+    await checkRoom(target, {
+      bytes: Math.max(sum('bytes'), keepsHoles ? 0 : sum('apparentBytes')),
+      inodes: sum('inodes'),
+    })
+    request.onProgress?.({ phase: 'restoring' })
+    const args = ['restore', snapshotId, '--target', target, '--verify', '--json', ...(keepsHoles ? ['--sparse'] : [])]
+    const includes = volumes.flatMap(({ name }) => ['--include', `/${name}`])
+    // Without a lock, because a dead host may have left one. Data that vanishes meanwhile fails the restore.
+    const end = await repository.attempt([...args, '--no-lock', ...includes], {
+      onJson(value) {
+        const { bytes_restored: doneBytes, total_bytes: totalBytes = 0 } = value as Record<string, number | undefined>
+        if (doneBytes !== undefined) request.onProgress?.({ phase: 'restoring', doneBytes, totalBytes })
+      },
+    })
+    if (end.code !== 0 || /ignoring error/.test(end.messages))
+      throw repository.explain(`restore backup ${snapshotId.slice(0, 8)}, so nothing was changed`, end)
+    for (const { name } of volumes) {
+      if (!(await lstat(join(target, name)).catch(() => undefined))?.isDirectory())
+        throw internal(`backup ${snapshotId.slice(0, 8)} lacks volume ${name}: restore an earlier one with --at`)
+      await mkdir(join(this.folderOf(id), name), { mode: 0o755 })
+      await rename(join(target, name), join(this.folderOf(id), name, '_data'))
+    }
+    await syncFileSystem(target)
+  }
+
+  /** May be repeated. The present data is newer than any backup, so it stays until somebody removes it. */
+  private async replace(id: string, record: RestoreRecord): Promise<void> {
+    const { volumes } = this.deps
+    for (const { name, labels } of record.volumes) {
+      if (!existsSync(join(this.folderOf(id), name, '_data'))) continue
+      if (volumes.has(name)) await volumes.setAside(name, asideName(name, id))
+      await volumes.adopt(name, join(incomingFolder, id, name), labels)
+    }
+  }
+
+  private async cleanUp(id: string, record: RestoreRecord): Promise<void> {
+    // First, because nothing can be stored on a full disk.
+    await removeTree(this.folderOf(id))
+    for (const { name } of record.volumes) await this.deps.volumes.unlock(name, id)
+    await this.deps.restores.delete(id)
+  }
+
+  private folderOf(id: string): string {
+    return join(this.deps.volumes.root, incomingFolder, id)
+  }
+}

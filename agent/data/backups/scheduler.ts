@@ -1,0 +1,222 @@
+import { TimeLimit, type Clock, type Timer } from '#base/clock.js'
+import { messageOf, StatusError, unavailable } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import type { Logger } from '#base/log.js'
+import { Sequencer } from '#base/sequencer.js'
+import { asksForBackups, type Labels } from '#model/data/backup-labels.js'
+import type { BackupOrder, BackupReports, LastBackup, ScheduleState } from '#model/data/backup-record.js'
+import { afterRun, applySettings, newerBackup, nextRunMs, overdueAtMs } from '#model/data/backup-schedule.js'
+import { parseBackupLabels, type BackupSettings } from '#model/data/backup-settings.js'
+import { backupEventsOf, backupStatusOf, type BackupStatus } from '#model/data/backup-status.js'
+import type { BackupCall, BackupRequest, VolumeBackup } from '#model/data/volume-backup.js'
+import { deepEqual } from '#model/equality.js'
+
+/** The stored state of a volume's schedule, by the volume's name. It never has credentials. */
+export interface ScheduleEntry {
+  /** Whether the managers have ordered it. Otherwise it comes from the volume's labels. */
+  isOfService: boolean
+  schedule: ScheduleState
+  last?: LastBackup
+}
+
+export interface SchedulerDeps {
+  backups: {
+    backUp(request: BackupRequest): Promise<Pick<VolumeBackup, 'ID' | 'Time' | 'Volumes'>>
+    forget(request: BackupCall & { keep: number }): Promise<unknown>
+  }
+  entries: Bucket<ScheduleEntry>
+  /** The labels of this host's volumes, by their names. Copies that are kept aside have none. */
+  listLabels(): ReadonlyMap<string, Labels>
+  isInSwarm(): Promise<boolean>
+  readCredentials(path: string): Promise<string>
+  publishEvent(volume: string, attributes: Record<string, string>): void
+  clock: Clock
+  log: Logger
+}
+
+const runsAtOnce = 2
+/** A backup that hangs must not keep its turn for ever. */
+const runTimeoutMs = 24 * 3_600_000
+/** Timers do not follow the wall clock when it is set. */
+const checkPeriodMs = 60_000
+const errorLengthMax = 1_000
+
+/**
+ * Runs the scheduled backups of this host's volumes. The backup of a service's volume starts only while the leader
+ * orders it: a node that is cut off cannot know whether the volume has been restored elsewhere.
+ */
+export class BackupScheduler implements AsyncDisposable {
+  private readonly runs = new Map<string, Promise<void>>()
+  /** Why the labels of a volume cannot be read. An older release, or a restore, may have written them. */
+  private labelErrors = new Map<string, string>()
+  private readonly changes = new Sequencer()
+  private readonly stopped = new AbortController()
+  private timer: Timer | undefined
+
+  constructor(private readonly deps: SchedulerDeps) {}
+
+  /** Reads the volumes' labels and starts what is due. Call it at the start, and when volumes or labels change. */
+  async check(): Promise<void> {
+    const { clock, log } = this.deps
+    let waitMs = checkPeriodMs
+    try {
+      waitMs = await this.changes.run(() => this.checkLabels())
+    } catch (thrown) {
+      log.error('cannot check the schedules of backups', { err: thrown })
+    }
+    this.timer?.cancel()
+    if (waitMs < Infinity && !this.stopped.signal.aborted)
+      this.timer = clock.setTimer(Math.min(waitMs, checkPeriodMs), () => void this.check())
+  }
+
+  /** Replaces the schedules of services' volumes, and starts those that are due and have credentials. */
+  async follow(orders: readonly BackupOrder[]): Promise<BackupReports> {
+    const { entries, clock } = this.deps
+    const byVolume = new Map(orders.map((order) => [order.volume, order]))
+    const answer = await this.changes.run(async () => {
+      for (const { key, value } of entries.list())
+        if (value.isOfService && !byVolume.has(key)) await entries.delete(key)
+      for (const { volume, state, last: recorded } of orders) {
+        const own = entries.get(volume)
+        const newest = own && own.schedule.endedMs >= state.endedMs ? own.schedule : state
+        const last = newerBackup(own?.last, recorded)
+        const schedule = applySettings(newest, state, clock.nowMs())
+        const entry = { isOfService: true, schedule, ...(last && { last }) }
+        if (!deepEqual(own, entry)) await entries.put(volume, entry)
+      }
+      const ordered = this.listByNextRun().filter(({ entry }) => entry.isOfService)
+      for (const { volume, entry } of ordered) {
+        const credentials = byVolume.get(volume)?.credentials
+        if (credentials !== undefined) this.startIfDue(volume, entry, () => Promise.resolve(credentials))
+      }
+      const reports = ordered.map(({ volume, entry: { schedule: state, last } }) => ({
+        ...{ volume, state, isRunning: this.runs.has(volume) },
+        ...(last && { last }),
+      }))
+      return { reports, idleMs: Math.max(0, (ordered[0]?.nextMs ?? 0) - clock.nowMs()) }
+    })
+    void this.check()
+    return answer
+  }
+
+  /** The names of the volumes that have a schedule. */
+  listVolumes(except?: 'services'): string[] {
+    const entries = this.deps.entries.list().filter(({ value }) => !(except && value.isOfService))
+    return [...entries.map(({ key }) => key), ...this.labelErrors.keys()]
+  }
+
+  statusOf(volume: string): BackupStatus | undefined {
+    const [entry, error] = [this.deps.entries.get(volume), this.labelErrors.get(volume)]
+    if (entry) return backupStatusOf(entry.schedule, entry.last, this.deps.clock.nowMs())
+    return error === undefined ? undefined : { State: 'failed', Error: error }
+  }
+
+  /** Backups that are interrupted stay due. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.stopped.abort(unavailable('the daemon is stopping'))
+    this.timer?.cancel()
+    await Promise.all(this.runs.values())
+    await this.changes.run(() => Promise.resolve())
+  }
+
+  /** Returns the time until the next check. */
+  private async checkLabels(): Promise<number> {
+    const { entries, clock } = this.deps
+    if (this.stopped.signal.aborted) return Infinity
+    const wanted = this.readLabels()
+    for (const { key, value } of entries.list())
+      if (!(value.isOfService ? await this.deps.isInSwarm() : wanted.has(key))) await entries.delete(key)
+    for (const [volume, settings] of wanted) {
+      const old = entries.get(volume)
+      const schedule = applySettings(old?.schedule, { settings, secretId: '' }, clock.nowMs())
+      if (schedule !== old?.schedule) await entries.put(volume, { ...old, isOfService: false, schedule })
+    }
+    let waitMs = Infinity
+    for (const { volume, entry, nextMs } of this.listByNextRun()) {
+      const { schedule } = entry
+      if (!schedule.isOverdue && clock.nowMs() >= overdueAtMs(schedule))
+        await this.save(volume, { ...entry, schedule: { ...schedule, isOverdue: true } })
+      if (!entry.isOfService)
+        this.startIfDue(volume, entry, () => this.deps.readCredentials(schedule.settings.credentialsFrom))
+      // A backup that is due but has to wait starts when another backup ends.
+      waitMs = Math.min(waitMs, nextMs > clock.nowMs() ? nextMs - clock.nowMs() : checkPeriodMs)
+    }
+    return waitMs
+  }
+
+  private readLabels(): Map<string, BackupSettings> {
+    const wanted = new Map<string, BackupSettings>()
+    this.labelErrors = new Map()
+    for (const [volume, labels] of this.deps.listLabels()) {
+      if (!asksForBackups(labels) || this.deps.entries.get(volume)?.isOfService) continue
+      try {
+        const settings = parseBackupLabels(volume, labels, 'host')
+        if (settings) wanted.set(volume, settings)
+      } catch (thrown) {
+        this.labelErrors.set(volume, messageOf(thrown))
+      }
+    }
+    return wanted
+  }
+
+  /** The one that has waited longest comes first, so that none starves. */
+  private listByNextRun(): { volume: string; entry: ScheduleEntry; nextMs: number }[] {
+    return this.deps.entries
+      .list()
+      .map(({ key: volume, value: entry }) => ({ volume, entry, nextMs: nextRunMs(entry.schedule) }))
+      .sort((a, b) => a.nextMs - b.nextMs)
+  }
+
+  private startIfDue(volume: string, entry: ScheduleEntry, readCredentials: () => Promise<string>): void {
+    const { clock, log } = this.deps
+    if (this.stopped.signal.aborted || this.runs.has(volume) || this.runs.size >= runsAtOnce) return
+    if (clock.nowMs() < nextRunMs(entry.schedule)) return
+    const run = this.run(volume, entry, readCredentials).then(
+      () => {
+        this.runs.delete(volume)
+        void this.check()
+      },
+      (err: unknown) => {
+        // It is still due, so it waits for the timer.
+        this.runs.delete(volume)
+        log.error('cannot record the result of a backup', { volume, err })
+      },
+    )
+    this.runs.set(volume, run)
+  }
+
+  private async run(volume: string, started: ScheduleEntry, readCredentials: () => Promise<string>): Promise<void> {
+    const { backups, entries, clock, log } = this.deps
+    const { repository, keep, credentialsFrom } = started.schedule.settings
+    const startedMs = clock.nowMs()
+    const tooLong = (): Error => new StatusError('deadline', 'it took more than 24 hours: check the repository')
+    using limit = new TimeLimit(clock, runTimeoutMs, tooLong, this.stopped.signal)
+    let last: LastBackup | undefined
+    let error = ''
+    try {
+      const call = { volume, repository, credentials: await readCredentials(), signal: limit.signal }
+      const { ID: id, Time, Volumes } = await backups.backUp({ ...call, isScheduled: true })
+      const secret = started.isOfService ? credentialsFrom : ''
+      last = { repository, secret, series: Volumes[0]?.Series ?? '', id, timeMs: Date.parse(Time) }
+      // The schedule may have been changed or removed meanwhile.
+      if (keep > 0 && deepEqual(entries.get(volume)?.schedule.settings, started.schedule.settings))
+        await backups.forget({ ...call, keep })
+    } catch (thrown) {
+      if (!this.stopped.signal.aborted) {
+        error = `${last ? 'it was made, but old backups were not removed: ' : ''}${messageOf(thrown)}`
+        log.warn('a scheduled backup has failed', { volume, err: thrown })
+      } else if (!last) return
+    }
+    const run = { startedMs, endedMs: clock.nowMs(), isMade: last !== undefined, error: error.slice(0, errorLengthMax) }
+    await this.changes.run(async () => {
+      const entry = entries.get(volume)
+      if (entry) await this.save(volume, { ...entry, schedule: afterRun(entry.schedule, run), ...(last && { last }) })
+    })
+  }
+
+  private async save(volume: string, entry: ScheduleEntry): Promise<void> {
+    const events = backupEventsOf(this.deps.entries.get(volume), entry)
+    await this.deps.entries.put(volume, entry)
+    for (const attributes of events) this.deps.publishEvent(volume, attributes)
+  }
+}

@@ -1,0 +1,160 @@
+import { conflict, notFound } from '#base/errors.js'
+import type { TreeSize } from '#engine/volume/tree-size.js'
+import type { RestoreRequest, VolumeBackup } from '#model/data/volume-backup.js'
+import type { ResticRepository } from './repository.js'
+
+/*
+ * A backup is two snapshots with the same tags. The first has the data, with a directory for each volume. restic saves it
+ * even if it could not read some files, and changing a tag afterwards would lock out all other hosts. So a second
+ * snapshot follows once the first has succeeded: it has the manifest, and marks the backup as complete.
+ */
+
+export const manifestFile = 'skep-manifest.json'
+export const manifestTag = 'skep-manifest'
+
+/** The clocks of hosts may differ by this much. */
+const clockSkewMaxMs = 10 * 60_000
+
+/** The description of a backup, which a restore needs beside the files. */
+export interface Manifest {
+  volumes: ManifestVolume[]
+}
+
+export interface ManifestVolume extends TreeSize {
+  name: string
+  labels: Record<string, string>
+  driver: string
+  options: Record<string, string>
+  /** With the holes of sparse files. */
+  apparentBytes: number
+}
+
+/** The identity of the host that makes or requests a backup. */
+export interface BackupIdentity {
+  engineId: string
+  hostname: string
+  swarm?: { id: string; nodeId: string }
+}
+
+export interface StoredBackup {
+  /** Its `ID` is empty if the snapshot with the data was removed. */
+  backup: VolumeBackup
+  engineId: string
+  /** Undefined if the backup is not complete. */
+  manifestId: string | undefined
+}
+
+/** An entry of `restic snapshots --json`. */
+interface Snapshot {
+  id: string
+  tags?: string[]
+}
+
+/** The host name of snapshots. It stays when a volume moves, and in a swarm that was restored. */
+export function originOf({ engineId, swarm }: BackupIdentity): string {
+  return swarm ? `swarm-${swarm.id}` : `host-${engineId}`
+}
+
+/** restic's flags for the tags of both snapshots. `runId` ties them together. */
+export function tagFlags(runId: string, backup: VolumeBackup, engineId: string): string[] {
+  const tags = [
+    ...[`run=${runId}`, `time=${backup.Time}`, `origin=${backup.Origin}`, `engine=${engineId}`],
+    ...[`node=${backup.NodeID}`, `hostname=${backup.Hostname.replace(/[^\w.-]/g, '_')}`, `bytes=${backup.Bytes}`],
+    ...(backup.Scheduled ? ['scheduled'] : []),
+    ...backup.Volumes.flatMap(({ Name, Series }, at) => [`volume=${Name}`, `series.${at}=${Name}:${Series}`]),
+  ]
+  return ['--host', backup.Origin, ...tags.flatMap((tag) => ['--tag', tag])]
+}
+
+/** All backups with a volume of that name, incomplete ones too, the oldest first. */
+export async function listStored(
+  repository: ResticRepository,
+  volume: string,
+  identity: BackupIdentity,
+): Promise<StoredBackup[]> {
+  let snapshots: Snapshot[] = []
+  const args = ['snapshots', '--json', '--no-lock', '--tag', `volume=${volume}`]
+  const end = await repository.attempt(args, { onJson: (value) => (snapshots = value as Snapshot[]) })
+  // restic skips a snapshot that it cannot read. An older backup must not be taken for the last one.
+  if (end.code !== 0 || /could not load snapshot|Ignoring "/.test(end.messages))
+    throw repository.explain('list the backups', end)
+  const byRun = new Map<string, StoredBackup>()
+  for (const { id, tags = [] } of snapshots) {
+    const values = new Map(tags.map((tag) => tag.split('=', 2) as [string, string | undefined]))
+    const runId = values.get('run')
+    if (runId === undefined || Number.isNaN(Date.parse(values.get('time') ?? ''))) continue
+    const stored = byRun.get(runId) ?? decodeTags(values, identity)
+    byRun.set(runId, stored)
+    if (values.has(manifestTag)) stored.manifestId = id
+    else stored.backup.ID = id
+  }
+  return [...byRun.values()].sort((a, b) => Date.parse(a.backup.Time) - Date.parse(b.backup.Time))
+}
+
+function decodeTags(values: ReadonlyMap<string, string | undefined>, identity: BackupIdentity): StoredBackup {
+  const read = (name: string): string => values.get(name) ?? ''
+  const volumes: VolumeBackup['Volumes'] = []
+  while (values.has(`series.${volumes.length}`)) {
+    const [name = '', series = ''] = read(`series.${volumes.length}`).split(':')
+    volumes.push({ Name: name, Series: series })
+  }
+  const backup: VolumeBackup = {
+    ...{ ID: '', Time: read('time'), Volumes: volumes, Bytes: Number(read('bytes')) || 0, Origin: read('origin') },
+    // A host keeps the backups that it has made before it joined a swarm.
+    Foreign: ![originOf(identity), `host-${identity.engineId}`].includes(read('origin')),
+    ...{ Hostname: read('hostname'), NodeID: read('node'), Scheduled: values.has('scheduled') },
+  }
+  return { backup, engineId: read('engine'), manifestId: undefined }
+}
+
+export function isComplete({ backup, manifestId }: StoredBackup): boolean {
+  return backup.ID !== '' && manifestId !== undefined
+}
+
+export function seriesOf({ backup }: StoredBackup, volume: string): string | undefined {
+  return backup.Volumes.find(({ Name }) => Name === volume)?.Series
+}
+
+/**
+ * The backup that a restore asks for, among complete ones in the order of their times. `ownSeries` belongs to this
+ * host's volume. Never guesses between volumes that only share their name.
+ */
+export function chooseBackup(
+  all: readonly StoredBackup[],
+  { volume, id, atMs = Infinity, allowForeign }: Pick<RestoreRequest, 'volume' | 'id' | 'atMs' | 'allowForeign'>,
+  ownSeries: string | undefined,
+  nowMs: number,
+): StoredBackup {
+  const listing = `"skep volume backups ${volume}"`
+  const named = all.filter(({ backup }) => backup.ID.startsWith(id ?? ''))
+  const last = named.at(-1)
+  if (!last) {
+    const what = id === undefined ? 'complete backup' : `backup ${id}`
+    throw notFound(`the repository has no ${what} of volume ${volume}: check both names`)
+  }
+  if (id !== undefined && named.length > 1) throw conflict(`several backups begin with ${id}: give more of the id`)
+  const own = named.filter(({ backup }) => !backup.Foreign)
+  if (own.length === 0 && !allowForeign) {
+    const { Origin: origin, Hostname: hostname } = last.backup
+    throw conflict(
+      `this is a backup of another ${origin.startsWith('swarm-') ? 'swarm' : 'host'} (${origin}, made on ${hostname}): restore it all the same with --allow-foreign`,
+    )
+  }
+  const allowed = own.length > 0 ? own : named
+  const ofVolume = allowed.filter((one) => seriesOf(one, volume) === ownSeries)
+  const candidates = ofVolume.length > 0 ? ofVolume : allowed
+  const seriesCount = new Set(candidates.map((one) => seriesOf(one, volume))).size
+  if (seriesCount > 1)
+    throw conflict(
+      `the repository has backups of ${seriesCount} different volumes named ${volume}: choose one from ${listing} with --id`,
+    )
+  const chosen = candidates.findLast(({ backup }) => Date.parse(backup.Time) <= atMs)
+  if (chosen && id === undefined && atMs === Infinity && Date.parse(chosen.backup.Time) > nowMs + clockSkewMaxMs)
+    throw conflict(
+      `backup ${chosen.backup.ID.slice(0, 8)} is dated ${chosen.backup.Time}, in the future, so it may not be the last: check the hosts' clocks, or choose one from ${listing} with --id`,
+    )
+  if (chosen) return chosen
+  throw notFound(
+    `volume ${volume} has no backup up to ${new Date(atMs).toISOString()}: its first is of ${candidates[0]?.backup.Time}. See ${listing}`,
+  )
+}

@@ -1,0 +1,67 @@
+import type { Clock } from '#base/clock.js'
+import { conflict } from '#base/errors.js'
+import type { Bucket } from '#base/key-value.js'
+import type { TreeSize } from '#engine/volume/tree-size.js'
+import type { RunningUser } from '#engine/volume/volume-record.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { Departure } from '#model/data/volume-move-steps.js'
+import type { Peers } from '#wire/peer/peers.js'
+
+/**
+ * A move's state on one node. A source goes from `held` to `setAside` or `released`. A target goes from `prepared`
+ * through `copied` (the first pass), `complete` (the last pass) and `adopting` to `adopted`, or to `discarded`.
+ */
+export type MoveState =
+  'held' | 'setAside' | 'released' | 'prepared' | 'copied' | 'complete' | 'adopting' | 'adopted' | 'discarded'
+
+/** A volume as the source describes it to the target. */
+export interface VolumeDetails extends TreeSize {
+  name: string
+  labels: Record<string, string>
+  createdMs: number
+}
+
+/** What a node stores about a move, by its id. It outlives the move, so that a former leader's step is refused. */
+export interface MoveRecord {
+  state: MoveState
+  volumes: string[]
+  /** Only on the target. */
+  details?: VolumeDetails[]
+  /** Only on the source. It keeps the record until the volumes have come back: see `Departures`. */
+  departure?: Departure
+  changedMs: number
+}
+
+export function isOver(record: MoveRecord | undefined): boolean {
+  return record !== undefined && ['setAside', 'released', 'adopted', 'discarded'].includes(record.state)
+}
+
+export function outOfOrder(moveId: string, step: string, record: MoveRecord | undefined): Error {
+  const state = record ? `it is in the state "${record.state}"` : 'it is unknown'
+  return conflict(`the step "${step}" does not fit move ${moveId}: ${state} on this node; move the volume again`)
+}
+
+/** The service of `Peers` that sends a volume. Its request is a `CopyRequest`. */
+export const copyService = 'volume-copy'
+
+export interface CopyRequest {
+  moveId: string
+  volume: string
+  isLast: boolean
+}
+
+export interface MoveDeps {
+  volumes: VolumeStore
+  records: Bucket<MoveRecord>
+  peers: Peers
+  runningUsers(volume: string): RunningUser[]
+  /** How long an old copy is kept. 0 keeps it until it is removed by hand. */
+  keepMs: number
+  environment: NodeJS.ProcessEnv
+  clock: Clock
+}
+
+/** When a copy that is set aside now is removed. */
+export function keptUntilMs({ keepMs, clock }: MoveDeps): number | undefined {
+  return keepMs > 0 ? clock.nowMs() + keepMs : undefined
+}

@@ -1,0 +1,192 @@
+import { delay } from '#base/clock.js'
+import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import { checkRsync } from '#engine/volume/rsync.js'
+import { sendTree } from '#engine/volume/tree-copy.js'
+import { measureTree } from '#engine/volume/tree-size.js'
+import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
+import type { Departure, MoveStep } from '#model/data/volume-move-steps.js'
+import { flag, shape, text } from '#model/json-check.js'
+import type { PeerCall } from '#wire/peer/peers.js'
+import {
+  isOver,
+  keptUntilMs,
+  outOfOrder,
+  type CopyRequest,
+  type MoveDeps,
+  type MoveState,
+  type VolumeDetails,
+} from './move-records.js'
+import { markSuperseded } from './superseded.js'
+
+/** The leader has seen the tasks stop before it asks for the hold, so only their clean-up is left to wait for. */
+const stopTimeoutMs = 20_000
+const stopPollMs = 20
+
+const copyRequest = shape<Partial<CopyRequest>>({ moveId: text, volume: text, isLast: flag })
+
+/** The leader's permission for one node to read volumes. */
+interface Offer {
+  targetId: string
+  volumes: readonly string[]
+  /** Cuts the streams of the offer. */
+  revoked: AbortController
+}
+
+/** The steps of a move on the node that has the volumes. See `MoveStep`. */
+export class MoveSource {
+  private readonly offers = new Map<string, Offer>()
+
+  constructor(private readonly deps: MoveDeps) {}
+
+  async measure(names: readonly string[], signal: AbortSignal): Promise<VolumeDetails[]> {
+    const { volumes, environment } = this.deps
+    for (const name of names) this.checkMovable(name)
+    await checkRsync(environment)
+    const details: VolumeDetails[] = []
+    for (const name of names) {
+      const [labels, createdMs] = [volumes.labelsOf(name), volumes.createdMsOf(name)]
+      details.push({ name, labels, createdMs, ...(await measureTree(volumes.folder(name), environment, signal)) })
+    }
+    return details
+  }
+
+  offer(moveId: string, volumes: readonly string[], targetId: string): void {
+    const record = this.deps.records.get(moveId)
+    if (isOver(record)) throw outOfOrder(moveId, 'offer', record)
+    if (!this.offers.has(moveId)) this.offers.set(moveId, { targetId, volumes, revoked: new AbortController() })
+  }
+
+  /** Sends a volume to the node that it was offered to. */
+  async serve(call: PeerCall): Promise<void> {
+    const { moveId = '', volume = '', isLast = false } = copyRequest(call.request, 'request')
+    const offer = this.offers.get(moveId)
+    // The leader repeats the offer after a restart of this node.
+    if (!offer) throw unavailable('the source has no offer for this move')
+    if (offer.targetId !== call.nodeId || !offer.volumes.includes(volume))
+      throw new StatusError('forbidden', 'the volume was not offered to this node')
+    this.checkMovable(volume)
+    if (isLast && !this.isQuiet(moveId, volume)) throw unavailable(`the source does not hold volume ${volume} yet`)
+    const { volumes, environment } = this.deps
+    const signal = AbortSignal.any([call.signal, offer.revoked.signal])
+    await sendTree(call.accept(), { folder: volumes.folder(volume), isExact: isLast, environment, signal })
+  }
+
+  async hold(moveId: string, names: string[], signal: AbortSignal): Promise<void> {
+    const { volumes, records, clock } = this.deps
+    const record = records.get(moveId)
+    if (record && record.state !== 'held') throw outOfOrder(moveId, 'hold', record)
+    if (!record) await this.save(moveId, 'held', names)
+    const reason = 'is being moved to another node: wait until the move has ended'
+    for (const name of names) await volumes.lock(name, { owner: moveId, reason })
+    const deadlineMs = clock.monotonicMs() + stopTimeoutMs
+    for (const name of names) {
+      this.checkMovable(name)
+      for (let users = this.usersOf(name); users.length > 0; users = this.usersOf(name)) {
+        if (clock.monotonicMs() > deadlineMs) throw inUse(name, users)
+        await delay(clock, stopPollMs, signal)
+      }
+    }
+  }
+
+  async setAside(moveId: string, names: string[], departure?: Departure): Promise<void> {
+    const { volumes, records } = this.deps
+    const record = records.get(moveId)
+    if (record?.state === 'setAside') return
+    if (record?.state !== 'held') throw outOfOrder(moveId, 'setAside', record)
+    this.revoke(moveId)
+    if (departure?.slots.length) await records.put(moveId, { ...record, departure })
+    // Without the lock, a volume of that name is a new one that was created after a crash further down.
+    for (const name of names.filter((one) => volumes.lockOf(one)?.owner === moveId))
+      await volumes.setAside(name, asideName(name, moveId), keptUntilMs(this.deps))
+    await this.end(moveId, 'setAside', names)
+  }
+
+  /** Tasks may take as long to stop as they like. The lock keeps them from starting again. */
+  async supersede(
+    { moveId, volumes: names, ageMs, departure }: MoveStep & { step: 'supersede' },
+    signal: AbortSignal,
+  ): Promise<KeptVolume[]> {
+    const { volumes, records, clock } = this.deps
+    const momentMs = clock.nowMs() - ageMs
+    if (records.get(moveId)?.state !== 'setAside') {
+      await records.put(moveId, {
+        state: 'held',
+        volumes: names,
+        changedMs: clock.nowMs(),
+        ...(departure?.slots.length && { departure }),
+      })
+      // If it was set aside before a crash, a volume of that name is a new one.
+      const outdated = names.filter((name) => volumes.isPlainFolder(name) && !volumes.has(asideName(name, moveId)))
+      const reason = 'is outdated, because another node has taken it over: wait until it has been set aside'
+      for (const name of outdated) await volumes.lock(name, { owner: moveId, reason })
+      for (const name of outdated) await this.waitForTasks(name, signal)
+      for (const name of outdated) await volumes.setAside(name, asideName(name, moveId))
+      await this.end(moveId, 'setAside', names)
+    }
+    const kept: KeptVolume[] = []
+    for (const name of names.map((one) => asideName(one, moveId)))
+      if (volumes.has(name)) kept.push(await markSuperseded(this.deps, name, momentMs, signal))
+    return kept
+  }
+
+  async release(moveId: string, names: string[]): Promise<void> {
+    const record = this.deps.records.get(moveId)
+    if (record?.state === 'released') return
+    if (record && record.state !== 'held') throw outOfOrder(moveId, 'release', record)
+    this.revoke(moveId)
+    await this.end(moveId, 'released', names)
+  }
+
+  revokeAll(): void {
+    for (const moveId of this.offers.keys()) this.revoke(moveId)
+  }
+
+  private async waitForTasks(name: string, signal: AbortSignal): Promise<void> {
+    while (this.usersOf(name).length > 0) {
+      const others = this.deps.runningUsers(name).flatMap((user) => (user.isTask ? [] : user.name))
+      if (others.length > 0)
+        throw conflict(`container ${others.join(', ')} still uses the outdated volume ${name}: stop it`)
+      await delay(this.deps.clock, 5 * stopPollMs, signal)
+    }
+  }
+
+  private revoke(moveId: string): void {
+    this.offers.get(moveId)?.revoked.abort()
+    this.offers.delete(moveId)
+  }
+
+  private async end(moveId: string, state: MoveState, names: string[]): Promise<void> {
+    for (const name of names) await this.deps.volumes.unlock(name, moveId)
+    await this.save(moveId, state, names)
+    // An offer may have arrived meanwhile.
+    this.revoke(moveId)
+  }
+
+  private save(moveId: string, state: MoveState, volumes: string[]): Promise<void> {
+    const { records, clock } = this.deps
+    return records.put(moveId, { ...records.get(moveId), state, volumes, changedMs: clock.nowMs() })
+  }
+
+  private checkMovable(name: string): void {
+    const { volumes } = this.deps
+    if (!volumes.has(name)) throw notFound(`the source has no volume ${name}`)
+    if (!volumes.isPlainFolder(name))
+      throw invalid(`volume ${name} is a mount or belongs to a plugin: only plain local volumes can be moved`)
+    const others = this.deps.runningUsers(name).flatMap((user) => (user.isTask ? [] : user.name))
+    if (others.length > 0) throw inUse(name, others)
+  }
+
+  /** Whether nothing can write to the volume until the move ends. */
+  private isQuiet(moveId: string, name: string): boolean {
+    return this.deps.volumes.lockOf(name)?.owner === moveId && this.usersOf(name).length === 0
+  }
+
+  private usersOf(name: string): string[] {
+    const running = this.deps.runningUsers(name).map((user) => user.name)
+    return running.length > 0 ? running : this.deps.volumes.holdersOf(name)
+  }
+}
+
+function inUse(name: string, containers: readonly string[]): Error {
+  return conflict(`volume ${name} is in use by container ${containers.join(', ')}: stop it, and move the volume again`)
+}

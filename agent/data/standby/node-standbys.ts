@@ -1,0 +1,146 @@
+import { readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { withTimeout } from '#base/clock.js'
+import { invalid, StatusError, unavailable } from '#base/errors.js'
+import { decodeJson, encodeJson } from '#base/json-bytes.js'
+import { KeyedSequencer } from '#base/keyed-sequencer.js'
+import { checkVolumeName } from '#engine/volume/volume-record.js'
+import { stepAnswerWithinMs } from '#model/data/volume-move-steps.js'
+import type { StandbyReport, StandbyStep } from '#model/data/volume-standby-steps.js'
+import { count, flag, fraction, listOf, mapOf, shape, text } from '#model/json-check.js'
+import { StandbyCopies, standbyFolder } from './standby-copies.js'
+import { momentService, type CopyDetails, type StandbyDeps } from './standby-deps.js'
+import { StandbySource } from './standby-source.js'
+
+const copyDetails = listOf(
+  shape<Partial<CopyDetails>>({
+    name: text,
+    labels: mapOf(text),
+    createdMs: fraction,
+    isEmpty: flag,
+    bytes: count,
+    inodes: count,
+  }),
+)
+
+type Result = Omit<StandbyReport, 'isDone'>
+
+/** A step that runs, or whose result the leader has not fetched. */
+interface Job {
+  key: string
+  cancel: AbortController
+  done: Promise<Result>
+}
+
+/** This node's part in standby copies, as a primary and as a standby: runs the leader's steps. */
+export class NodeStandbys {
+  private readonly source: StandbySource
+  /** These two are by the id of the record. A step ends the one before it. */
+  private readonly jobs = new Map<string, Job>()
+  private readonly copies = new Map<string, StandbyCopies>()
+  private readonly turns = new KeyedSequencer()
+
+  constructor(private readonly deps: StandbyDeps) {
+    this.source = new StandbySource(deps)
+    deps.peers.serve(momentService, (call) => this.source.serve(call))
+  }
+
+  /** Stops all copying. The copies stay for the next daemon. */
+  async end(): Promise<void> {
+    const jobs = [...this.jobs.values()]
+    this.jobs.clear()
+    for (const job of jobs) job.cancel.abort(unavailable('the node is stopping'))
+    await Promise.allSettled(jobs.map((job) => job.done))
+    await this.source.releaseAll()
+  }
+
+  /** For a node that has left its swarm. It cannot know whether its copies are the only ones, so they are kept aside. */
+  async clear(): Promise<void> {
+    await this.end()
+    const { records, volumes } = this.deps
+    // A first copy has no record until it is complete.
+    const folders = await readdir(join(volumes.root, standbyFolder)).catch(() => [])
+    for (const id of new Set([...folders, ...records.list().map(({ key }) => key)])) {
+      await this.turns.run(id, () => this.copiesOf(id).discard([]))
+      await records.delete(id)
+    }
+    this.copies.clear()
+  }
+
+  /** Answers `volumeStandbyQuestion`. */
+  async answer(body: Uint8Array): Promise<Uint8Array> {
+    const step = decodeJson(body) as StandbyStep
+    return encodeJson(await this.runStep(step))
+  }
+
+  /** Starts the step unless it is running, and reports when it is done, or after a second that it is not. */
+  async runStep(step: StandbyStep): Promise<StandbyReport> {
+    // They become parts of paths.
+    for (const id of [
+      step.standbyId,
+      'roundId' in step ? step.roundId : 'none',
+      'moveId' in step ? step.moveId : 'none',
+    ])
+      if (!/^\w[\w-]{0,63}$/.test(id)) throw invalid(`invalid id in a step of a standby copy: ${JSON.stringify(id)}`)
+    if (step.step === 'inspect') return { ...(await this.source.inspect(step.volumes)), isDone: true }
+    if (step.step === 'describe') return { copy: this.copiesOf(step.standbyId).describe(), isDone: true }
+    const job = this.findJob(step)
+    const stillRunning = new Error('the step is still running')
+    let isRunning = false
+    try {
+      return { ...(await withTimeout(this.deps.clock, stepAnswerWithinMs, job.done, () => stillRunning)), isDone: true }
+    } catch (thrown) {
+      isRunning = thrown === stillRunning
+      if (isRunning) return { isDone: false }
+      throw thrown
+    } finally {
+      if (!isRunning && this.jobs.get(step.standbyId) === job) this.jobs.delete(step.standbyId)
+    }
+  }
+
+  private findJob(step: StandbyStep): Job {
+    const { standbyId } = step
+    const key = JSON.stringify([step.step, 'roundId' in step && step.roundId, 'moveId' in step && step.moveId])
+    const old = this.jobs.get(standbyId)
+    if (old?.key === key) return old
+    // The end of an earlier round may arrive after the start of the next.
+    if (step.step === 'release' && old && !old.key.includes(`"${step.roundId}"`))
+      return { key, cancel: new AbortController(), done: this.source.release(standbyId, step.roundId).then(() => ({})) }
+    old?.cancel.abort(unavailable('the round was broken off'))
+    const cancel = new AbortController()
+    const job = { key, cancel, done: this.turns.run(standbyId, () => this.perform(step, cancel.signal)) }
+    this.jobs.set(standbyId, job)
+    return job
+  }
+
+  private async perform(step: StandbyStep, signal: AbortSignal): Promise<Result> {
+    const { standbyId } = step
+    if (step.step === 'capture') return this.source.capture(step, signal)
+    if (step.step === 'release') return this.source.release(standbyId, step.roundId).then(() => ({}))
+    const copies = this.copiesOf(standbyId)
+    if (step.step === 'prepare') await copies.prepare(step.roundId, signal)
+    else if (step.step === 'receive') await copies.receive({ ...step, details: readDetails(step.details) }, signal)
+    else if (step.step === 'adopt') await copies.adopt(step.moveId)
+    else if (step.step === 'discard') {
+      const kept = await copies.discard(step.originals)
+      this.copies.delete(standbyId)
+      return { kept }
+    } else throw new StatusError('unsupported', 'this node does not know that step of a standby copy: upgrade it')
+    return { kept: copies.listKept() }
+  }
+
+  private copiesOf(standbyId: string): StandbyCopies {
+    const copies = this.copies.get(standbyId) ?? new StandbyCopies(this.deps, standbyId)
+    this.copies.set(standbyId, copies)
+    return copies
+  }
+}
+
+function readDetails(given: unknown): CopyDetails[] {
+  const details = copyDetails(given, 'details')
+  if (details.length === 0) throw invalid('the primary has described no volume')
+  return details.map(({ name = '', ...rest }) => {
+    checkVolumeName(name)
+    return { name, labels: {}, createdMs: 0, isEmpty: false, bytes: 0, inodes: 0, ...rest }
+  })
+}

@@ -1,0 +1,264 @@
+import { existsSync } from 'node:fs'
+import { mkdir, readdir } from 'node:fs/promises'
+import { join } from 'node:path'
+import { conflict, invalid, notFound, unavailable } from '#base/errors.js'
+import { programEnvironment } from '#engine/volume/programs.js'
+import { checkRoom, NoRoomError, watchRoom } from '#engine/volume/room.js'
+import { checkRsync } from '#engine/volume/rsync.js'
+import { canClone } from '#engine/volume/tree-clone.js'
+import { receiveTree } from '#engine/volume/tree-copy.js'
+import { isEmptyFolder, measureTree, type TreeSize } from '#engine/volume/tree-size.js'
+import { asksForBackups } from '#model/data/backup-labels.js'
+import { asideName, keptAsideLabel } from '#model/data/kept-volume.js'
+import { backupSeriesLabel } from '#model/data/volume-backup.js'
+import type { StandbyReport, VolumeMark } from '#model/data/volume-standby-steps.js'
+import { exec } from '#sys/exec.js'
+import { removeTree } from '#sys/remove-tree.js'
+import {
+  momentService,
+  type CopyDetails,
+  type CopyRecord,
+  type Generation,
+  type GenerationName,
+  type MomentRequest,
+  type StandbyDeps,
+} from './standby-deps.js'
+
+/** Beside the volumes, so that a rename makes a volume of a copy. No volume's name begins with a dot. */
+export const standbyFolder = '.standby'
+
+export interface Incoming {
+  roundId: string
+  primaryId: string
+  afterMs: number
+  details: CopyDetails[]
+  originals: readonly VolumeMark[]
+}
+
+/**
+ * The steps on the standby, for one record. The caller runs them one after another. See `StandbyStep`.
+ *
+ * A pass writes in place, into the spare generation. One write of the record then makes that the good one. Where files
+ * can share blocks, the spare generation is a new reflink of the good one. Elsewhere it is the good one before that.
+ */
+export class StandbyCopies {
+  private prepared: { roundId: string; timeMs: number; canShare: boolean } | undefined
+
+  constructor(
+    private readonly deps: StandbyDeps,
+    private readonly id: string,
+  ) {}
+
+  async prepare(roundId: string, signal: AbortSignal): Promise<void> {
+    const { environment, clock } = this.deps
+    await this.finishBegun()
+    await checkRsync(environment)
+    await mkdir(this.deps.volumes.root, { recursive: true, mode: 0o755 })
+    await mkdir(this.pathOf(), { recursive: true, mode: 0o700 })
+    const canShare = await canClone(this.pathOf(), this.pathOf())
+    await this.fillSpare(signal, (guarded) => this.seedSpare(canShare, guarded))
+    this.prepared = { roundId, timeMs: clock.nowMs(), canShare }
+  }
+
+  async receive(incoming: Incoming, signal: AbortSignal): Promise<void> {
+    const { prepared } = this
+    const { roundId, details, originals } = incoming
+    this.prepared = undefined
+    if (prepared?.roundId !== roundId) throw unavailable('the round was broken off')
+    const { good } = this.record
+    const emptied = details.find(
+      ({ name, isEmpty }) => isEmpty && good?.volumes.some((old) => old.name === name && !old.isEmpty),
+    )
+    if (emptied)
+      throw invalid(
+        `volume ${emptied.name} has become empty, so the last good copy stays. Setting the copies to 1 makes a volume of that copy. If the volume is meant to be empty, put a file into it`,
+      )
+    await this.fillSpare(signal, (guarded) => this.receiveAll(incoming, prepared.canShare, guarded))
+    const next = { name: this.spare, volumes: details, momentMs: prepared.timeMs + incoming.afterMs, roundId }
+    const others = originals.filter(({ name }) => !details.some((volume) => volume.name === name))
+    await this.replaceGood(next, [...details, ...others])
+    if (prepared.canShare) await removeTree(this.pathOf(this.spare))
+  }
+
+  /** Returns the volumes that were kept aside. */
+  async discard(originals: readonly VolumeMark[]): Promise<string[]> {
+    this.prepared = undefined
+    await this.finishBegun()
+    // First, because nothing can be stored on a full disk.
+    await removeTree(this.pathOf(this.spare))
+    if (this.record.good) await this.replaceGood(undefined, originals)
+    await removeTree(this.pathOf())
+    const kept = this.listKept()
+    if (kept.length === 0) await this.deps.records.delete(this.id)
+    return kept
+  }
+
+  describe(): NonNullable<StandbyReport['copy']> {
+    const { volumes, momentMs } = this.needGood()
+    for (const { name } of volumes) this.checkUnused(name)
+    return { volumes: volumes.map(({ name }) => name), ageMs: Math.max(0, this.deps.clock.nowMs() - momentMs) }
+  }
+
+  async adopt(moveId: string): Promise<void> {
+    this.prepared = undefined
+    await this.finishBegun()
+    if (this.record.adoption?.moveId === moveId) return
+    for (const { name } of this.needGood().volumes) this.checkUnused(name)
+    // The tasks will need the room.
+    await removeTree(this.pathOf(this.spare))
+    await this.save({ ...this.record, adoption: { moveId, isDone: false } })
+    await this.finishBegun()
+  }
+
+  listKept(): string[] {
+    return this.record.kept.filter((name) => this.deps.volumes.has(name))
+  }
+
+  /** Finishes the renames that the record has decided on. */
+  private async finishBegun(): Promise<void> {
+    const { volumes, clock } = this.deps
+    const { leaving, ...rest } = this.record
+    if (leaving) {
+      const kept = leaving.volumes.map(({ name }) => asideName(name, leaving.roundId))
+      for (const { name } of leaving.volumes.filter((volume) => this.has(leaving, volume.name)))
+        await volumes.adopt(asideName(name, leaving.roundId), this.sourceOf(leaving, name), { [keptAsideLabel]: name })
+      await this.save({ ...rest, kept: [...this.listKept(), ...kept] })
+    }
+    const { good, adoption, kept } = this.record
+    if (!good || adoption?.isDone !== false) return
+    for (const { name, labels, createdMs } of good.volumes) {
+      if (this.has(good, name) && volumes.has(name)) {
+        const untilMs = (await isEmptyFolder(volumes.folder(name))) ? clock.nowMs() : undefined
+        this.checkUnused(name)
+        await volumes.setAside(name, asideName(name, adoption.moveId), untilMs)
+      }
+      await volumes.adopt(name, this.sourceOf(good, name), withoutOwnSeries(labels), createdMs)
+    }
+    await this.deps.onAdopted(good.volumes.map(({ name }) => name))
+    await this.save({ kept, adoption: { ...adoption, isDone: true } })
+    await removeTree(this.pathOf())
+  }
+
+  /** Of the former good generation, the volumes are kept aside that may be the only copy of their data. */
+  private async replaceGood(next: Generation | undefined, originals: readonly VolumeMark[]): Promise<void> {
+    const { good, ...rest } = this.record
+    const hasOriginal = ({ name, createdMs }: VolumeMark): boolean =>
+      originals.some((one) => one.name === name && one.createdMs === createdMs && !one.isEmpty)
+    const volumes = good?.volumes.filter((volume) => !volume.isEmpty && !hasOriginal(volume)) ?? []
+    await this.save({
+      ...rest,
+      ...(next && { good: next }),
+      ...(good && volumes.length > 0 && { leaving: { ...good, volumes } }),
+    })
+    await this.finishBegun()
+  }
+
+  /** Gives the room of the spare generation back if the disk is nearly full. */
+  private async fillSpare(signal: AbortSignal, fill: (guarded: AbortSignal) => Promise<void>): Promise<void> {
+    using room = await watchRoom(this.pathOf(), this.deps.clock)
+    try {
+      await fill(AbortSignal.any([signal, room.signal]))
+    } catch (thrown) {
+      const cause: unknown = room.signal.aborted ? room.signal.reason : thrown
+      if (cause instanceof NoRoomError) await removeTree(this.pathOf(this.spare))
+      throw cause
+    }
+  }
+
+  /** Only saves the pass work, so a copy that is cut off or fails does no harm. */
+  private async seedSpare(canShare: boolean, signal: AbortSignal): Promise<void> {
+    const { good } = this.record
+    await mkdir(this.pathOf(this.spare), { recursive: true })
+    if (!good) return
+    const missing = good.volumes.filter(
+      ({ name }) => this.has(good, name) && !existsSync(this.pathOf(this.spare, name)),
+    )
+    if (!canShare) await checkRoom(this.pathOf(), sumOf(missing))
+    for (const { name } of missing) {
+      const paths = [this.pathOf(good.name, name), this.pathOf(this.spare, name)]
+      const env = programEnvironment(this.deps.environment)
+      await exec('setpriv', ['--pdeathsig', 'KILL', 'cp', '-aT', '--reflink=auto', ...paths], {
+        env,
+        outputBytesMax: 2000,
+        signal,
+      })
+      signal.throwIfAborted()
+    }
+  }
+
+  private async receiveAll(
+    { roundId, primaryId, details }: Incoming,
+    canShare: boolean,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { peers, environment } = this.deps
+    const { spare } = this
+    for (const name of await readdir(this.pathOf(spare)))
+      if (!details.some((volume) => volume.name === name)) await removeTree(this.pathOf(spare, name))
+    const [wanted, present] = [sumOf(details), await measureTree(this.pathOf(spare), environment, signal)]
+    // A first copy is of little use if no second one fits beside it.
+    const count = canShare || this.record.good ? 1 : 2
+    await checkRoom(this.pathOf(), {
+      bytes: count * wanted.bytes - present.bytes,
+      inodes: count * wanted.inodes - present.inodes,
+    })
+    for (const { name } of details) {
+      const folder = this.pathOf(spare, name, '_data')
+      await mkdir(folder, { recursive: true, mode: 0o755 })
+      const request: MomentRequest = { standbyId: this.id, roundId, volume: name }
+      const stream = await peers.open({ nodeId: primaryId, service: momentService, request }, signal)
+      await receiveTree(stream, { folder, isExact: true, environment, signal }, () => undefined)
+    }
+  }
+
+  private needGood(): Generation {
+    const { good } = this.record
+    if (!good) throw notFound('it has no standby copy of the volume')
+    if (!good.volumes.every(({ name }) => this.has(good, name)))
+      throw notFound(`its standby copy in ${this.pathOf(good.name)} was removed`)
+    return good
+  }
+
+  /** The container would write on to the volume that is set aside, and after its next start to the promoted one. */
+  private checkUnused(name: string): void {
+    const users = this.deps.runningUsers(name).map((user) => user.name)
+    if (users.length > 0)
+      throw conflict(`container ${users.join(', ')} uses another volume with the name ${name}: stop it`)
+  }
+
+  private has(generation: Generation, volume: string): boolean {
+    return existsSync(this.pathOf(generation.name, volume, '_data'))
+  }
+
+  private get record(): CopyRecord {
+    return this.deps.records.get(this.id) ?? { kept: [] }
+  }
+
+  private get spare(): GenerationName {
+    return this.record.good?.name === 'a' ? 'b' : 'a'
+  }
+
+  private save(record: CopyRecord): Promise<void> {
+    return this.deps.records.put(this.id, record)
+  }
+
+  /** Relative to the volumes' root. */
+  private sourceOf(generation: Generation, volume: string): string {
+    return join(standbyFolder, this.id, generation.name, volume)
+  }
+
+  private pathOf(...parts: string[]): string {
+    return join(this.deps.volumes.root, standbyFolder, this.id, ...parts)
+  }
+}
+
+/** A primary that is only cut off goes on with the backups that the volume's own labels ask for, in its series. */
+function withoutOwnSeries(labels: Record<string, string>): Record<string, string> {
+  const { [backupSeriesLabel]: _, ...others } = labels
+  return asksForBackups(labels) ? others : labels
+}
+
+function sumOf(sizes: readonly TreeSize[]): TreeSize {
+  const sum = (key: keyof TreeSize): number => sizes.reduce((total, size) => total + size[key], 0)
+  return { bytes: sum('bytes'), inodes: sum('inodes') }
+}

@@ -1,0 +1,57 @@
+import type { Clock } from '#base/clock.js'
+import type { Bucket } from '#base/key-value.js'
+import type { TreeSize } from '#engine/volume/tree-size.js'
+import type { VolumeMoments } from '#engine/volume/volume-moments.js'
+import type { RunningUser } from '#engine/volume/volume-record.js'
+import type { VolumeStore } from '#engine/volume/volume-store.js'
+import type { VolumeMark } from '#model/data/volume-standby-steps.js'
+import type { Peers } from '#wire/peer/peers.js'
+
+/** What the primary tells the standby about a volume, as of the moment. */
+export interface CopyDetails extends VolumeMark, TreeSize {
+  labels: Record<string, string>
+}
+
+/** One of the two directories with a copy of each volume. */
+export type GenerationName = 'a' | 'b'
+
+export interface Generation {
+  name: GenerationName
+  volumes: CopyDetails[]
+  /** By this node's clock, and never later than the true moment. */
+  momentMs: number
+  roundId: string
+}
+
+/** What a node stores about a standby copy, by the id of the swarm's record. */
+export interface CopyRecord {
+  /** Nothing writes to it. The other generation is the spare one. */
+  good?: Generation
+  /** A former good generation, with those of its volumes that have yet to be kept aside. */
+  leaving?: Generation
+  /** The promotion that takes, or has taken, the good generation into use. */
+  adoption?: { moveId: string; isDone: boolean }
+  /** The volumes that were made by keeping copies aside. */
+  kept: string[]
+}
+
+/** The service of `Peers` that sends a volume of a moment. Its request is a `MomentRequest`. */
+export const momentService = 'volume-moment'
+
+export interface MomentRequest {
+  standbyId: string
+  roundId: string
+  volume: string
+}
+
+export interface StandbyDeps {
+  volumes: VolumeStore
+  moments: Pick<VolumeMoments, 'capture'>
+  records: Bucket<CopyRecord>
+  peers: Peers
+  runningUsers(volume: string): RunningUser[]
+  /** Called when copies have become volumes. */
+  onAdopted(volumes: readonly string[]): Promise<void>
+  environment: NodeJS.ProcessEnv
+  clock: Clock
+}

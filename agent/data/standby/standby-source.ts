@@ -1,0 +1,136 @@
+import type { Timer } from '#base/clock.js'
+import { conflict, invalid, notFound, StatusError, unavailable } from '#base/errors.js'
+import { checkRsync } from '#engine/volume/rsync.js'
+import { sendTree } from '#engine/volume/tree-copy.js'
+import { isEmptyFolder, measureTree } from '#engine/volume/tree-size.js'
+import type { Moment } from '#engine/volume/volume-moments.js'
+import { copyEveryMsOf } from '#model/data/copy-labels.js'
+import type { StandbyReport, StandbyStep, VolumeMark } from '#model/data/volume-standby-steps.js'
+import { shape, text } from '#model/json-check.js'
+import type { PeerCall } from '#wire/peer/peers.js'
+import type { CopyDetails, MomentRequest, StandbyDeps } from './standby-deps.js'
+
+/** A moment that nobody reads for so long belongs to a round whose leader is gone. */
+const idleMaxMs = 10 * 60_000
+
+const momentRequest = shape<Partial<MomentRequest>>({ standbyId: text, roundId: text, volume: text })
+
+/** A moment that one node may read. */
+interface Offer {
+  roundId: string
+  targetId: string
+  volumes: readonly string[]
+  moment: Moment
+  /** Cuts the streams of the offer. */
+  revoked: AbortController
+  idleTimer?: Timer
+}
+
+/** The steps on the primary. See `StandbyStep`. */
+export class StandbySource {
+  /** By the id of the record. */
+  private readonly offers = new Map<string, Offer>()
+
+  constructor(private readonly deps: StandbyDeps) {}
+
+  async inspect(names: readonly string[]): Promise<Pick<StandbyReport, 'originals' | 'isLabelled'>> {
+    const { volumes } = this.deps
+    const originals: VolumeMark[] = []
+    let isLabelled = false
+    for (const name of names) {
+      if (!volumes.isPlainFolder(name)) continue
+      isLabelled ||= copyEveryMsOf(volumes.labelsOf(name)) !== undefined
+      originals.push({ name, createdMs: volumes.createdMsOf(name), isEmpty: await isEmptyFolder(volumes.folder(name)) })
+    }
+    return { originals, isLabelled }
+  }
+
+  async capture(
+    { standbyId, roundId, targetId, volumes: names }: StandbyStep & { step: 'capture' },
+    signal: AbortSignal,
+  ): Promise<Pick<StandbyReport, 'afterMs' | 'details'>> {
+    const { volumes, moments, environment, clock } = this.deps
+    const [startMs, monotonicStartMs] = [clock.nowMs(), clock.monotonicMs()]
+    await this.release(standbyId)
+    for (const name of names) this.checkCopiable(name)
+    const before = names.map((name) => ({ name, createdMs: volumes.createdMsOf(name) }))
+    await checkRsync(environment)
+    const [first = '', ...others] = names
+    const moment = await moments.capture(first, signal, others)
+    try {
+      // The two differ only if the clock was set meanwhile.
+      const sinceStartMs = clock.monotonicMs() - monotonicStartMs
+      const afterMs = Math.min(moment.timeMs - startMs, sinceStartMs - (clock.nowMs() - moment.timeMs), sinceStartMs)
+      const details: CopyDetails[] = []
+      for (const { name, createdMs } of before) {
+        if (volumes.createdMsOf(name) !== createdMs) throw conflict(`volume ${name} was replaced during the copy`)
+        const folder = folderIn(moment, name)
+        const [size, isEmpty] = [await measureTree(folder, environment, signal), await isEmptyFolder(folder)]
+        details.push({ name, createdMs, isEmpty, labels: volumes.labelsOf(name), ...size })
+      }
+      signal.throwIfAborted()
+      const offer = { roundId, targetId, volumes: names, moment, revoked: new AbortController() }
+      this.offers.set(standbyId, offer)
+      this.releaseWhenIdle(standbyId, offer)
+      return { afterMs: Math.max(0, afterMs), details }
+    } catch (thrown) {
+      await moment[Symbol.asyncDispose]()
+      throw thrown
+    }
+  }
+
+  /** Sends a volume of a moment to the node that it was captured for. */
+  async serve(call: PeerCall): Promise<void> {
+    const { standbyId = '', roundId = '', volume = '' } = momentRequest(call.request, 'request')
+    const offer = this.offers.get(standbyId)
+    if (offer?.roundId !== roundId) throw unavailable('the primary no longer has the moment of this copy')
+    if (offer.targetId !== call.nodeId || !offer.volumes.includes(volume))
+      throw new StatusError('forbidden', 'the volume was not offered to this node')
+    const { moment, revoked } = offer
+    moment.signal.throwIfAborted()
+    const signal = AbortSignal.any([call.signal, revoked.signal, moment.signal])
+    offer.idleTimer?.cancel()
+    try {
+      const { environment } = this.deps
+      await sendTree(call.accept(), { folder: folderIn(moment, volume), isExact: true, environment, signal })
+    } finally {
+      this.releaseWhenIdle(standbyId, offer)
+    }
+  }
+
+  /** Removes the moment of this round, or without one of any round. */
+  async release(standbyId: string, roundId?: string): Promise<void> {
+    const offer = this.offers.get(standbyId)
+    if (!offer || (roundId !== undefined && offer.roundId !== roundId)) return
+    this.offers.delete(standbyId)
+    offer.idleTimer?.cancel()
+    // First, so that no stream ends well after it has read a moment that is half removed.
+    offer.revoked.abort(unavailable('the round has ended'))
+    await offer.moment[Symbol.asyncDispose]()
+  }
+
+  async releaseAll(): Promise<void> {
+    await Promise.all([...this.offers.keys()].map((standbyId) => this.release(standbyId)))
+  }
+
+  private releaseWhenIdle(standbyId: string, offer: Offer): void {
+    offer.idleTimer?.cancel()
+    if (!offer.revoked.signal.aborted)
+      offer.idleTimer = this.deps.clock.setTimer(idleMaxMs, () => void this.release(standbyId, offer.roundId))
+  }
+
+  private checkCopiable(name: string): void {
+    const { volumes } = this.deps
+    if (!volumes.has(name)) throw notFound(`volume ${name} no longer exists`)
+    if (!volumes.isPlainFolder(name))
+      throw invalid(
+        `volume ${name} is a mount or belongs to a plugin: only plain local volumes can have a standby copy`,
+      )
+  }
+}
+
+function folderIn({ volumes }: Moment, name: string): string {
+  const found = volumes.find((volume) => volume.name === name)
+  if (!found) throw conflict(`volume ${name} was replaced during the copy`)
+  return found.folder
+}

@@ -1,0 +1,100 @@
+import { obstacleTo } from '#model/activity.js'
+import type { MountSpec } from '#model/container-spec.js'
+import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { rebalanceLabel, rebalanceModeOf, type MoveFailures } from '#model/rebalance.js'
+import { RestartCondition, type Service, type TaskSpec } from '#model/service.js'
+import { stopOnDisconnectMs } from '#model/stop-on-disconnect.js'
+import { findImageVolume, mayHaveImageVolume, type Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { isTaskDirty } from '../../orchestrator/task-factory.js'
+import type { ReadTx } from '../../store/store.js'
+
+/** The reason why the tasks of a service stay where they are. */
+export interface Obstacle {
+  reason: string
+  /** Whether it may end without a change of the service. */
+  isTemporary: boolean
+}
+
+/** The time of a plan, and the request that it serves. */
+export interface Occasion {
+  nowMs: number
+  /** The number of a user's request. Absent for automatic moves. */
+  request?: number | undefined
+}
+
+const firstRestMs = 10 * 60_000
+const restMaxMs = 24 * 3600_000
+
+/** How long no task of a service moves by itself after this many failed moves in a row. */
+export function restMsAfter({ count }: Pick<MoveFailures, 'count'>): number {
+  return Math.min(restMaxMs, firstRestMs * 2 ** (count - 1))
+}
+
+/** Undefined if a task of the service may move now. `wanted` are its tasks that should run. */
+export function findObstacle(
+  tx: ReadTx,
+  service: Service,
+  wanted: readonly Task[],
+  occasion: Occasion,
+): Obstacle | undefined {
+  const reason = findLastingObstacle(service)
+  if (reason !== undefined) return { reason, isTemporary: false }
+  const path = findImageVolume(wanted)
+  if (path !== undefined) return { reason: `its image declares a volume at ${path}`, isTemporary: false }
+  const passing = findTemporaryObstacle(tx, service, wanted, occasion)
+  return passing === undefined ? undefined : { reason: passing, isTemporary: true }
+}
+
+export function findLastingObstacle({ spec, runs }: Service): string | undefined {
+  if (rebalanceModeOf(spec.labels) === 'off') return `it has the label ${rebalanceLabel}=off`
+  if (runs) return 'it runs on a schedule'
+  if (spec.mode.kind !== 'replicated') return spec.mode.kind === 'global' ? 'it is global' : 'it is a job'
+  const { task } = spec
+  for (const mount of task.container?.mounts ?? []) {
+    const reason = findMountObstacle(task, mount)
+    if (reason !== undefined) return reason
+  }
+  if (stopOnDisconnectMs(task) !== undefined) return 'with --stop-on-disconnect, two tasks of a slot must never run'
+  if (task.networks.some(({ addresses, macAddress }) => addresses.length > 0 || macAddress !== undefined))
+    return 'it has a fixed address, which two tasks cannot share'
+  if (task.restart?.condition === RestartCondition.none) return 'its restart condition is none'
+  return undefined
+}
+
+function findMountObstacle(task: TaskSpec, mount: MountSpec): string | undefined {
+  const { type, source, target, readOnly } = mount
+  if (type === 'cluster') return `it uses the cluster volume ${source}`
+  if (type === 'volume' && source === '') return `it has a local volume at ${target}`
+  if (localVolumeMounts(task).includes(mount)) return `it has the local volume ${source}`
+  if (readOnly) return undefined
+  if (type === 'bind') return `it writes to ${source} on its node`
+  return type === 'volume' ? `a second task would write to the volume ${source}` : undefined
+}
+
+/** Whether an update, a canary or a rollback has begun and not ended, or a task awaits one. */
+export function isUpdating(tx: ReadTx, service: Service, wanted: readonly Task[]): boolean {
+  return (
+    obstacleTo('move', service) !== undefined ||
+    wanted.some((task) => isTaskDirty(service, task, tx.get('node', task.nodeId)))
+  )
+}
+
+function findTemporaryObstacle(
+  tx: ReadTx,
+  service: Service,
+  wanted: readonly Task[],
+  { nowMs, request }: Occasion,
+): string | undefined {
+  if (isUpdating(tx, service, wanted)) return 'its update has not ended'
+  if (obstacleTo('rebalance', service)) return 'another of its tasks is moving'
+  const isSettled =
+    new Set(wanted.map(({ slot }) => slot)).size === wanted.length &&
+    wanted.every(({ status, rejection }) => status.state === TaskState.running && !rejection)
+  if (!isSettled) return 'some of its tasks are starting or cannot start'
+  if (wanted.some(mayHaveImageVolume)) return 'a node of 0.1.0 cannot say whether its image declares a volume'
+  const failures = service.moveFailures
+  if (!failures) return undefined
+  const rests = request === undefined ? nowMs < failures.lastAtMs + restMsAfter(failures) : request === failures.request
+  return rests ? 'its last move failed' : undefined
+}

@@ -1,0 +1,80 @@
+import type { Timer } from '#base/clock.js'
+import type { ServiceId } from '#model/ids.js'
+import { isOneOff, oneOffExpiryMs, oneOffServiceId } from '#model/one-off.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { raiseDesired } from '../../orchestrator/plan.js'
+import { isInvalidNode } from '../../orchestrator/slots.js'
+import { staysForMove, stopsForMove } from '../../store/moving-volumes.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+
+/**
+ * Removes the one-offs whose client or service is gone, and stops those that cannot stay on their node. Nothing replaces
+ * their tasks, because nobody would watch the command run again. A new leader gives each client the whole time again.
+ */
+class OneOffLoop implements LoopHandler {
+  readonly name = 'one-off commands'
+  /** By the id of the job. */
+  private readonly expiries = new Map<ServiceId, { timer: Timer; isOver: boolean }>()
+
+  constructor(
+    private readonly deps: LoopDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(tx: ReadTx): void {
+    this.stop()
+    for (const { id, spec } of tx.list('service')) if (isOneOff(spec)) this.renew(id)
+  }
+
+  observe({ table, action, object }: StoreChange): void {
+    if (table !== 'service') return
+    this.expiries.get(object.id)?.timer.cancel()
+    this.expiries.delete(object.id)
+    if (action !== 'remove' && isOneOff(object.spec)) this.renew(object.id)
+  }
+
+  async run(): Promise<void> {
+    if (this.expiries.size === 0) return
+    await this.deps.store.update((tx) => {
+      for (const [id, { isOver }] of this.expiries) check(tx, id, isOver)
+    })
+  }
+
+  stop(): void {
+    for (const { timer } of this.expiries.values()) timer.cancel()
+    this.expiries.clear()
+  }
+
+  private renew(id: ServiceId): void {
+    const expiry = {
+      isOver: false,
+      timer: this.deps.clock.setTimer(oneOffExpiryMs, () => {
+        expiry.isOver = true
+        this.wake()
+      }),
+    }
+    this.expiries.set(id, expiry)
+  }
+}
+
+function check(tx: WriteTx, id: ServiceId, hasExpired: boolean): void {
+  const job = tx.get('service', id)
+  const ownerId = job && oneOffServiceId(job.spec)
+  if (ownerId === undefined) return
+  if (hasExpired || !tx.get('service', ownerId)) return tx.remove('service', id)
+  for (const task of tx.tasksByService(id)) if (mustStop(tx, task)) raiseDesired(tx, task.id, TaskState.shutdown)
+}
+
+function mustStop(tx: ReadTx, task: Task): boolean {
+  if (!isPlaced(task)) return false
+  if (task.rejection !== undefined || stopsForMove(tx, task)) return true
+  return isInvalidNode(tx.get('node', task.nodeId)) && !staysForMove(tx, task)
+}
+
+/** The loop for the commands of `skep service run`. Start it while leading. */
+export function oneOffLoop(deps: LoopDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new OneOffLoop(deps, () => loop.wake()))
+  return loop
+}

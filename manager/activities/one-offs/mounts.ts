@@ -1,0 +1,72 @@
+import type { MountSpec } from '#model/container-spec.js'
+import { withoutBackupLabels } from '#model/data/backup-labels.js'
+import { withoutCopyLabels } from '#model/data/copy-labels.js'
+import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { isPlaced, taskName, type Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { storageOf, writtenStorageOf, type StorageUser } from '#model/task-storage.js'
+import { isWanted } from '../../orchestrator/slots.js'
+import type { ReadTx } from '../../store/store.js'
+import { VolumeHomes } from '../../store/volume-homes.js'
+
+export interface ChosenMounts {
+  mounts: MountSpec[]
+  /** The node on which a running task has the data that the one-off is to share. */
+  nodeId?: string | undefined
+  warnings: string[]
+}
+
+/**
+ * The mounts of a one-off, from a task with all mounts of its service. Data that another task writes is not opened,
+ * unless `sharesVolumes`. A task that only has yet to stop is no reason: the scheduler waits for it.
+ */
+export function chooseMounts(tx: ReadTx, task: StorageUser, sharesVolumes: boolean): ChosenMounts {
+  const given = (task.spec.container?.mounts ?? []).map(withoutSchedules)
+  const writers = given.length === 0 ? new Map<string, Task>() : findWriters(tx, task)
+  if (sharesVolumes) return { mounts: given, nodeId: findSharedNode(tx, task, writers), warnings: [] }
+  const warnings: string[] = []
+  const mounts = given.map((mount): MountSpec => {
+    const storage = storageOf(task, mount)
+    const writer = storage && writers.get(storage.key)
+    if (!writer || (mount.type === 'bind' && mount.readOnly)) return mount
+    const result = mount.type === 'bind' ? 'read-only' : 'empty and read-only'
+    warnings.push(
+      `${mount.target} is ${result}, because task ${taskName(writer)} writes ${storage.title}. Scale its service to 0 first, or pass --share-volumes`,
+    )
+    // A path may be a socket or a file. In place of a volume, a writable directory would swallow the command's writes.
+    if (mount.type === 'bind') return { ...mount, readOnly: true }
+    return { type: 'tmpfs', source: '', target: mount.target, readOnly: true, consistency: '' }
+  })
+  return { mounts, warnings }
+}
+
+/** A task that writes or will write, by the key of the storage. One that the service has placed comes first. */
+function findWriters(tx: ReadTx, { serviceAnnotations: { name } }: StorageUser): Map<string, Task> {
+  const rank = (task: Task): number => 2 * Number(isPlaced(task)) + Number(task.serviceAnnotations.name === name)
+  const writers = new Map<string, Task>()
+  for (const task of tx.list('task')) {
+    if (!isWanted(task) || task.status.state > TaskState.running || !tx.get('service', task.serviceId)) continue
+    for (const { key } of writtenStorageOf(task)) {
+      const known = writers.get(key)
+      if (!known || rank(task) > rank(known)) writers.set(key, task)
+    }
+  }
+  return writers
+}
+
+/** Undefined if the scheduler knows the node of the volumes, or any node will do. */
+function findSharedNode(tx: ReadTx, task: StorageUser, writers: ReadonlyMap<string, Task>): string | undefined {
+  if (new VolumeHomes(tx).of(task).length > 0) return undefined
+  const paths = (task.spec.container?.mounts ?? []).filter(({ type }) => type === 'bind')
+  return [...localVolumeMounts(task.spec), ...paths]
+    .flatMap((mount) => writers.get(storageOf(task, mount)?.key ?? '') ?? [])
+    .find(isPlaced)?.nodeId
+}
+
+/** Backups and standby copies stay the business of the service. */
+function withoutSchedules(mount: MountSpec): MountSpec {
+  const { volume } = mount
+  return volume
+    ? { ...mount, volume: { ...volume, labels: withoutCopyLabels(withoutBackupLabels(volume.labels)) } }
+    : mount
+}

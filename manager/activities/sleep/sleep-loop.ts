@@ -1,0 +1,194 @@
+import { TimeLimit, type Timer } from '#base/clock.js'
+import { unavailable } from '#base/errors.js'
+import { Semaphore } from '#base/semaphore.js'
+import type { Service } from '#model/service.js'
+import { maySleep, watchedPortsOf, type TaskIdleQuestion } from '#model/sleep.js'
+import type { Task } from '#model/task.js'
+import { decideSleep, isServing, type Measurement } from './decide-sleep.js'
+import { Dependents } from './dependents.js'
+import { failTrial } from './fail-trial.js'
+import { scaleService } from '../../specs/scale-service.js'
+import { setSleepPhase, wakeService } from '../../specs/sleep-phase.js'
+import { findFallback, recordWorked } from '../../specs/worked.js'
+import { recordDecision } from '../../store/decisions.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+
+export interface SleepLoopDeps extends LoopDeps {
+  askIdleMs: (nodeId: string, question: TaskIdleQuestion, signal: AbortSignal) => Promise<number>
+  /** Resolves when the nodes have applied their network tables as of now. */
+  waitForNodes: (signal: AbortSignal) => Promise<void>
+}
+
+/** A service for as long as its phase, its spec and its serving tasks stay the same. */
+interface Watch {
+  key: string
+  sinceMs: number
+  measurement?: Measurement
+  isMeasuring?: boolean
+  timer?: Timer
+}
+
+const servicesPerTransaction = 100
+/** A node takes 50 questions of all kinds at a time. */
+const questionsAtOnce = 16
+const answerTimeoutMs = 5_000
+
+/**
+ * Puts idle services to sleep, wakes those that others need, and gives up wakes that fail. It asks the tasks' nodes only
+ * when a service could have been idle for long enough. A sleeping service has no timer.
+ */
+class Sleep implements LoopHandler {
+  readonly name = 'sleep'
+  private readonly watches = new Map<string, Watch>()
+  private readonly dirty = new Set<string>()
+  private readonly dependents = new Dependents()
+  private readonly questions = new Semaphore(questionsAtOnce)
+  private stopping = new AbortController()
+
+  constructor(
+    private readonly deps: SleepLoopDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(tx: ReadTx): void {
+    this.stop()
+    this.stopping = new AbortController()
+    this.dependents.reset(tx)
+    for (const service of tx.list('service')) {
+      if (!usesSleep(service)) continue
+      this.dirty.add(service.id)
+      // The nodes that have not reached this leader yet may not know that it dozes.
+      if (service.sleep?.kind === 'dozing')
+        this.watch(service, tx.tasksByService(service.id)).measurement = { idleMs: 0, askedAtMs: 0, answeredAtMs: 0 }
+    }
+  }
+
+  observe(change: StoreChange): void {
+    const view = this.deps.store.view()
+    for (const name of this.dependents.observe(view, change)) {
+      const needed = view.byName('service', name)
+      if (needed && usesSleep(needed)) this.dirty.add(needed.id)
+    }
+    if (change.table === 'task' && this.watches.has(change.object.serviceId)) this.dirty.add(change.object.serviceId)
+    if (change.table !== 'service') return
+    const { object, old } = change
+    // A phase may begin and end between two runs.
+    if (old?.sleep?.kind === 'dozing' && !object.sleep) this.forget(object.id)
+    if (usesSleep(object) || this.watches.has(object.id)) this.dirty.add(object.id)
+  }
+
+  async run(): Promise<void> {
+    while (this.dirty.size > 0 && !this.stopping.signal.aborted) {
+      await this.deps.store.update((tx) => {
+        let count = 0
+        for (const id of this.dirty) {
+          this.dirty.delete(id)
+          this.advance(tx, id)
+          if (++count >= servicesPerTransaction) return
+        }
+      })
+      await this.deps.store.nextTurn()
+    }
+  }
+
+  stop(): void {
+    this.stopping.abort()
+    for (const id of this.watches.keys()) this.forget(id)
+  }
+
+  private forget(id: string): void {
+    this.watches.get(id)?.timer?.cancel()
+    this.watches.delete(id)
+  }
+
+  private watch({ id, sleep, specVersion, spec, updateStatus }: Service, tasks: readonly Task[]): Watch {
+    const serving = tasks.filter(isServing).map((task) => task.id)
+    const key = [sleep?.kind, specVersion, updateStatus?.state === 'paused', maySleep(spec), ...serving.sort()].join()
+    const known = this.watches.get(id)
+    known?.timer?.cancel()
+    if (known?.key === key) return known
+    const watch = { key, sinceMs: this.deps.clock.monotonicMs() }
+    this.watches.set(id, watch)
+    return watch
+  }
+
+  private advance(tx: WriteTx, id: string): void {
+    const { clock } = this.deps
+    const service = tx.get('service', id)
+    if (!service || !usesSleep(service)) return this.forget(id)
+    const tasks = tx.tasksByService(id)
+    const watch = this.watch(service, tasks)
+    const steadyMs = clock.monotonicMs() - watch.sinceMs
+    const neededBy = this.dependents.findUser(tx, service)
+    const fallback = findFallback(tx, service)
+    const step = decideSleep({ service, tasks, fallback, neededBy, steadyMs, measurement: watch.measurement })
+    switch (step.kind) {
+      case 'wait':
+        // Timers take at most 24 days.
+        if (step.forMs < Infinity)
+          watch.timer = clock.setTimer(Math.min(Math.ceil(step.forMs), 86_400_000), () => this.revisit(id))
+        return
+      case 'measure':
+        // The nodes hear of a phase only after its commit, which brings the service here again.
+        if (!watch.isMeasuring && service.meta.version >= 0) void this.measure(service, tasks.filter(isServing), watch)
+        return
+      case 'doze':
+      case 'end-phase':
+        return setSleepPhase(tx, id, step.kind === 'doze' ? 'dozing' : undefined)
+      case 'pass-trial':
+        recordWorked(tx, id, clock.nowMs())
+        return setSleepPhase(tx, id, undefined)
+      case 'fail-trial':
+        return failTrial(tx, service, step.because, clock.nowMs())
+      case 'wake':
+        return wakeService(tx, id, step.cause, clock.nowMs())
+      case 'sleep-held':
+        return recordDecision(tx, id, { timeMs: clock.nowMs(), ...step })
+      case 'sleep':
+      case 'wake-failed':
+        setSleepPhase(tx, id, step.kind === 'sleep' ? undefined : 'failed')
+        scaleService(tx, id, 0, { timeMs: clock.nowMs(), ...step })
+    }
+  }
+
+  private revisit(id: string): void {
+    this.dirty.add(id)
+    this.wake()
+  }
+
+  private async measure(service: Service, tasks: readonly Task[], watch: Watch): Promise<void> {
+    const { id, sleep } = service
+    const { clock, log, waitForNodes } = this.deps
+    const { signal } = this.stopping
+    const askedAtMs = clock.monotonicMs() - watch.sinceMs
+    let idleMs: number | undefined
+    watch.isMeasuring = true
+    try {
+      if (sleep) await waitForNodes(signal)
+      const answers = await Promise.all(tasks.map((task) => this.questions.run(() => this.ask(service, task), signal)))
+      idleMs = answers.reduce((least, answer) => Math.min(least, answer))
+    } catch (err) {
+      log.debug('cannot find out whether a service is idle', { service: id, err })
+    }
+    watch.isMeasuring = false
+    watch.measurement = { idleMs, askedAtMs, answeredAtMs: clock.monotonicMs() - watch.sinceMs }
+    if (!signal.aborted) this.revisit(id)
+  }
+
+  private async ask(service: Service, task: Task): Promise<number> {
+    const { id, nodeId } = task
+    const ports = watchedPortsOf(service, task)
+    using limit = new TimeLimit(this.deps.clock, answerTimeoutMs, () => unavailable(`node ${nodeId} does not answer`))
+    const idleMs = await this.deps.askIdleMs(nodeId, { taskId: id, ports }, limit.signal)
+    return Number.isFinite(idleMs) ? idleMs : 0
+  }
+}
+
+const usesSleep = ({ spec, sleep }: Service): boolean => sleep !== undefined || maySleep(spec)
+
+/** The loop for services that sleep when they are idle. Start it while leading. */
+export function sleepLoop(deps: SleepLoopDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new Sleep(deps, () => loop.wake()))
+  return loop
+}

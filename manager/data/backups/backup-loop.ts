@@ -1,0 +1,240 @@
+import type { Timer } from '#base/clock.js'
+import { groupBy } from '#base/group.js'
+import { backupSchedulesSince, mountsWithBackups } from '#model/data/backup-labels.js'
+import type { BackupOrder, BackupRecord, BackupReports, LastBackup, ScheduleState } from '#model/data/backup-record.js'
+import { applySettings, newerBackup, overdueAtMs } from '#model/data/backup-schedule.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import { deepEqual } from '#model/equality.js'
+import { NodeState, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import { readReports, type Report } from './backup-reports.js'
+import { planBackups, type BackupPlan } from '../../store/backup-plans.js'
+import { batch } from '../../store/batch.js'
+import { managersBefore, useRelease } from '../../store/releases.js'
+import { holdsSchedules, withoutHeldTime } from '../../store/schedule-hold.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+
+export interface BackupLoopDeps extends LoopDeps {
+  /** Resolves with what the node has answered, unchecked. */
+  sendOrders(nodeId: string, orders: BackupOrder[], signal: AbortSignal): Promise<unknown>
+}
+
+/** Changes of the store are collected for this long, and a node whose backup runs or waits is asked this often. */
+const tickMs = 1_000
+const afterFailureMs = 10_000
+const idleMaxMs = 5 * 60_000
+const askedAtOnce = 32
+
+/**
+ * Tells each node which volumes services want backed up there, and records what it reports. A node gets a secret only
+ * from here. It is asked when its orders change and when it says that a backup is due.
+ */
+class BackupLoop implements LoopHandler {
+  readonly name = 'backup loop'
+  /** The services that ask for backups. */
+  private readonly serviceIds = new Set<string>()
+  private plans = new Map<string, BackupPlan[]>()
+  private arePlansStale = true
+  /** When to ask each node next, on the monotonic clock. */
+  private readonly askAtMs = new Map<string, number>()
+  private readonly asked = new Set<string>()
+  /** The node that may write to each repository. restic cannot create or prune one while another host uses it. */
+  private readonly writers = new Map<string, string>()
+  /** The latest reports by the ids of their records, until they are written. */
+  private readonly reports = new Map<string, Report & { nodeId: string }>()
+  private readonly stopped = new AbortController()
+  private timer: Timer | undefined
+
+  constructor(
+    private readonly deps: BackupLoopDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(tx: ReadTx): void {
+    this.serviceIds.clear()
+    for (const { id, spec } of tx.list('service')) if (mountsWithBackups(spec.task).length > 0) this.serviceIds.add(id)
+    this.arePlansStale = true
+    // Any node may have orders from an earlier leader.
+    if (tx.count('volumeBackup') > 0) for (const { id } of tx.list('node')) this.askAtMs.set(id, 0)
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'service') {
+      const { id, spec } = change.object
+      if (this.serviceIds.delete(id)) this.arePlansStale = true
+      if (change.action !== 'remove' && mountsWithBackups(spec.task).length > 0) this.serviceIds.add(id)
+      this.arePlansStale ||= this.serviceIds.has(id)
+    } else if (change.table === 'task') {
+      const { object: task, old } = change
+      this.arePlansStale ||= this.serviceIds.has(task.serviceId) && old?.status.state !== task.status.state
+    } else if (change.table === 'secret' || change.table === 'volumeLocation') {
+      this.arePlansStale = true
+    } else if (change.table === 'cluster') {
+      if (change.old?.scheduleHold?.isHeld !== change.object.scheduleHold?.isHeld)
+        for (const nodeId of this.plans.keys()) this.askAtMs.set(nodeId, 0)
+    } else if (change.table === 'node' && canAnswer(change.object) && !canAnswer(change.old)) {
+      if (this.deps.store.view().count('volumeBackup') > 0) this.askAtMs.set(change.object.id, 0)
+    }
+  }
+
+  stop(): void {
+    this.timer?.cancel()
+    this.stopped.abort(new Error('this manager no longer leads'))
+  }
+
+  async run(): Promise<void> {
+    const { store, clock } = this.deps
+    const hasRecordsToClose = this.arePlansStale && store.view().count('volumeBackup') > 0
+    const hasWork = this.serviceIds.size + this.plans.size + this.askAtMs.size > 0 || hasRecordsToClose
+    if (this.timer || !hasWork) return
+    this.timer = clock.setTimer(tickMs, () => {
+      this.timer = undefined
+      this.wake()
+    })
+    if (managersBefore(store.view(), backupSchedulesSince).length > 0) return
+    if (this.arePlansStale) await this.planAgain()
+    await this.writeRecords()
+    // The orders must not lead to a place that the volume has left meanwhile.
+    if (!this.arePlansStale) this.askDueNodes(store.view())
+  }
+
+  private async planAgain(): Promise<void> {
+    const { store } = this.deps
+    const view = store.view()
+    this.arePlansStale = false
+    const all = planBackups(
+      view,
+      [...this.serviceIds].flatMap((id) => view.get('service', id) ?? []),
+    )
+    const before = this.plans
+    this.plans = groupBy(all, ({ nodeId }) => nodeId)
+    for (const nodeId of new Set([...before.keys(), ...this.plans.keys()]))
+      if (!deepEqual(before.get(nodeId), this.plans.get(nodeId))) this.askAtMs.set(nodeId, 0)
+    const wanted = new Set(all.map(({ id }) => id))
+    const ended = view.list('volumeBackup').filter(({ id, schedule }) => schedule && !wanted.has(id))
+    await batch(store, ended, (tx, { id }) => closeRecord(tx, id))
+  }
+
+  private async writeRecords(): Promise<void> {
+    const { store, clock } = this.deps
+    const view = store.view()
+    const reports = new Map(this.reports)
+    this.reports.clear()
+    const nextOf = (tx: ReadTx, plan: BackupPlan): Omit<BackupRecord, 'meta'> => {
+      const report = reports.get(plan.id)
+      return nextRecord(tx, plan, report?.nodeId === plan.nodeId ? report : undefined, clock.nowMs())
+    }
+    const changed = [...this.plans.values()].flat().filter((plan) => {
+      const old = view.get('volumeBackup', plan.id)
+      return !old || !deepEqual(old, { ...nextOf(view, plan), meta: old.meta })
+    })
+    await batch(store, changed, (tx, plan) => {
+      useRelease(tx, backupSchedulesSince, 'recording backups')
+      const old = tx.get('volumeBackup', plan.id)
+      if (old) tx.update('volumeBackup', { ...nextOf(tx, plan), meta: old.meta })
+      else tx.create('volumeBackup', nextOf(tx, plan))
+    })
+  }
+
+  private askDueNodes(view: ReadTx): void {
+    for (const [nodeId, atMs] of this.askAtMs) {
+      if (this.asked.size >= askedAtOnce) return
+      if (atMs > this.deps.clock.monotonicMs() || this.asked.has(nodeId)) continue
+      // An entry that is set again comes last, so the nodes take turns.
+      this.askAtMs.delete(nodeId)
+      if (canAnswer(view.get('node', nodeId))) void this.askNode(view, nodeId)
+      else this.releaseRepositories(nodeId, [])
+    }
+  }
+
+  /** In the background, so that a slow node delays no other. */
+  private async askNode(view: ReadTx, nodeId: string): Promise<void> {
+    const { clock, log } = this.deps
+    // Without orders, a node neither starts a backup nor finds one overdue.
+    const plans = holdsSchedules(view) ? [] : (this.plans.get(nodeId) ?? [])
+    this.asked.add(nodeId)
+    let answer: { reports: Map<string, Report>; idleMs: BackupReports['idleMs'] }
+    try {
+      const orders = plans.flatMap((plan) => this.orderFor(view, plan) ?? [])
+      answer = readReports(await this.deps.sendOrders(nodeId, orders, this.stopped.signal))
+      if (plans.length === 0) answer.idleMs = Infinity
+    } catch (thrown) {
+      log.debug('cannot ask a node about its backups', { node: nodeId, err: thrown })
+      answer = { reports: new Map(), idleMs: afterFailureMs }
+    }
+    for (const { id, volume } of plans) {
+      const report = answer.reports.get(volume)
+      if (report) this.reports.set(id, { ...report, nodeId })
+    }
+    const running = plans.filter(({ volume }) => answer.reports.get(volume)?.isRunning)
+    this.releaseRepositories(nodeId, running)
+    if (answer.idleMs < Infinity && !this.askAtMs.has(nodeId))
+      this.askAtMs.set(nodeId, clock.monotonicMs() + Math.min(answer.idleMs, idleMaxMs))
+    this.asked.delete(nodeId)
+    this.wake()
+  }
+
+  private orderFor(
+    view: ReadTx,
+    { id, volume, nodeId, settings, credentials, problem }: BackupPlan,
+  ): BackupOrder | undefined {
+    const { schedule: state, last } = view.get('volumeBackup', id) ?? {}
+    if (!state) return undefined
+    const isFree = (this.writers.get(settings.repository) ?? nodeId) === nodeId
+    // The source of a move is copied and then set aside, and the target has the volume only at the end.
+    const isAtRest = view.movesOfVolume(volume).every(hasEnded) && !view.get('volumeLocation', id)?.restore
+    const mayStart = isFree && problem === '' && isAtRest
+    if (mayStart) this.writers.set(settings.repository, nodeId)
+    return { volume, state, ...(last && { last }), ...(mayStart && { credentials }) }
+  }
+
+  private releaseRepositories(nodeId: string, running: readonly BackupPlan[]): void {
+    for (const [repository, writer] of this.writers) if (writer === nodeId) this.writers.delete(repository)
+    for (const { settings } of running) this.writers.set(settings.repository, nodeId)
+  }
+}
+
+function canAnswer(node: Node | undefined): boolean {
+  return node?.status.state === NodeState.ready && runsAtLeast(node, backupSchedulesSince)
+}
+
+/** The record after the node's report, if there is one. The managers themselves notice that a backup is overdue. */
+function nextRecord(
+  tx: ReadTx,
+  plan: BackupPlan,
+  report: Report | undefined,
+  nowMs: number,
+): Omit<BackupRecord, 'meta'> {
+  const { id, volume, nodeId, nodeName, settings } = plan
+  const old = tx.get('volumeBackup', id)
+  const isNews = old?.schedule && report && report.progress.endedMs > old.schedule.endedMs
+  const known: ScheduleState | undefined = old?.schedule && { ...old.schedule, ...(isNews && report.progress) }
+  const state = withoutHeldTime(tx, applySettings(known, plan, nowMs))
+  // A node must not choose the secret that a later restore sends to it, nor the repository.
+  const made: LastBackup | undefined =
+    report?.last?.repository === settings.repository ? { ...report.last, secret: settings.credentialsFrom } : undefined
+  const last = newerBackup(old?.last, made)
+  const node = tx.get('node', nodeId)
+  const isTooOld = node?.description !== undefined && !runsAtLeast(node, backupSchedulesSince)
+  return {
+    ...{ id, volume, nodeId, nodeName, ...(last && { last }) },
+    schedule: { ...state, isOverdue: !holdsSchedules(tx) && nowMs >= overdueAtMs(state) },
+    problem: isTooOld ? `${nodeName} makes no backups: upgrade it to skep ${backupSchedulesSince}` : plan.problem,
+  }
+}
+
+/** Keeps what a restore needs. */
+function closeRecord(tx: WriteTx, id: string): void {
+  const record = tx.get('volumeBackup', id)
+  if (!record) return
+  const { schedule: _, ...rest } = record
+  if (record.last) tx.update('volumeBackup', { ...rest, problem: '' })
+  else tx.remove('volumeBackup', id)
+}
+
+/** The loop behind the scheduled backups of services' volumes. Start it while leading. */
+export function backupLoop(deps: BackupLoopDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new BackupLoop(deps, () => loop.wake()))
+  return loop
+}

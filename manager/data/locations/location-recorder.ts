@@ -1,0 +1,163 @@
+import { localVolumeMounts, slotCountOf, type LocalVolume } from '#model/data/local-volumes.js'
+import { volumeLocationId, volumeLocationsSince, type VolumeLocation } from '#model/data/volume-location.js'
+import { volumePolicyOf } from '#model/data/volume-policy.js'
+import type { NodeId } from '#model/ids.js'
+import { NodeRole, nodeName } from '#model/node.js'
+import type { Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { batch } from '../../store/batch.js'
+import { managersBefore, useRelease } from '../../store/releases.js'
+import type { Steps } from '../../store/steps.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import {
+  boundVolumes,
+  hasStarted,
+  holdersMax,
+  isOfReplicatedService,
+  lastStarted,
+  ownLocation,
+} from '../../store/volume-homes.js'
+
+/**
+ * Records on which node services use their local volumes. It reads that from the tasks, so services that 0.1.0 stored
+ * get their records as soon as all managers can keep them.
+ */
+class LocationRecorder implements LoopHandler {
+  readonly name = 'volume location recorder'
+  /** The slots to look at, by service id. */
+  private readonly due = new Map<string, Set<number>>()
+  /** Set while a manager is too old, until a manager changes. */
+  private isBlocked = false
+
+  constructor(private readonly deps: LoopDeps) {}
+
+  reset(): void {
+    this.due.clear()
+    this.isBlocked = false
+  }
+
+  *read(tx: ReadTx): Steps {
+    for (const services of tx.listInParts('service')) {
+      for (const service of services) this.noteService(tx, service)
+      yield
+    }
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table === 'task' && change.action === 'update') {
+      const { old, object: task } = change
+      // Scaling down to one replica shows in the desired states of the other slots.
+      if (old.status.state !== task.status.state || old.desiredState !== task.desiredState) this.noteTask(task)
+    } else if (change.table === 'service' && change.action === 'remove') {
+      this.due.delete(change.object.id)
+    } else if (change.table === 'service' && change.old && change.old.specVersion !== change.object.specVersion) {
+      this.noteService(this.deps.store.view(), change.object)
+    } else if (change.table === 'node') {
+      const wasManager = [change.old, change.object].some(
+        (node) => node?.spec.role === NodeRole.manager || node?.managerStatus,
+      )
+      if (wasManager) this.isBlocked = false
+    }
+  }
+
+  async run(): Promise<void> {
+    const { store } = this.deps
+    if (this.due.size === 0 || this.isBlocked) return
+    this.isBlocked = managersBefore(store.view(), volumeLocationsSince).length > 0
+    if (this.isBlocked) return
+    const slots = [...this.due].flatMap(([serviceId, some]) => {
+      const service = store.view().get('service', serviceId)
+      // Right after scaling down, an only replica may have thousands of slots. One look covers them all.
+      return (service && isSingle(service) ? [undefined] : [...some]).map((slot) => ({ serviceId, slot }))
+    })
+    this.due.clear()
+    await batch(store, slots, (tx, { serviceId, slot }) => {
+      const service = tx.get('service', serviceId)
+      // If it was scaled meanwhile, that change makes it due again.
+      if (service && isSingle(service) === (slot === undefined))
+        recordUses(tx, service, slot === undefined ? tx.tasksByService(serviceId) : tx.tasksBySlot(serviceId, slot))
+    })
+  }
+
+  private noteService(tx: ReadTx, service: Service): void {
+    const specs = [service.spec, ...(service.previousSpec ? [service.previousSpec] : [])]
+    if (specs.some(({ task }) => localVolumeMounts(task).length > 0))
+      for (const task of tx.tasksByService(service.id)) this.noteTask(task)
+  }
+
+  private noteTask({ serviceId, slot, spec, status }: Task): void {
+    if (slot > 0 && status.state >= TaskState.running && localVolumeMounts(spec).length > 0)
+      this.due.set(serviceId, (this.due.get(serviceId) ?? new Set<number>()).add(slot))
+  }
+}
+
+function isSingle({ spec }: Service): boolean {
+  return (slotCountOf(spec) ?? 0) <= 1
+}
+
+function recordUses(tx: WriteTx, service: Service, candidates: readonly Task[]): void {
+  const users = new Map<string, { volume: LocalVolume; tasks: Task[] }>()
+  for (const task of candidates) {
+    // Slots that are being removed by scaling down must not be taken for the one that stays.
+    if (task.nodeId === '' || task.desiredState === TaskState.remove) continue
+    for (const volume of boundVolumes(tx, service, task)) {
+      const entry = users.get(volume.name) ?? { volume, tasks: [] }
+      users.set(volume.name, entry)
+      entry.tasks.push(task)
+    }
+  }
+  for (const { volume, tasks } of users.values()) {
+    const wantedSlots = new Set(tasks.filter(isRunningOrAboutTo).map((task) => task.slot))
+    const last = wantedSlots.size <= 1 ? lastStarted(tasks) : undefined
+    if (last) recordUse(tx, service, volume, last)
+  }
+}
+
+/** A record follows the data: to a task that was allowed to start on another node. */
+function recordUse(tx: WriteTx, service: Service, { name: volume, readOnly }: LocalVolume, task: Task): void {
+  const id = volumeLocationId(volume, service.spec.name)
+  const old = tx.get('volumeLocation', id)
+  const own = ownLocation(tx, service, volume)
+  const node = tx.get('node', task.nodeId)
+  if (own?.nodeId === task.nodeId && own.slot === task.slot) return
+  if (own && !(hasStarted(task) && (isRunningOrAboutTo(task) || task.meta.createdAtMs > own.meta.updatedAtMs))) return
+  // The times above may come from the clocks of two leaders. A task from before a move must never undo it.
+  const isLeftByMove = tx
+    .movesOfVolume(volume)
+    .some((move) => move.sourceId === task.nodeId && move.targetId === own?.nodeId)
+  if (isLeftByMove && !isRunningOrAboutTo(task)) return
+  if (!old && volumePolicyOf(service.spec) === 'fresh') return
+  const location = {
+    ...{ id, volume, serviceId: service.id, serviceName: service.spec.name, slot: task.slot },
+    nodeId: task.nodeId as NodeId,
+    nodeName: node ? nodeName(node) : task.nodeId,
+    kind: own?.nodeId === task.nodeId ? own.kind : 'unchecked',
+  }
+  useRelease(tx, volumeLocationsSince, 'recording where volumes are')
+  if (old) tx.update('volumeLocation', { ...location, meta: old.meta })
+  else tx.create('volumeLocation', location)
+  if (old && old.nodeId !== task.nodeId && !readOnly && service.spec.mode.kind === 'replicated')
+    moveFollowers(tx, old, location)
+}
+
+/** Jobs and removed services that used the volume on the node which a service has left must not lead back to the old copy. */
+function moveFollowers(
+  tx: WriteTx,
+  from: VolumeLocation,
+  { nodeId, nodeName: name }: Pick<VolumeLocation, 'nodeId' | 'nodeName'>,
+): void {
+  for (const record of tx.byIdPrefix('volumeLocation', volumeLocationId(from.volume), holdersMax))
+    if (record.nodeId === from.nodeId && !isOfReplicatedService(tx, record))
+      tx.update('volumeLocation', { ...record, nodeId, nodeName: name, kind: 'unchecked' })
+}
+
+function isRunningOrAboutTo({ desiredState, status }: Task): boolean {
+  return desiredState <= TaskState.complete && status.state <= TaskState.running
+}
+
+/** The loop that records where local volumes are. Start it while leading. */
+export function locationRecorderLoop(deps: LoopDeps): StoreLoop {
+  return new StoreLoop(deps, new LocationRecorder(deps))
+}

@@ -1,0 +1,50 @@
+import { groupBy } from '#base/group.js'
+import { isBeforeSwitch } from '#model/data/volume-move.js'
+import type { PlannedTasksJson } from '#model/data/volume-move-json.js'
+import { Availability } from '#model/node.js'
+import { conditionAllows } from '#model/restart-policy.js'
+import type { Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { MovePlanner } from './plan.js'
+import { isWanted } from '../../orchestrator/slots.js'
+import type { ReadTx } from '../../store/store.js'
+
+type Fate = Pick<PlannedTasksJson, 'Outcome' | 'Reason'>
+
+/** The fate of a node's tasks in a drain, sorted by service. Leaves out those that move with a volume. Changes nothing. */
+export function planDrainedTasks(tx: ReadTx, nodeId: string): PlannedTasksJson[] {
+  const node = tx.get('node', nodeId)
+  if (!node) return []
+  const planner = new MovePlanner(tx, { ...node, spec: { ...node.spec, availability: Availability.drain } })
+  const movesBySlot = new Map(
+    planner.groups.flatMap((group) => {
+      const move = planner.chooseTarget(group)
+      return group.slots.map(({ service, slot }) => [`${service.id}.${slot}`, move] as const)
+    }),
+  )
+  const fateOf = (task: Task, service: Service): Fate | undefined => {
+    const { kind } = service.spec.mode
+    if (kind === 'global' || kind === 'globalJob') return { Outcome: 'stop', Reason: 'the service is global' }
+    const move = movesBySlot.get(`${service.id}.${task.slot}`)
+    if (move) {
+      const isUnderWay = move.volumes.some((name) =>
+        tx.movesOfVolume(name).some((one) => one.sourceId === nodeId && isBeforeSwitch(one)),
+      )
+      if (move.problem === '' || isUnderWay) return undefined
+      return { Outcome: 'wait', Reason: `${move.volumes.join(', ')} cannot move` }
+    }
+    if (!conditionAllows(task, kind === 'replicatedJob'))
+      return { Outcome: 'stop', Reason: 'its restart policy allows none' }
+    const refusal = planner.reserveSlot(service, task.slot)
+    return refusal === undefined ? { Outcome: 'move', Reason: '' } : { Outcome: 'wait', Reason: refusal }
+  }
+  const fates = tx.tasksByNode(nodeId).flatMap((task) => {
+    const service = tx.get('service', task.serviceId)
+    const fate = service && isWanted(task) && task.status.state <= TaskState.running && fateOf(task, service)
+    return fate ? { Service: service.spec.name, ...fate } : []
+  })
+  return [...groupBy(fates, ({ Service: name, Outcome }) => `${name} ${Outcome}`)]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .flatMap(([, same]) => (same[0] ? { ...same[0], Count: same.length } : []))
+}

@@ -1,0 +1,96 @@
+import { localVolumeMounts, localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import type { VolumeMove } from '#model/data/volume-move.js'
+import type { Service } from '#model/service.js'
+import { isPlaced, type Task } from '#model/task.js'
+import { TaskState } from '#model/task-state.js'
+import { isWanted } from '../../orchestrator/slots.js'
+import type { ReadTx } from '../../store/store.js'
+import { VolumeHomes } from '../../store/volume-homes.js'
+
+/** A slot of a service that stays with volumes on some node. It may have no task now. */
+export interface BoundSlot {
+  service: Service
+  slot: number
+  volumes: string[]
+}
+
+/** Volumes of one node that can only move together, because tasks use several of them. */
+export interface VolumeGroup {
+  /** Sorted. */
+  volumes: string[]
+  slots: BoundSlot[]
+}
+
+/** The groups of all volumes on the node that a service stays with. */
+export function groupsOn(tx: ReadTx, nodeId: string): VolumeGroup[] {
+  const records = tx.list('volumeLocation').filter((record) => record.nodeId === nodeId)
+  const tasks = tx.tasksByNode(nodeId).filter(({ spec }) => localVolumeMounts(spec).length > 0)
+  return groupsOfSlots(tx, nodeId, [...records, ...tasks])
+}
+
+type Slots = readonly { serviceId: string; slot: number }[]
+
+/** The groups of the volumes on the node that these slots stay with. */
+export function groupsOfSlots(tx: ReadTx, nodeId: string, slots: Slots): VolumeGroup[] {
+  const byVolume = new Map<string, VolumeGroup>()
+  for (const slot of boundSlotsOn(tx, nodeId, slots)) {
+    const joined = joinGroups([
+      ...new Set(slot.volumes.flatMap((name) => byVolume.get(name) ?? [])),
+      { volumes: slot.volumes, slots: [slot] },
+    ])
+    for (const name of joined.volumes) byVolume.set(name, joined)
+  }
+  return [...new Set(byVolume.values())]
+}
+
+/** The volumes with all that has to move along. They need not be in any of the groups. */
+export function groupWith(groups: readonly VolumeGroup[], volumes: string[]): VolumeGroup {
+  const touched = groups.filter((group) => group.volumes.some((name) => volumes.includes(name)))
+  return joinGroups([...touched, { volumes, slots: [] }])
+}
+
+/** The tasks on the node that use one of the volumes and have not ended. */
+export function tasksUsingVolumes(tx: ReadTx, nodeId: string, volumes: readonly string[]): Task[] {
+  return tx
+    .tasksByNode(nodeId)
+    .filter((task) => isPlaced(task) && localVolumesOf(task).some(({ name }) => volumes.includes(name)))
+}
+
+/** Whether a service has a volume with one of the names on the node. */
+export function isNameInUse(tx: ReadTx, nodeId: string, volumes: readonly string[]): boolean {
+  const isRecorded = (name: string): boolean =>
+    tx
+      .byIdPrefix('volumeLocation', volumeLocationId(name), Infinity)
+      .some((record) => record.nodeId === nodeId && tx.get('service', record.serviceId) !== undefined)
+  return volumes.some(isRecorded) || tasksUsingVolumes(tx, nodeId, volumes).length > 0
+}
+
+/** Whether a task of the slot runs or is about to. */
+export function slotHasTask(tx: ReadTx, serviceId: string, slot: number): boolean {
+  return tx.tasksBySlot(serviceId, slot).some((task) => isWanted(task) && task.status.state <= TaskState.running)
+}
+
+export function involves({ sourceId, targetId }: VolumeMove, nodeId: string): boolean {
+  return sourceId === nodeId || targetId === nodeId
+}
+
+function joinGroups(groups: readonly VolumeGroup[]): VolumeGroup {
+  return {
+    volumes: [...new Set(groups.flatMap(({ volumes }) => volumes))].sort(),
+    slots: groups.flatMap(({ slots }) => slots),
+  }
+}
+
+function boundSlotsOn(tx: ReadTx, nodeId: string, candidates: Slots): BoundSlot[] {
+  const homes = new VolumeHomes(tx)
+  const slots = new Map(candidates.map((one) => [`${one.serviceId} ${one.slot}`, one]))
+  return [...slots.values()].flatMap(({ serviceId, slot }) => {
+    const service = tx.get('service', serviceId)
+    if (!service) return []
+    // During an update, and while one is paused, the slot's tasks may have other volumes than the service.
+    const users = [volumeUserOf(service, slot), ...tx.tasksBySlot(serviceId, slot).filter(isWanted)]
+    const here = users.flatMap((user) => homes.of(user)).filter((home) => home.nodeId === nodeId)
+    return here.length > 0 ? { service, slot, volumes: [...new Set(here.map(({ volume }) => volume))] } : []
+  })
+}

@@ -1,0 +1,32 @@
+import { kindOf } from '#base/errors.js'
+import type { MoveImage } from '#model/data/volume-move-steps.js'
+import { fixedIdsOf } from '#model/fixed-image.js'
+import { isAsleep } from '#model/sleep.js'
+import { slotHasTask, type BoundSlot } from './groups.js'
+import type { ReadTx } from '../../store/store.js'
+
+interface ImageTarget {
+  /** Lets the node fetch the image from other nodes. */
+  allow(imageId: string): Disposable
+  /** Asks the node `moveImageQuestion`. */
+  ask(image: MoveImage): Promise<unknown>
+}
+
+/** Resolves when a node has the images of the slots' tasks, and of those that a wake would start. */
+export async function sendImages(tx: ReadTx, slots: readonly BoundSlot[], target: ImageTarget): Promise<void> {
+  const wanted = slots.filter(({ service, slot }) => isAsleep(service.spec) || slotHasTask(tx, service.id, slot))
+  for (const spec of new Set(wanted.map(({ service }) => service.spec.task))) {
+    if (!spec.container) continue
+    const { image, fixedImage, registryAuth, pullPolicy } = spec.container
+    const permits = fixedIdsOf(spec).map((id) => target.allow(id))
+    using _permits = { [Symbol.dispose]: () => permits.forEach((permit) => permit[Symbol.dispose]()) }
+    for (let isThere = false; !isThere; )
+      try {
+        await target.ask({ image, fixedImage, registryAuth, pullPolicy } as MoveImage)
+        isThere = true
+      } catch (thrown) {
+        // A large image takes longer than a question stays open.
+        if (kindOf(thrown) !== 'deadline') throw thrown
+      }
+  }
+}

@@ -1,0 +1,188 @@
+import { Backoff } from '#base/backoff.js'
+import { delay, type Timer } from '#base/clock.js'
+import { kindOf, messageOf } from '#base/errors.js'
+import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { awaitsSource, hasEnded, keepsSourceInUse, type VolumeMove } from '#model/data/volume-move.js'
+import { Availability, NodeState } from '#model/node.js'
+import { MoveSteps, type Progress, type StepDeps } from './steps.js'
+import { completePhase, failMove, reconcileMove, undoSwitch } from './transitions.js'
+import { batch } from '../../store/batch.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { lastMoveFrom } from '../../store/volume-homes.js'
+
+export interface MoveLoopDeps extends LoopDeps, StepDeps {}
+
+/** How long users can look up a move after its end. */
+const keptMs = 3_600_000
+/** How long after a takeover a source that was removed is recognised if it joins again. */
+const awaitSourceMs = 90 * 24 * 3_600_000
+const expiryPeriodMs = 300_000
+/** Each report of progress is a write to the Raft log. */
+const progressPeriodMs = 1_900
+/** The texts come from nodes. */
+const errorLengthMax = 2_000
+
+/** Work that needs nodes: the steps of a move's phase, or with `nodeId` that node's cleaning up. */
+interface Job {
+  move: VolumeMove
+  nodeId?: string
+}
+
+/**
+ * Advances the moves of volumes. The store has the phase of each. For phases that need nodes, a job asks them in the
+ * background, and ends the phase unless something else has ended it meanwhile.
+ */
+class MoveLoop implements LoopHandler {
+  readonly name = 'volume mover'
+  private readonly jobs = new Map<string, AbortController>()
+  private isDue = false
+  private timer: Timer | undefined
+
+  constructor(
+    private readonly deps: MoveLoopDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(): void {
+    this.isDue = true
+  }
+
+  observe(change: StoreChange): void {
+    if (change.table !== 'task') this.isDue = true
+    else if (!this.isDue && change.object.spec.container?.mounts.length)
+      this.isDue = localVolumeMounts(change.object.spec).length > 0
+  }
+
+  stop(): void {
+    this.timer?.cancel()
+    this.keepJobs(new Map())
+  }
+
+  async run(): Promise<void> {
+    const { store, clock } = this.deps
+    if (!this.isDue) return
+    this.isDue = false
+    const moves = store.view().list('volumeMove')
+    moves.sort((a, b) => a.meta.createdAtMs - b.meta.createdAtMs)
+    await batch(store, moves, (tx, { id }) => {
+      const move = tx.get('volumeMove', id)
+      if (!move) return
+      const ageMs = clock.nowMs() - (move.endedAtMs ?? Infinity)
+      const isExpired = move.uncleanNodeIds.length === 0 && ageMs >= (awaitsSource(move) ? awaitSourceMs : keptMs)
+      if (isExpired && !keepsTasksOnDrainedNode(tx, move)) tx.remove('volumeMove', id)
+      else reconcileMove(tx, this.deps, move)
+    })
+    this.keepJobs(wantedJobs(store.view()))
+    if (moves.length > 0)
+      this.timer ??= clock.setTimer(expiryPeriodMs, () => {
+        this.timer = undefined
+        this.isDue = true
+        this.wake()
+      })
+  }
+
+  private keepJobs(wanted: ReadonlyMap<string, Job>): void {
+    for (const [key, aborter] of this.jobs) {
+      if (wanted.has(key)) continue
+      aborter.abort(new Error('the step of the move is no longer needed'))
+      this.jobs.delete(key)
+    }
+    for (const [key, job] of wanted) {
+      if (this.jobs.has(key)) continue
+      const aborter = new AbortController()
+      this.jobs.set(key, aborter)
+      void this.repeatJob(job, aborter.signal)
+    }
+  }
+
+  /** Until the job has changed the move, or is no longer wanted. */
+  private async repeatJob(job: Job, signal: AbortSignal): Promise<void> {
+    const { clock, rng, log } = this.deps
+    const backoff = new Backoff(rng, 1_000, 30_000)
+    while (!signal.aborted) {
+      try {
+        return await this.runJob(job, signal)
+      } catch (thrown) {
+        if (!signal.aborted) log.warn('a step of a volume move failed', { move: job.move.id, err: thrown })
+      }
+      await delay(clock, backoff.nextMs(), signal).catch(() => undefined)
+    }
+  }
+
+  private async runJob({ move, nodeId }: Job, signal: AbortSignal): Promise<void> {
+    const { deps } = this
+    const change = (decide: (tx: WriteTx, current: VolumeMove) => void): Promise<void> =>
+      deps.store.update((tx) => {
+        const current = tx.get('volumeMove', move.id)
+        if (!signal.aborted && current?.phase === move.phase) decide(tx, current)
+      })
+    let writtenAtMs = -Infinity
+    const steps = new MoveSteps(deps, move, signal, async (progress: Progress) => {
+      if (progress.totalBytes === undefined && deps.clock.monotonicMs() - writtenAtMs < progressPeriodMs) return
+      writtenAtMs = deps.clock.monotonicMs()
+      await change((tx, current) => tx.update('volumeMove', { ...current, ...progress }))
+    })
+    const noteError = (thrown: unknown): Promise<void> => {
+      const error = errorText(thrown)
+      return change((tx, current) => current.error === error || tx.update('volumeMove', { ...current, error }))
+    }
+    if (move.takeover && awaitsSource(move)) {
+      const keptAside = await steps.supersede(move.takeover).catch(async (thrown: unknown) => {
+        await noteError(thrown)
+        throw thrown
+      })
+      const takeover = { ...move.takeover, isSetAside: true, keptAside }
+      return change((tx, current) => tx.update('volumeMove', { ...current, takeover, error: '', uncleanNodeIds: [] }))
+    }
+    if (nodeId !== undefined) {
+      await steps.cleanUp(nodeId)
+      return change((tx, current) =>
+        tx.update('volumeMove', { ...current, uncleanNodeIds: current.uncleanNodeIds.filter((id) => id !== nodeId) }),
+      )
+    }
+    try {
+      await steps.runPhase()
+    } catch (thrown) {
+      const error = errorText(thrown)
+      if (move.phase !== 'switched') return change((tx, current) => failMove(tx, deps, current, error))
+      // The standby node has lost its copy.
+      if (move.takeover && kindOf(thrown) === 'notFound')
+        return change((tx, current) => undoSwitch(tx, deps, current, error))
+      await noteError(thrown)
+      throw thrown
+    }
+    await change((tx, current) => completePhase(tx, deps, current))
+  }
+}
+
+function errorText(thrown: unknown): string {
+  return messageOf(thrown).slice(0, errorLengthMax)
+}
+
+/** Without such a record, the drain would stop the tasks. */
+function keepsTasksOnDrainedNode(tx: ReadTx, move: VolumeMove): boolean {
+  if (!keepsSourceInUse(move) || tx.get('node', move.sourceId)?.spec.availability !== Availability.drain) return false
+  return move.volumes.some((name) => lastMoveFrom(tx, move.sourceId, name)?.id === move.id)
+}
+
+/** By a key that changes with the phase. */
+function wantedJobs(tx: ReadTx): Map<string, Job> {
+  const jobs = new Map<string, Job>()
+  const stateOf = (nodeId: string): NodeState | undefined => tx.get('node', nodeId)?.status.state
+  for (const move of tx.list('volumeMove')) {
+    const { id, phase } = move
+    if (hasEnded(move)) {
+      for (const nodeId of move.uncleanNodeIds)
+        if (stateOf(nodeId) === NodeState.ready) jobs.set(`${id} ${nodeId}`, { move, nodeId })
+    } else if (phase !== 'queued' && phase !== 'stopping' && stateOf(move.targetId) !== NodeState.down)
+      jobs.set(`${id} ${phase}`, { move })
+  }
+  return jobs
+}
+
+/** The loop that moves volumes. Start it while leading. */
+export function moveLoop(deps: MoveLoopDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new MoveLoop(deps, () => loop.wake()))
+  return loop
+}

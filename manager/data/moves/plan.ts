@@ -1,0 +1,115 @@
+import { isBeforeSwitch, volumeMovesSince, type PlannedMove } from '#model/data/volume-move.js'
+import type { NodeId } from '#model/ids.js'
+import { Availability, NodeState, nodeName, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import type { Service } from '#model/service.js'
+import type { Task } from '#model/task.js'
+import { GroupPlacer, notActive } from './group-placer.js'
+import { groupsOn, groupWith, involves, tasksUsingVolumes, type VolumeGroup } from './groups.js'
+import { isWanted } from '../../orchestrator/slots.js'
+import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
+import { suggestPromotion } from '../../store/promotion-hint.js'
+import { listWithReleases, managersBefore } from '../../store/releases.js'
+import type { ReadTx } from '../../store/store.js'
+import { VolumeHomes } from '../../store/volume-homes.js'
+
+/** What draining the node would move where. Leaves out volumes that are leaving it already. Changes nothing. */
+export function planDrain(tx: ReadTx, nodeId: string): PlannedMove[] {
+  const node = tx.get('node', nodeId)
+  if (!node) return []
+  const planner = new MovePlanner(tx, { ...node, spec: { ...node.spec, availability: Availability.drain } })
+  const isLeaving = (name: string): boolean =>
+    tx.movesOfVolume(name).some((move) => move.sourceId === nodeId && isBeforeSwitch(move))
+  return planner.groups.filter(({ volumes }) => !volumes.some(isLeaving)).map((group) => planner.chooseTarget(group))
+}
+
+const tried: Refusal = (nodes) => `${nodeCount(nodes)} tried before`
+const noTargetRemedy = 'Change the service or a node, then run "skep volume move"'
+
+/** Plans moves away from one node, with the scheduler's rules. Each planned move takes up room for the later ones. */
+export class MovePlanner {
+  readonly groups: VolumeGroup[]
+  private readonly placer: GroupPlacer
+
+  /** `moveId`: a stored move that is checked again, and so is not in its own way. */
+  constructor(
+    private readonly tx: ReadTx,
+    private readonly source: Node,
+    moveId = '',
+  ) {
+    this.groups = groupsOn(tx, source.id)
+    this.placer = new GroupPlacer(tx, moveId)
+  }
+
+  /** The move to the node that the scheduler would choose. */
+  chooseTarget(group: VolumeGroup, excludedIds: readonly string[] = []): PlannedMove {
+    const problem = this.sourceProblem(group)
+    if (problem !== undefined) return this.describe(group, undefined, problem)
+    const target = this.placer.chooseNode(group, ({ id }) => {
+      if (excludedIds.includes(id)) return tried
+      return id === this.source.id ? notActive : undefined
+    })
+    if (typeof target === 'string') return this.describe(group, undefined, `${target}. ${noTargetRemedy}`)
+    this.placer.reserve(group, target.id)
+    return this.describe(group, target, '')
+  }
+
+  /** Finds room elsewhere for a task that takes no volume along. Returns why there is none. */
+  reserveSlot(service: Service, slot: number): string | undefined {
+    const group: VolumeGroup = { volumes: [], slots: [{ service, slot, volumes: [] }] }
+    const target = this.placer.chooseNode(group, ({ id }) => (id === this.source.id ? notActive : undefined))
+    if (typeof target === 'string') return target
+    this.placer.reserve(group, target.id)
+    return undefined
+  }
+
+  /** The move to a given node, which counts as ready unless it is down: after an election, no node is for a moment. */
+  planTo(volumes: string[], target: Node): PlannedMove {
+    const group = groupWith(this.groups, volumes)
+    return this.describe(group, target, this.sourceProblem(group) ?? this.targetProblem(group, target) ?? '')
+  }
+
+  private sourceProblem({ volumes }: VolumeGroup): string | undefined {
+    const { tx, source } = this
+    const name = nodeName(source)
+    const older = managersBefore(tx, volumeMovesSince)
+    if (older.length > 0)
+      return `moving volumes needs skep ${volumeMovesSince} on all managers: first upgrade ${listWithReleases(older)}`
+    if (source.status.state === NodeState.down)
+      return `${name} is down. Bring it back${suggestPromotion(tx, source.id, volumes[0] ?? '')}`
+    if (!runsAtLeast(source, volumeMovesSince)) return `${name} needs skep ${volumeMovesSince}. Upgrade it`
+    const other = this.placer.otherMoves(volumes).find((move) => isBeforeSwitch(move) && involves(move, source.id))
+    if (other)
+      return `${other.volumes.join(', ')} is moving from ${other.sourceName} to ${other.targetName} already. Wait for that move, or cancel it`
+    // A drain stops the tasks that stay with no volume.
+    if (source.spec.availability === Availability.drain) return undefined
+    const homes = new VolumeHomes(tx)
+    const isUnbound = (task: Task): boolean =>
+      isWanted(task) &&
+      tx.get('service', task.serviceId) !== undefined &&
+      !homes.of(task).some(({ volume }) => volumes.includes(volume))
+    const unbound = tasksUsingVolumes(tx, source.id, volumes).find(isUnbound)
+    return (
+      unbound &&
+      `${unbound.serviceAnnotations.name} uses it on ${name} and would not follow it, because that service is global, has several replicas with one volume name or has the volume policy fresh. Change or stop that service`
+    )
+  }
+
+  private targetProblem(group: VolumeGroup, target: Node): string | undefined {
+    const name = nodeName(target)
+    if (target.id === this.source.id) return `it is on ${name} already`
+    if (target.status.state === NodeState.down) return `${name} is down. Bring it back, or choose another node`
+    const ready = { ...target, status: { ...target.status, state: NodeState.ready } }
+    const refusal = this.placer.findRefusal(group, ready)
+    return refusal && `${name} cannot take it (${refusal(1)}). Change the service or that node, or choose another node`
+  }
+
+  private describe({ volumes, slots }: VolumeGroup, target: Node | undefined, problem: string): PlannedMove {
+    const services = [...new Set(slots.map(({ service }) => service.spec.name))].sort()
+    const targetId: NodeId | '' = target?.id ?? ''
+    return {
+      ...{ volumes, services, problem, sourceId: this.source.id, sourceName: nodeName(this.source) },
+      ...{ targetId, targetName: target ? nodeName(target) : '' },
+    }
+  }
+}

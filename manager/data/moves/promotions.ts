@@ -1,0 +1,137 @@
+import { must } from '#base/assert.js'
+import { TimeLimit } from '#base/clock.js'
+import { conflict, kindOf, messageOf, notFound, unavailable } from '#base/errors.js'
+import { volumeUserOf } from '#model/data/local-volumes.js'
+import { hasEnded, volumeMovesSince, type PlannedPromotion, type VolumeMove } from '#model/data/volume-move.js'
+import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import { volumeStandbyQuestion, type StandbyReport, type StandbyStep } from '#model/data/volume-standby-steps.js'
+import { Availability, NodeState, nodeName } from '#model/node.js'
+import { groupsOn, groupWith, isNameInUse } from './groups.js'
+import type { StepDeps } from './steps.js'
+import { findUncleanTarget } from './takeovers.js'
+import { relocateVolumes, type MoveDeps } from './transitions.js'
+import { useRelease } from '../../store/releases.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { VolumeHomes } from '../../store/volume-homes.js'
+
+/* A promotion is a move that begins at its switch, with the standby copy in place of the last pass. */
+
+type AskingDeps = Pick<StepDeps, 'store' | 'clock' | 'askNode'>
+
+const describeTimeoutMs = 15_000
+/** An automatic promotion is agreed to for the loss that `--copy-every` suggests. The margin is for slow rounds. */
+const automaticOverdueMaxMs = 3_600_000
+
+/** Whether the volumes' node is down or was removed. */
+export function isPrimaryLost(tx: ReadTx, { primaryId }: VolumeStandby): boolean {
+  return (tx.get('node', primaryId)?.status.state ?? NodeState.down) === NodeState.down
+}
+
+/** The promotion as far as the store can tell. Throws `conflict` with the remedy if it is impossible. */
+export function planPromotion(tx: ReadTx, standbyId: string, nowMs: number): PlannedPromotion {
+  const standby = tx.get('volumeStandby', standbyId)
+  if (!standby) throw notFound('the volume no longer has a standby copy')
+  const source = tx.get('node', standby.primaryId)
+  const sourceName = source ? nodeName(source) : standby.primaryName
+  const [first] = standby.volumes
+  const refuse = (problem: string): Error => conflict(`cannot promote ${standby.volumes.join(', ')}: ${problem}`)
+  if (source?.status.state === NodeState.ready)
+    throw refuse(`its node ${sourceName} is ready. "skep volume move ${first} NODE" moves it without a loss`)
+  if (!isPrimaryLost(tx, standby))
+    throw refuse(`its node ${sourceName} may be about to connect. Wait until "skep node ls" shows it as ready or down`)
+  const otherwise = `Bring ${sourceName} back, or use a backup with "skep volume restore --node"`
+  const copy = goodCopyOf(standby)
+  if (!copy) throw refuse(`no standby copy was complete before ${sourceName} went down. ${otherwise}`)
+  const target = tx.get('node', copy.nodeId)
+  if (!target) throw refuse(`its standby copy is on ${copy.nodeName}, which was removed from the swarm. ${otherwise}`)
+  const targetName = nodeName(target)
+  if (target.status.state !== NodeState.ready)
+    throw refuse(`its standby copy is on ${targetName}, which is away too. Bring one of the two nodes back`)
+  if (target.spec.availability !== Availability.active)
+    throw refuse(
+      `its standby copy is on ${targetName}, which takes no tasks. Run "skep node update --availability active ${targetName}"`,
+    )
+  const { volumes, slots } = groupWith(groupsOn(tx, standby.primaryId), copy.volumes)
+  const running = volumes.flatMap((name) => tx.movesOfVolume(name)).find((move) => !hasEnded(move))
+  if (running) throw refuse(`it is on its way to ${running.targetName}. "skep volume moves" says what that waits for`)
+  const lacking = volumes.filter((name) => !copy.volumes.includes(name))
+  if (lacking.length > 0)
+    throw refuse(
+      `its tasks also need ${lacking.join(', ')}, which the standby copy lacks. Bring ${sourceName} back, or remove that mount with "skep service update --mount-rm"`,
+    )
+  const homes = new VolumeHomes(tx)
+  const excluded = slots.find(({ service, slot }) => !homes.allows(volumeUserOf(service, slot), target.id))
+  if (excluded)
+    throw refuse(
+      `its standby copy is on ${targetName}, which the constraints of ${excluded.service.spec.name} exclude. Change them`,
+    )
+  if (isNameInUse(tx, target.id, volumes))
+    throw refuse(`a service uses another volume of that name on ${targetName}. Remove that service, or its mount`)
+  const unclean = findUncleanTarget(tx, volumes, target.id)
+  if (unclean !== undefined) throw refuse(unclean)
+  const lostMs = Math.max(0, nowMs - copy.momentMs)
+  return {
+    ...{ standbyId, volumes, services: [...new Set(slots.map(({ service }) => service.spec.name))].sort() },
+    ...{ sourceId: standby.primaryId, sourceName, targetId: target.id, targetName, momentMs: nowMs - lostMs, lostMs },
+    // A node's record changes when it is found down, and perhaps later.
+    downForMs: source ? Math.min(lostMs, Math.max(0, nowMs - source.meta.updatedAtMs)) : 0,
+  }
+}
+
+/**
+ * The promotion, after the standby node has confirmed its copy. The store's moment may come from the clock of another
+ * leader, so the node measures the copy's age too, and the greater loss counts.
+ */
+export async function confirmPromotion(
+  { store, clock, askNode }: AskingDeps,
+  standbyId: string,
+  signal?: AbortSignal,
+): Promise<PlannedPromotion> {
+  const { targetId, targetName, volumes } = planPromotion(store.view(), standbyId, clock.nowMs())
+  const refuse = (problem: string): string => `cannot promote ${volumes.join(', ')}: ${targetName} ${problem}`
+  using limit = new TimeLimit(clock, describeTimeoutMs, () => unavailable('it does not answer'), signal)
+  const question: StandbyStep = { step: 'describe', standbyId }
+  let report: StandbyReport = { isDone: false }
+  try {
+    while (!report.isDone) report = await askNode(targetId, volumeStandbyQuestion, question, limit.signal)
+  } catch (thrown) {
+    if (kindOf(thrown) === 'conflict') throw conflict(refuse(`has the standby copy, but there ${messageOf(thrown)}`))
+    if (kindOf(thrown) !== 'notFound')
+      throw conflict(refuse(`has the standby copy, but cannot be asked about it: ${messageOf(thrown)}. Try again`))
+  }
+  const ageMs = Number(report.copy?.ageMs)
+  if (!Number.isFinite(ageMs) || !volumes.every((name) => report.copy?.volumes.includes(name)))
+    throw conflict(refuse('no longer has the standby copy. Bring the first node back, or use "skep volume restore"'))
+  const nowMs = clock.nowMs()
+  const planned = planPromotion(store.view(), standbyId, nowMs)
+  if (planned.targetId !== targetId) throw conflict(refuse('has an outdated copy. Try again'))
+  const lostMs = Math.ceil(Math.min(nowMs, Math.max(planned.lostMs, ageMs)))
+  return { ...planned, lostMs, momentMs: nowMs - lostMs }
+}
+
+/** The one transaction after which the standby node counts. Returns the id of the move. Throws like `planPromotion`. */
+export function switchToStandby(
+  tx: WriteTx,
+  { clock, ids }: MoveDeps,
+  confirmed: PlannedPromotion,
+  cause: Extract<VolumeMove['cause'], 'promote' | 'auto-promote'>,
+): string {
+  const { standbyId, momentMs } = confirmed
+  const planned = planPromotion(tx, standbyId, clock.nowMs())
+  const { volumes, services, sourceId, sourceName, targetId, targetName } = planned
+  if (sourceId !== confirmed.sourceId || targetId !== confirmed.targetId)
+    throw conflict(`cannot promote ${volumes.join(', ')}: its nodes have changed meanwhile. Try again`)
+  const overdueAtMs = copyOverdueAtMs(must(tx.get('volumeStandby', standbyId), 'it was planned'))
+  if (cause === 'auto-promote' && clock.nowMs() - planned.downForMs > overdueAtMs + automaticOverdueMaxMs)
+    throw conflict(
+      `the standby copy of ${volumes.join(', ')} had been overdue for more than an hour when ${sourceName} went down. Bring that node back, or run "skep volume promote"`,
+    )
+  useRelease(tx, volumeMovesSince, 'promoting standby copies')
+  const move = { id: ids.objectId(), volumes, services, sourceId, sourceName, targetId, targetName, cause }
+  relocateVolumes(tx, move)
+  tx.create('volumeMove', {
+    ...{ ...move, phase: 'switched', error: '', totalBytes: 0, copiedBytes: 0, uncleanNodeIds: [], triedNodeIds: [] },
+    takeover: { standbyId, momentMs, isSetAside: false, keptAside: [] },
+  })
+  return move.id
+}

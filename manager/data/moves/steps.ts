@@ -1,0 +1,177 @@
+import { delay, type Clock } from '#base/clock.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import { asideName, type KeptVolume } from '#model/data/kept-volume.js'
+import { localVolumesOf, volumeUserOf } from '#model/data/local-volumes.js'
+import { volumeKindsQuestion, type VolumeKind } from '#model/data/volume-location.js'
+import type { Takeover, VolumeMove } from '#model/data/volume-move.js'
+import {
+  moveImageQuestion,
+  volumeMoveQuestion,
+  type Departure,
+  type MoveStep,
+  type StepReport,
+} from '#model/data/volume-move-steps.js'
+import { volumeStandbyQuestion, type StandbyStep } from '#model/data/volume-standby-steps.js'
+import { NodeState } from '#model/node.js'
+import { groupsOn, groupWith } from './groups.js'
+import { sendImages } from './images.js'
+import type { Store } from '../../store/store.js'
+import { ownLocation } from '../../store/volume-homes.js'
+
+export interface StepDeps {
+  store: Store
+  clock: Clock
+  /** Asks a node a question whose body and answer are JSON. */
+  askNode<T>(nodeId: string, kind: string, question: unknown, signal: AbortSignal): Promise<T>
+  /** Lets a node fetch an image from other nodes, although it has no task with it. */
+  allowImage(nodeId: string, imageId: string): Disposable
+}
+
+export type Progress = Partial<Pick<VolumeMove, 'totalBytes' | 'copiedBytes'>>
+
+type Step<S = MoveStep> = S extends unknown ? Omit<S, 'moveId' | 'volumes'> : never
+
+const retryDelayMs = 2_000
+/** A phase survives about a minute without one of its nodes, which is enough for a restart of its daemon. */
+const retriesMax = 30
+/** The tasks have stopped before `hold`, so only a container that is no task can delay it for this many answers. */
+const holdAnswersMax = 30
+/** Keeps a node that answers at once from being asked in a tight loop. */
+const pollDelayMs = 20
+
+/** Has the nodes do their steps of one move. Everything here can be repeated by the next leader. */
+export class MoveSteps {
+  constructor(
+    private readonly deps: StepDeps,
+    private readonly move: VolumeMove,
+    private readonly signal: AbortSignal,
+    private readonly noteProgress: (progress: Progress) => Promise<void>,
+  ) {}
+
+  /** Does the steps of the move's phase, from the start again if a node was out of reach. Throws why it cannot. */
+  async runPhase(): Promise<void> {
+    const { store, clock } = this.deps
+    const { sourceId, targetId } = this.move
+    for (let retries = 0; ; ) {
+      try {
+        return await this.runPhaseOnce()
+      } catch (thrown) {
+        const isPassing = ['unavailable', 'deadline', 'exhausted'].includes(kindOf(thrown))
+        if (!isPassing || retries >= retriesMax) throw thrown
+      }
+      // After an election, nodes have some time to come back before they count as down.
+      if ([sourceId, targetId].every((id) => store.view().get('node', id)?.status.state !== NodeState.unknown))
+        retries++
+      await delay(clock, retryDelayMs, this.signal)
+    }
+  }
+
+  /** Has one node clean up after the move's end. */
+  async cleanUp(nodeId: string): Promise<void> {
+    const { sourceId, phase } = this.move
+    if (nodeId !== sourceId) await this.runStep(nodeId, { step: 'discard' })
+    else if (phase === 'done') await this.runStep(nodeId, { step: 'setAside', departure: this.describeDeparture() })
+    else await this.runStep(nodeId, { step: 'release' })
+  }
+
+  /** Has the source of a takeover set its outdated volumes aside. */
+  async supersede({ momentMs }: Takeover): Promise<KeptVolume[]> {
+    const { id, sourceId, volumes } = this.move
+    const ageMs = this.deps.clock.nowMs() - momentMs
+    const report = await this.runStep(sourceId, { step: 'supersede', ageMs, departure: this.describeDeparture() })
+    return volumes.flatMap((volume) => {
+      const kept = report.keptAside?.find(({ name }) => name === asideName(volume, id))
+      return kept ? { name: kept.name, hasChanged: kept.hasChanged !== false } : []
+    })
+  }
+
+  private async adoptStandbyCopy(standbyId: string): Promise<void> {
+    const question: StandbyStep = { step: 'adopt', standbyId, moveId: this.move.id }
+    while (!(await this.ask(this.move.targetId, volumeStandbyQuestion, question)).isDone)
+      await delay(this.deps.clock, pollDelayMs, this.signal)
+  }
+
+  private describeDeparture(): Departure {
+    const { targetId, targetName, volumes } = this.move
+    const { slots } = groupWith(groupsOn(this.deps.store.view(), targetId), volumes)
+    return { targetName, slots: slots.map(({ service, slot }) => ({ serviceId: service.id, slot })) }
+  }
+
+  private async runPhaseOnce(): Promise<void> {
+    const { sourceId, targetId, phase, takeover } = this.move
+    if (takeover) {
+      await this.adoptStandbyCopy(takeover.standbyId)
+    } else if (phase === 'checking') {
+      const { totalBytes: measured, details } = await this.runStep(sourceId, { step: 'measure' })
+      const totalBytes = byteCount(measured)
+      await this.noteProgress({ totalBytes })
+      await this.runStep(targetId, { step: 'prepare', sourceId, totalBytes, details })
+      await this.checkShares()
+      await this.sendImages()
+    } else if (phase === 'switched') {
+      await this.runStep(targetId, { step: 'adopt' })
+    } else {
+      if (phase === 'finishing') await this.runStep(sourceId, { step: 'hold' })
+      await this.runStep(sourceId, { step: 'offer', targetId })
+      await this.runStep(targetId, { step: 'copy', sourceId, pass: phase === 'finishing' ? 'last' : 'first' })
+    }
+  }
+
+  /** Of a share that was created on the source and that the service only names, the target would make an empty volume. */
+  private async checkShares(): Promise<void> {
+    const { sourceId, targetId, targetName, volumes } = this.move
+    const view = this.deps.store.view()
+    const names = groupWith(groupsOn(view, sourceId), volumes).slots.flatMap(({ service, slot }) =>
+      localVolumesOf(volumeUserOf(service, slot)).flatMap(({ name }) =>
+        ownLocation(view, service, name)?.kind === 'mounted' ? name : [],
+      ),
+    )
+    if (names.length === 0) return
+    const kinds = await this.ask<VolumeKind[]>(targetId, volumeKindsQuestion, names)
+    const lacking = names.find((_name, at) => kinds[at] !== 'mounted')
+    if (lacking !== undefined)
+      throw new StatusError(
+        'conflict',
+        `its tasks also use the share ${lacking}, which ${targetName} lacks. Create it there with the same options`,
+      )
+  }
+
+  /** A task that cannot get its image on the target must not be stopped on the source. */
+  private async sendImages(): Promise<void> {
+    const { sourceId, targetId, volumes } = this.move
+    const view = this.deps.store.view()
+    const { slots } = groupWith(groupsOn(view, sourceId), volumes)
+    await sendImages(view, slots, {
+      allow: (id) => this.deps.allowImage(targetId, id),
+      ask: (image) => this.ask(targetId, moveImageQuestion, image),
+    })
+  }
+
+  private async runStep(nodeId: string, step: Step): Promise<StepReport> {
+    const question: MoveStep = { moveId: this.move.id, volumes: this.move.volumes, ...step }
+    for (let answers = 1; ; answers++) {
+      const report = await this.ask(nodeId, volumeMoveQuestion, question)
+      if (report.isDone) return report
+      if (step.step === 'hold' && answers >= holdAnswersMax)
+        throw new StatusError('conflict', `a container on ${this.move.sourceName} still uses it. Stop that container`)
+      if (step.step === 'copy') await this.noteProgress({ copiedBytes: byteCount(report.copiedBytes) })
+      await delay(this.deps.clock, pollDelayMs, this.signal)
+    }
+  }
+
+  /** Errors get the name of the node. */
+  private async ask<T = StepReport>(nodeId: string, kind: string, question: unknown): Promise<T> {
+    try {
+      return await this.deps.askNode<T>(nodeId, kind, question, this.signal)
+    } catch (thrown) {
+      const name = nodeId === this.move.sourceId ? this.move.sourceName : this.move.targetName
+      throw new StatusError(kindOf(thrown), `${name}: ${messageOf(thrown)}`)
+    }
+  }
+}
+
+/** A node's figure as a number that the store can keep. */
+function byteCount(reported: number | undefined): number {
+  const bytes = Math.round(Number(reported))
+  return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : 0
+}

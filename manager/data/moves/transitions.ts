@@ -1,0 +1,230 @@
+import type { Clock } from '#base/clock.js'
+import type { IdSource } from '#base/id.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import {
+  hasEnded,
+  isBeforeSwitch,
+  volumeMovesSince,
+  type PlannedMove,
+  type VolumeMove,
+} from '#model/data/volume-move.js'
+import type { NodeId, ServiceId } from '#model/ids.js'
+import { Availability, NodeState, type Node } from '#model/node.js'
+import { involves, groupsOn, groupWith, tasksUsingVolumes } from './groups.js'
+import { MovePlanner, planDrain } from './plan.js'
+import { followRejoinedSource } from './takeovers.js'
+import { managersBefore, useRelease } from '../../store/releases.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { ownLocation } from '../../store/volume-homes.js'
+
+/* Every change of a move's phase. Each is one transaction, and decides by the store alone. */
+
+export interface MoveDeps {
+  clock: Clock
+  ids: IdSource
+}
+
+/** More copies at once would share the disk and the network, and make each pause longer. */
+const movesPerNodeMax = 2
+/** How often a drain tries to move the same volumes. */
+const drainAttemptsMax = 3
+
+/** Stores a planned move, an impossible one as `failed`. Returns its id. */
+export function createMove(
+  tx: WriteTx,
+  { clock, ids }: MoveDeps,
+  { problem, ...planned }: PlannedMove,
+  cause: VolumeMove['cause'],
+  triedNodeIds: NodeId[] = [],
+): string {
+  useRelease(tx, volumeMovesSince, 'moving volumes')
+  const id = ids.objectId()
+  tx.create('volumeMove', {
+    ...{ ...planned, id, cause, triedNodeIds, error: problem, totalBytes: 0, copiedBytes: 0, uncleanNodeIds: [] },
+    ...(problem === '' ? { phase: 'queued' } : { phase: 'failed', endedAtMs: clock.nowMs() }),
+  })
+  return id
+}
+
+/**
+ * Starts the moves of a drain, or cancels them when it ends. This belongs into the transaction that changes the node:
+ * the orchestrator stops the tasks of a drained node unless it finds their move.
+ */
+export function followAvailability(tx: WriteTx, deps: MoveDeps, old: Node, node: Node): void {
+  const [wasDrained, isDrained] = [old, node].map(({ spec }) => spec.availability === Availability.drain)
+  if (isDrained && !wasDrained && managersBefore(tx, volumeMovesSince).length === 0)
+    for (const planned of planDrain(tx, node.id)) createMove(tx, deps, planned, 'drain')
+  if (wasDrained && !isDrained)
+    for (const move of tx.list('volumeMove'))
+      if (move.cause === 'drain' && move.sourceId === node.id && isBeforeSwitch(move))
+        endMove(tx, deps, move, 'cancelled', `${move.sourceName} is no longer drained`)
+}
+
+/** Ends a move whose data stays on the source. */
+export function endMove(
+  tx: WriteTx,
+  { clock }: MoveDeps,
+  move: VolumeMove,
+  phase: 'failed' | 'cancelled',
+  error: string,
+): void {
+  const uncleanNodeIds = move.phase === 'queued' ? [] : [move.sourceId, move.targetId as NodeId]
+  tx.update('volumeMove', { ...move, phase, error, uncleanNodeIds, endedAtMs: clock.nowMs() })
+}
+
+/** Gives a move up before its switch. A drain tries again, on another node if there is one. */
+export function failMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove, error: string): void {
+  endMove(tx, deps, move, 'failed', error)
+  const source = tx.get('node', move.sourceId)
+  const tried = [...move.triedNodeIds, move.targetId as NodeId]
+  if (move.cause !== 'drain' || !source || tried.length >= drainAttemptsMax) return
+  const planner = new MovePlanner(tx, source)
+  const group = groupWith(planner.groups, move.volumes)
+  if (group.slots.length === 0) return
+  let planned = planner.chooseTarget(group, tried)
+  // A node that did not pass the check would fail it again.
+  if (planned.problem !== '' && move.phase !== 'checking') planned = planner.chooseTarget(group)
+  if (planned.problem === '') createMove(tx, deps, planned, 'drain', tried)
+}
+
+/** Takes the step that needs no report of a node, if there is one. */
+export function reconcileMove(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
+  if (hasEnded(move)) {
+    const uncleanNodeIds = move.uncleanNodeIds.filter((id) => tx.get('node', id))
+    if (uncleanNodeIds.length < move.uncleanNodeIds.length) tx.update('volumeMove', { ...move, uncleanNodeIds })
+    else followRejoinedSource(tx, move)
+    return
+  }
+  if (move.phase === 'switched') return awaitTarget(tx, deps, move)
+  const starts = move.phase === 'queued' && hasTurn(tx, move)
+  const isPaused = move.phase === 'stopping' || move.phase === 'finishing'
+  const problem = starts || isPaused ? findProblem(tx, move) : findLostNode(tx, move)
+  if (problem !== undefined) failMove(tx, deps, move, problem)
+  else if (starts) tx.update('volumeMove', { ...move, phase: 'checking' })
+  else if (move.phase === 'stopping' && tasksUsingVolumes(tx, move.sourceId, move.volumes).length === 0)
+    tx.update('volumeMove', { ...move, phase: 'finishing', copiedBytes: 0 })
+}
+
+/** The nodes have done all steps of the move's phase. */
+export function completePhase(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
+  const nowMs = deps.clock.nowMs()
+  if (move.takeover) forgetPromotedCopy(tx, move.takeover.standbyId)
+  if (move.phase === 'switched')
+    return tx.update('volumeMove', {
+      ...move,
+      phase: 'done',
+      error: '',
+      endedAtMs: nowMs,
+      uncleanNodeIds: [move.sourceId],
+    })
+  const problem = findProblem(tx, move)
+  if (problem !== undefined) failMove(tx, deps, move, problem)
+  else if (move.phase === 'checking') tx.update('volumeMove', { ...move, phase: 'copying' })
+  else if (move.phase === 'copying')
+    tx.update('volumeMove', { ...move, phase: 'stopping', pausedAtMs: nowMs, copiedBytes: move.totalBytes })
+  else if (move.phase === 'finishing') switchToTarget(tx, move)
+}
+
+/** The standby copy has become the volumes. */
+function forgetPromotedCopy(tx: WriteTx, standbyId: string): void {
+  const standby = tx.get('volumeStandby', standbyId)
+  if (!standby) return
+  const { last: _, ...withoutCopy } = standby
+  tx.update('volumeStandby', withoutCopy)
+}
+
+/** The one transaction after which the target counts. It relies on nothing but a complete copy there. */
+function switchToTarget(tx: WriteTx, move: VolumeMove): void {
+  relocateVolumes(tx, move)
+  tx.update('volumeMove', { ...move, phase: 'switched', copiedBytes: move.totalBytes })
+}
+
+/** Makes all that uses the volumes on the source use them on the target. */
+export function relocateVolumes(
+  tx: WriteTx,
+  move: Pick<VolumeMove, 'volumes' | 'sourceId' | 'targetId' | 'targetName'>,
+): void {
+  const place = { nodeId: move.targetId as NodeId, nodeName: move.targetName, kind: 'local' as const }
+  const { slots } = groupWith(groupsOn(tx, move.sourceId), move.volumes)
+  // The target has the data, so a restored swarm need not restore it any more.
+  for (const volume of move.volumes)
+    for (const { restore, ...record } of tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity))
+      if (restore && record.nodeId === move.sourceId) tx.update('volumeLocation', record)
+  relocateRecords(tx, move.volumes, move.sourceId, place.nodeId, place.nodeName)
+  // Without a record of its own, a service would follow its old tasks back to the source.
+  for (const { service, slot, volumes } of slots)
+    for (const volume of volumes.filter((name) => !ownLocation(tx, service, name))) {
+      const id = volumeLocationId(volume, service.spec.name)
+      const record = { ...place, id, volume, serviceId: service.id, serviceName: service.spec.name, slot }
+      const old = tx.get('volumeLocation', id)
+      if (old) tx.update('volumeLocation', { ...record, meta: old.meta })
+      else tx.create('volumeLocation', record)
+    }
+  // A later service must not find the volume on the source, which may not have set it aside yet.
+  for (const volume of move.volumes) {
+    const id = volumeLocationId(volume)
+    if (tx.byIdPrefix('volumeLocation', id, 1).length === 0)
+      tx.create('volumeLocation', { ...place, id, volume, serviceId: '' as ServiceId, serviceName: '', slot: 0 })
+  }
+}
+
+/** No task has started on the target yet, so the source's data is still current if the user gives the target up. */
+function awaitTarget(tx: WriteTx, deps: MoveDeps, move: VolumeMove): void {
+  const { targetName: name, sourceName } = move
+  const target = tx.get('node', move.targetId)
+  const remedy = move.takeover ? `Bring ${sourceName} back, or restore a backup` : 'Move the volume to another node'
+  if (!target) return undoSwitch(tx, deps, move, `${name} was removed from the swarm. ${remedy}`)
+  const error = `${name} is down. Bring it back, or go on with the data on ${sourceName} by "skep node rm ${name}"`
+  if (target.status.state === NodeState.down && move.error !== error) tx.update('volumeMove', { ...move, error })
+}
+
+/** The source counts again. That is safe only before `done`, while no task has started on the target. */
+export function undoSwitch(tx: WriteTx, deps: MoveDeps, move: VolumeMove, error: string): void {
+  relocateRecords(tx, move.volumes, move.targetId, move.sourceId, move.sourceName)
+  endMove(tx, deps, move, 'failed', error)
+}
+
+function relocateRecords(tx: WriteTx, volumes: string[], fromId: string, nodeId: NodeId, nodeName: string): void {
+  for (const volume of volumes)
+    for (const record of tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity))
+      if (record.nodeId === fromId) tx.update('volumeLocation', { ...record, nodeId, nodeName, kind: 'local' })
+  for (const volume of volumes)
+    for (const standby of tx.standbysOfVolume(volume))
+      if (standby.primaryId === fromId)
+        tx.update('volumeStandby', { ...standby, primaryId: nodeId, primaryName: nodeName })
+}
+
+/** Whether the nodes are done with earlier moves of these volumes, and are not too busy with others. */
+function hasTurn(tx: ReadTx, move: VolumeMove): boolean {
+  const nodeIds = [move.sourceId, move.targetId as NodeId]
+  const isInTheWay = (other: VolumeMove): boolean =>
+    nodeIds.some((id) => (other.phase === 'switched' ? involves(other, id) : other.uncleanNodeIds.includes(id)))
+  if (move.volumes.some((name) => tx.movesOfVolume(name).some(isInTheWay))) return false
+  const busy = tx.list('volumeMove').filter((other) => isBeforeSwitch(other) && other.phase !== 'queued')
+  return nodeIds.every((id) => busy.filter((other) => involves(other, id)).length < movesPerNodeMax)
+}
+
+function findLostNode(tx: ReadTx, move: VolumeMove): string | undefined {
+  for (const [id, name] of [
+    [move.sourceId, move.sourceName],
+    [move.targetId, move.targetName],
+  ] as const) {
+    const node = tx.get('node', id)
+    if (!node) return `${name} was removed from the swarm`
+    if (node.status.state === NodeState.down) return `${name} went down. Move the volume again once it is back`
+  }
+  return undefined
+}
+
+/** Why the move must not go on: services and nodes may have changed since it was planned. */
+function findProblem(tx: ReadTx, move: VolumeMove): string | undefined {
+  const source = tx.get('node', move.sourceId)
+  const target = tx.get('node', move.targetId)
+  const lost = findLostNode(tx, move)
+  if (lost !== undefined || !source || !target) return lost
+  const { problem, volumes } = new MovePlanner(tx, source, move.id).planTo(move.volumes, target)
+  if (problem !== '') return problem
+  const added = volumes.filter((name) => !move.volumes.includes(name))
+  if (added.length === 0) return undefined
+  return `a service now uses it together with ${added.join(', ')}. Move it again, which takes them all`
+}

@@ -1,0 +1,94 @@
+import { groupBy } from '#base/group.js'
+import type { BackupRecord } from '#model/data/backup-record.js'
+import { volumeLocationId, type VolumeLocation } from '#model/data/volume-location.js'
+import type { BackupSource, PendingRestore } from '#model/data/volume-restore.js'
+import { findBackupSecret } from '../../store/backup-plans.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { groupsOfSlots, type VolumeGroup } from '../moves/groups.js'
+
+/** Volumes that tasks of a restored swarm use together, and that no node is known to have yet. */
+export interface LostGroup extends VolumeGroup {
+  key: string
+  /** The node that had them when the swarm's backup was made. It may have been removed. */
+  sourceId: string
+  sourceName: string
+  pending: PendingRestore
+}
+
+/** Volumes that no service uses are left out: they are restored once one does. */
+export function listLostGroups(tx: ReadTx): LostGroup[] {
+  const marked = tx.list('volumeLocation').filter(({ restore }) => restore)
+  return [...groupBy(marked, ({ nodeId }) => nodeId)].flatMap(([sourceId, records]) => {
+    // A new service follows the record of another one, or of a removed one with its name.
+    const slots = records.flatMap(({ serviceName, slot, volume }) => [
+      { serviceId: tx.byName('service', serviceName)?.id ?? '', slot },
+      ...tx.tasksWithLocalVolume(volume).filter(({ nodeId }) => nodeId === ''),
+    ])
+    return groupsOfSlots(tx, sourceId, slots).flatMap((group) => {
+      const [record] = findMarked(tx, { ...group, sourceId })
+      if (!record?.restore) return []
+      const key = `${sourceId} ${group.volumes.join()}`
+      return { ...group, key, sourceId, sourceName: record.nodeName, pending: record.restore }
+    })
+  })
+}
+
+type Placed = Pick<LostGroup, 'volumes' | 'sourceId'>
+
+/** The locations of the volumes that still wait for their restore. */
+export function findMarked(tx: ReadTx, { volumes, sourceId }: Placed): VolumeLocation[] {
+  return volumes
+    .flatMap((volume) => tx.byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity))
+    .filter(({ nodeId, restore }) => nodeId === sourceId && restore)
+}
+
+export function updatePending(tx: WriteTx, group: Placed, change: Partial<PendingRestore>): void {
+  for (const record of findMarked(tx, group)) {
+    const { restore: old } = record
+    const restore = old && { ...old, ...change }
+    if (restore && (restore.status !== old.status || restore.targetId !== old.targetId))
+      tx.update('volumeLocation', { ...record, restore })
+  }
+}
+
+/** The records of the volumes' backups, without those of other nodes' volumes that have the same names. */
+export function findBackupRecords(tx: ReadTx, { volumes, sourceId }: Placed): BackupRecord[] {
+  return volumes
+    .flatMap((volume) => tx.byIdPrefix('volumeBackup', volumeLocationId(volume), Infinity))
+    .filter(({ id, nodeId }) => (tx.get('volumeLocation', id)?.nodeId ?? nodeId) === sourceId)
+}
+
+/** The repositories of the schedules, then any others with a last backup. Throws `invalid` if a secret is of no use. */
+export function listSources(tx: ReadTx, records: readonly BackupRecord[]): BackupSource[] {
+  const sources = new Map<string, BackupSource>()
+  const add = ({ volume, last }: BackupRecord, repository: string, credentialsFrom: string, lastMs?: number): void => {
+    const key = `${volume} ${repository}`
+    if (sources.has(key)) return
+    const credentials = Buffer.from(findBackupSecret(tx, { repository, credentialsFrom }).spec.data).toString()
+    sources.set(key, {
+      ...{ volume, repository, credentials },
+      ...(last && { series: last.series }),
+      ...(lastMs !== undefined && { lastMs }),
+    })
+  }
+  for (const record of records)
+    if (record.schedule) add(record, record.schedule.settings.repository, record.schedule.settings.credentialsFrom)
+  for (const record of records)
+    if (record.last) add(record, record.last.repository, record.last.secret, record.last.timeMs)
+  return [...sources.values()]
+}
+
+/** `waits for its volume a`, or `waits for its volumes a, b`. */
+export function waitsFor({ volumes }: Pick<Placed, 'volumes'>): string {
+  return `waits for its volume${volumes.length > 1 ? 's' : ''} ${volumes.join(', ')}`
+}
+
+/** The reason and the remedies for tasks whose volumes only their old node has. */
+export function describeMissingBackup(group: LostGroup): string {
+  const service = group.slots[0]?.service.spec.name
+  return (
+    `${waitsFor(group)}, of which the restored swarm knows no backup. Bring ${group.sourceName} back with "skep swarm join MANAGER" there, ` +
+    `or run "skep volume restore ${group.volumes[0]} --node NODE --from REPOSITORY --secret SECRET". ` +
+    `"skep service update --volume-policy fresh ${service}" starts it without that data, or with a volume of that name on the node that you constrain it to`
+  )
+}

@@ -1,0 +1,311 @@
+import { Backoff } from '#base/backoff.js'
+import { delay, type Timer } from '#base/clock.js'
+import { messageOf } from '#base/errors.js'
+import { localVolumeMounts } from '#model/data/local-volumes.js'
+import { hasEnded } from '#model/data/volume-move.js'
+import {
+  volumeRestoresSince,
+  type BackupSource,
+  type PendingRestore,
+  type RestoreOrder,
+  type RestoreReport,
+} from '#model/data/volume-restore.js'
+import { count, flag, listOf, shape, text } from '#model/json-check.js'
+import { NodeState, nodeName, type Node } from '#model/node.js'
+import { runsAtLeast } from '#model/release.js'
+import {
+  describeMissingBackup,
+  findBackupRecords,
+  findMarked,
+  listLostGroups,
+  listSources,
+  updatePending,
+  waitsFor,
+  type LostGroup,
+} from './lost-volumes.js'
+import { recordRestoredVolumes } from '../../control/restored-volumes.js'
+import { nodeCount, type Refusal } from '../../scheduler/filters/filter.js'
+import { batch } from '../../store/batch.js'
+import type { ReadTx, WriteTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { GroupPlacer } from '../moves/group-placer.js'
+import { findUncleanTarget } from '../moves/takeovers.js'
+import { endMove } from '../moves/transitions.js'
+
+export interface RestoreLoopDeps extends LoopDeps {
+  /** Resolves with what the node has answered, unchecked. */
+  sendOrder(nodeId: string, order: RestoreOrder, signal: AbortSignal): Promise<unknown>
+}
+
+/** Changes of the store are collected for this long. */
+const tickMs = 500
+const pollDelayMs = 100
+/** More at once would delay the first services, and leave nothing for the hosts that join a little later. */
+const restoresPerNodeMax = 2
+/** The texts come from nodes. */
+const errorLengthMax = 2_000
+
+const reportShape = shape<Partial<RestoreReport>>({ isDone: flag, lacking: listOf(text), momentMs: count })
+const skipped: Refusal = (nodes) => `${nodeCount(nodes)} busy with other volumes`
+
+interface Job {
+  group: LostGroup
+  targetId: string
+  aborter: AbortController
+}
+
+interface Failure {
+  status: string
+  /** The nodes that are asked again only when no other is left. */
+  triedIds: string[]
+  /** On the monotonic clock. */
+  retryAtMs: number
+  backoff: Backoff
+}
+
+/**
+ * Finds a node for each volume of a restored swarm. Its old node comes first, if that has returned. Any other restores
+ * it from its backups. Until then the volume's location has `restore`, which keeps its tasks waiting.
+ * Only the restore of a swarm sets that mark, so no other swarm restores a volume by itself, and none does so twice.
+ */
+class RestoreLoop implements LoopHandler {
+  readonly name = 'volume restorer'
+  /** Both by the key of the group. */
+  private readonly jobs = new Map<string, Job>()
+  private readonly failures = new Map<string, Failure>()
+  private hasLostVolumes = false
+  private isDue = false
+  private timer: Timer | undefined
+
+  constructor(
+    private readonly deps: RestoreLoopDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(): void {
+    this.hasLostVolumes = true
+    this.isDue = true
+  }
+
+  observe(change: StoreChange): void {
+    if (!this.hasLostVolumes) return
+    this.isDue ||=
+      change.table !== 'task' || (change.action === 'create' && localVolumeMounts(change.object.spec).length > 0)
+  }
+
+  stop(): void {
+    this.timer?.cancel()
+    for (const key of this.jobs.keys()) this.endJob(key)
+  }
+
+  async run(): Promise<void> {
+    const { store, clock } = this.deps
+    if (this.timer) return
+    const nowMs = clock.monotonicMs()
+    const waiting = [...this.failures].filter(([key]) => !this.jobs.has(key))
+    const isDue = this.isDue || waiting.some(([, { retryAtMs }]) => retryAtMs <= nowMs)
+    this.isDue = false
+    if (isDue)
+      this.hasLostVolumes = store
+        .view()
+        .list('volumeLocation')
+        .some(({ restore }) => restore)
+    if (this.hasLostVolumes && (isDue || waiting.length > 0))
+      this.timer = clock.setTimer(tickMs, () => {
+        this.timer = undefined
+        this.wake()
+      })
+    if (!isDue) return
+    const view = store.view()
+    const groups = listLostGroups(view)
+    const keys = new Set(groups.map(({ key }) => key))
+    for (const key of this.failures.keys()) if (!keys.has(key)) this.failures.delete(key)
+    for (const [key, job] of this.jobs) if (!keys.has(key) || !mayGoOn(view, job)) this.endJob(key)
+    if (groups.length === 0) return
+    const placer = new GroupPlacer(view)
+    for (const { group, targetId } of this.jobs.values()) placer.reserve(group, targetId)
+    // What an earlier leader has begun comes first: its nodes are still at it.
+    groups.sort((a, b) => Number(b.pending.targetId !== '') - Number(a.pending.targetId !== ''))
+    const changes = groups.flatMap((group) => {
+      const change = this.jobs.has(group.key) ? undefined : this.advance(view, placer, group)
+      return change ? { group, change } : []
+    })
+    await batch(store, changes, (tx, { group, change }) => updatePending(tx, group, change))
+  }
+
+  /** Starts a job if a node can take the group now. Returns what the store should say of it. */
+  private advance(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Partial<PendingRestore> | undefined {
+    const failure = this.failures.get(group.key)
+    if (failure && failure.retryAtMs > this.deps.clock.monotonicMs()) return { status: failure.status }
+    const target = this.chooseTarget(tx, placer, group)
+    if (target === undefined) return failure ? undefined : { status: `${waitsFor(group)}, after other restores` }
+    if (typeof target === 'string') return { status: target }
+    const job = { group, targetId: target.id, aborter: new AbortController() }
+    this.jobs.set(group.key, job)
+    placer.reserve(group, target.id)
+    void this.runJob(job, target)
+    const activity = target.id === group.sourceId ? 'checks' : 'restores from the newest backup'
+    return {
+      targetId: target.id,
+      status: failure?.status ?? `${waitsFor(group)}, which ${nodeName(target)} ${activity}`,
+    }
+  }
+
+  /** A node, or why there is none. Undefined while the node that should be asked is busy. */
+  private chooseTarget(tx: ReadTx, placer: GroupPlacer, group: LostGroup): Node | string | undefined {
+    const { volumes, sourceId, sourceName, pending } = group
+    const isBusy = ({ id }: Node): boolean => {
+      const here = [...this.jobs.values()].filter(({ targetId }) => targetId === id)
+      const sharesName = here.some((job) => job.group.volumes.some((name) => volumes.includes(name)))
+      return sharesName || here.length >= restoresPerNodeMax
+    }
+    const source = tx.get('node', sourceId)
+    if (source && source.status.state !== NodeState.down) {
+      const isMoving = !volumes.flatMap((name) => tx.movesOfVolume(name)).every(hasEnded)
+      if (source.status.state !== NodeState.ready) return `${waitsFor(group)}, until ${sourceName} has connected`
+      return isMoving || isBusy(source) ? undefined : source
+    }
+    if (findBackupRecords(tx, group).length === 0) return describeMissingBackup(group)
+    const choose = (accepts: (node: Node) => boolean): Node | string =>
+      placer.chooseNode(group, (node) =>
+        accepts(node) && !findUncleanTarget(tx, volumes, node.id) ? undefined : skipped,
+      )
+    const triedIds = this.failures.get(group.key)?.triedIds ?? []
+    const isUntried = ({ id }: Node): boolean => !triedIds.includes(id)
+    // After an election, no node is ready for a moment.
+    const former = tx.get('node', pending.targetId)
+    if (
+      former &&
+      isUntried(former) &&
+      ![NodeState.ready, NodeState.down].some((state) => state === former.status.state)
+    )
+      return undefined
+    const wishes: ((node: Node) => boolean)[] = [
+      (node) => node.id === former?.id && isUntried(node),
+      // A host that has joined again under its name may still have the data.
+      (node) => nodeName(node) === sourceName && isUntried(node),
+      isUntried,
+      () => true,
+    ]
+    let problem = ''
+    for (const wish of wishes) {
+      const free = choose((node) => wish(node) && !isBusy(node))
+      if (typeof free !== 'string') return free
+      const any = choose(wish)
+      if (typeof any !== 'string') return undefined
+      problem = any
+    }
+    return `${waitsFor(group)} to be restored: ${problem}. Add such a node, or change the service`
+  }
+
+  /** In the background, so that a slow node delays no other. */
+  private async runJob(job: Job, target: Node): Promise<void> {
+    const { store } = this.deps
+    const { group } = job
+    const { signal } = job.aborter
+    const name = nodeName(target)
+    try {
+      await store.update((tx) => this.endMoves(tx, job))
+      const { lacking = [], momentMs = 0 } = await this.askForVolumes(job, target)
+      const missing = group.volumes.filter((volume) => lacking.includes(volume))
+      if (missing.length === 0) await store.update((tx) => signal.aborted || this.finish(tx, job, momentMs))
+      else {
+        const back = target.id === group.sourceId ? '' : `bring ${group.sourceName} back, or `
+        this.noteFailure(
+          job,
+          `${waitsFor({ volumes: missing })}, which ${name} neither has nor finds a backup of: ${back}go on with an empty one by "skep --node ${name} volume create ${missing[0]}"`,
+          false,
+        )
+      }
+    } catch (thrown) {
+      const error = messageOf(thrown).slice(0, errorLengthMax)
+      this.noteFailure(
+        job,
+        `${waitsFor(group)}, whose restore has failed on ${name} and is tried again: ${error}`,
+        true,
+      )
+    }
+    if (this.jobs.get(group.key) === job) this.endJob(group.key)
+    this.isDue = true
+    this.wake()
+  }
+
+  private async askForVolumes(job: Job, target: Node): Promise<Partial<RestoreReport>> {
+    const { group } = job
+    // Such a node is only ever the old one, and has made no backups that could be newer than its data.
+    if (!runsAtLeast(target, volumeRestoresSince)) return {}
+    const view = this.deps.store.view()
+    let sources: BackupSource[]
+    try {
+      sources = listSources(view, findBackupRecords(view, group))
+    } catch (thrown) {
+      // The old node needs no secret if it still has the data.
+      const report = target.id === group.sourceId ? await this.repeatOrder(job, []) : undefined
+      if (report?.lacking?.length === 0) return report
+      throw thrown
+    }
+    return this.repeatOrder(job, sources)
+  }
+
+  private async repeatOrder(
+    { group, targetId, aborter: { signal } }: Job,
+    sources: BackupSource[],
+  ): Promise<Partial<RestoreReport>> {
+    const { volumes, sourceId, pending } = group
+    const order = { volumes, sourceId, targetId, backupTimeMs: pending.backupTimeMs, sources }
+    for (; ; await delay(this.deps.clock, pollDelayMs, signal)) {
+      const report = reportShape(await this.deps.sendOrder(targetId, order, signal), 'the answer')
+      if (report.isDone) return report
+    }
+  }
+
+  /** A move that the swarm's backup shows as under way would wait for its lost nodes for ever. */
+  private endMoves(tx: WriteTx, { group: { volumes, sourceId } }: Job): void {
+    for (const volume of volumes)
+      for (const move of tx.movesOfVolume(volume))
+        if (!hasEnded(move) && [move.sourceId, move.targetId].some((id) => id === sourceId))
+          endMove(tx, this.deps, move, 'cancelled', 'the swarm was restored from a backup')
+  }
+
+  /** The one transaction after which the tasks start. The old node sets its data aside if it returns later. */
+  private finish(tx: WriteTx, job: Job, momentMs: number): void {
+    const { group, targetId } = job
+    const { volumes, sourceId } = group
+    if (!mayGoOn(tx, job) || findMarked(tx, group).length === 0) return
+    if (targetId === sourceId)
+      for (const { restore: _, ...record } of findMarked(tx, group)) tx.update('volumeLocation', record)
+    else recordRestoredVolumes(tx, this.deps, { volumes, nodeId: targetId, backupNodeId: sourceId, momentMs })
+  }
+
+  private noteFailure({ group, targetId, aborter }: Job, status: string, triesOthers: boolean): void {
+    if (aborter.signal.aborted) return
+    const { clock, rng, log } = this.deps
+    log.warn('cannot restore the volumes of a restored swarm', { volumes: group.volumes, node: targetId, status })
+    const { triedIds: earlier = [], backoff = new Backoff(rng, 2_000, 60_000) } = this.failures.get(group.key) ?? {}
+    // Once all have failed, the round begins again.
+    const triedIds = triesOthers ? [...(earlier.includes(targetId) ? [] : earlier), targetId] : []
+    this.failures.set(group.key, {
+      status,
+      triedIds,
+      backoff,
+      retryAtMs: clock.monotonicMs() + tickMs + backoff.nextMs(),
+    })
+  }
+
+  private endJob(key: string): void {
+    this.jobs.get(key)?.aborter.abort(new Error('the restore is no longer needed on that node'))
+    this.jobs.delete(key)
+  }
+}
+
+/** False if the target is lost, or the old node has returned with data that may be newer. */
+function mayGoOn(tx: ReadTx, { group: { sourceId }, targetId }: Job): boolean {
+  const isLost = (id: string): boolean => (tx.get('node', id)?.status.state ?? NodeState.down) === NodeState.down
+  return !isLost(targetId) && (targetId === sourceId || isLost(sourceId))
+}
+
+/** The loop that restores the volumes of a swarm that was restored from a backup. Start it while leading. */
+export function restoreLoop(deps: RestoreLoopDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new RestoreLoop(deps, () => loop.wake()))
+  return loop
+}

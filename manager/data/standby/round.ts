@@ -1,0 +1,171 @@
+import { delay } from '#base/clock.js'
+import { kindOf, messageOf, StatusError } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import { copyOverdueAtMs, goodCopyOf, type VolumeStandby } from '#model/data/volume-standby.js'
+import {
+  volumeStandbyQuestion,
+  type StandbyReport,
+  type StandbyStep,
+  type VolumeMark,
+} from '#model/data/volume-standby-steps.js'
+import type { NodeId } from '#model/ids.js'
+import { listOf, text } from '#model/json-check.js'
+import { NodeState, nodeName } from '#model/node.js'
+import { changeStandby } from './records.js'
+import type { WriteTx } from '../../store/store.js'
+import type { StepDeps } from '../moves/steps.js'
+
+export interface RoundDeps extends StepDeps {
+  ids: IdSource
+}
+
+type Step<S = StandbyStep> = S extends unknown ? Omit<S, 'standbyId'> : never
+
+/** Keeps a node that answers at once from being asked in a tight loop. */
+const pollDelayMs = 20
+/** The texts come from nodes. */
+export const textLengthMax = 2_000
+
+/** A step has failed on this node. */
+export class StepError extends StatusError {
+  constructor(
+    readonly nodeId: string,
+    name: string,
+    thrown: unknown,
+  ) {
+    super(kindOf(thrown), `${name}: ${messageOf(thrown)}`)
+  }
+}
+
+/** Has the nodes make one copy, or clean up. It writes nothing once the signal is aborted. */
+export class StandbyRound {
+  constructor(
+    private readonly deps: RoundDeps,
+    private readonly record: VolumeStandby,
+    private readonly signal: AbortSignal,
+  ) {}
+
+  /** Makes a copy on the target, and records it with what `readError` then returns. Only then do older copies go. */
+  async copy(readError: () => string): Promise<void> {
+    const { clock, ids } = this.deps
+    const { id, primaryId, targetId, targetName, volumes } = this.record
+    const roundId = ids.objectId()
+    await this.runStep(targetId, { step: 'prepare', roundId })
+    let received: StandbyReport
+    let momentMs = clock.nowMs()
+    let originals: VolumeMark[]
+    try {
+      const askedAtMs = clock.monotonicMs()
+      const captured = await this.runStep(primaryId, { step: 'capture', roundId, volumes, targetId })
+      const afterMs = Math.max(0, Math.min(Number(captured.afterMs) || 0, clock.monotonicMs() - askedAtMs))
+      // The primary reports a duration instead of a time, so that no two clocks are compared.
+      momentMs = Math.floor(momentMs + afterMs)
+      ;({ originals = [] } = await this.inspectPrimary())
+      const { details } = captured
+      received = await this.runStep(targetId, { step: 'receive', roundId, primaryId, afterMs, details, originals })
+    } finally {
+      this.release(roundId)
+    }
+    const last = { nodeId: targetId as NodeId, nodeName: targetName, volumes, momentMs }
+    const notice = describeKept(targetName, received)
+    await this.change((tx) =>
+      changeStandby(tx, id, (record) => ({
+        last,
+        notice,
+        error: readError(),
+        isOverdue: clock.nowMs() >= copyOverdueAtMs({ ...record, last }),
+      })),
+    )
+    for (const nodeId of this.record.holderIds)
+      if (nodeId !== targetId)
+        // The next round tries again.
+        await this.discardOn(nodeId, originals).catch(() => undefined)
+  }
+
+  /** Has the nodes give up their copies, and removes the record once all have. */
+  async retire(): Promise<void> {
+    const { id, primaryId, holderIds, volumes } = this.record
+    const view = this.deps.store.view()
+    // A task now uses the volumes together with others, whose record takes them over.
+    const heir = volumes
+      .flatMap((name) => view.standbysOfVolume(name))
+      .find((other) => other.everyMs > 0 && other.primaryId === primaryId)
+    if (heir && !heir.volumes.every((name) => goodCopyOf(heir)?.volumes.includes(name))) return
+    const { originals = [], isLabelled } = view.get('node', primaryId) ? await this.inspectPrimary() : {}
+    // After a move or a promotion, the new primary may not have reported its labels yet.
+    if (isLabelled && !heir) return
+    for (const nodeId of holderIds) await this.discardOn(nodeId, originals)
+    await this.change((tx) => {
+      if (tx.get('volumeStandby', id)?.holderIds.length === 0) tx.remove('volumeStandby', id)
+    })
+  }
+
+  private inspectPrimary(): Promise<StandbyReport> {
+    const { primaryId, volumes, last } = this.record
+    return this.runStep(primaryId, { step: 'inspect', volumes: [...new Set([...volumes, ...(last?.volumes ?? [])])] })
+  }
+
+  private async discardOn(nodeId: string, originals: VolumeMark[]): Promise<void> {
+    const { id } = this.record
+    const node = this.deps.store.view().get('node', nodeId)
+    if (node?.status.state !== NodeState.ready) return
+    // First, so that the store never names a copy that is gone.
+    await this.change((tx) => {
+      const { last, ...record } = tx.get('volumeStandby', id) as VolumeStandby
+      if (last?.nodeId === nodeId) tx.update('volumeStandby', record)
+    })
+    const notice = describeKept(nodeName(node), await this.runStep(nodeId, { step: 'discard', originals }))
+    await this.change((tx) =>
+      changeStandby(tx, id, ({ holderIds }) => ({
+        holderIds: holderIds.filter((one) => one !== nodeId),
+        ...(notice !== '' && { notice }),
+      })),
+    )
+  }
+
+  /** In the background, and also after an abort. If it is lost, the next round or the node's own limit does its work. */
+  private release(roundId: string): void {
+    const step: StandbyStep = { standbyId: this.record.id, step: 'release', roundId }
+    this.deps
+      .askNode(this.record.primaryId, volumeStandbyQuestion, step, new AbortController().signal)
+      .catch(() => undefined)
+  }
+
+  /** Throws unless the record still asks for this work: the loop may not have seen its change yet. */
+  private change(decide: (tx: WriteTx) => void): Promise<void> {
+    return this.deps.store.update((tx) => {
+      this.signal.throwIfAborted()
+      const current = tx.get('volumeStandby', this.record.id)
+      if (!current || workKeyOf(current) !== workKeyOf(this.record))
+        throw new StatusError('unavailable', 'the standby copy has changed meanwhile')
+      decide(tx)
+    })
+  }
+
+  private async runStep(nodeId: string, step: Step): Promise<StandbyReport> {
+    const { store, clock } = this.deps
+    const question: StandbyStep = { standbyId: this.record.id, ...step }
+    try {
+      for (;;) {
+        this.signal.throwIfAborted()
+        const report = await this.deps.askNode<StandbyReport>(nodeId, volumeStandbyQuestion, question, this.signal)
+        if (report.isDone) return report
+        await delay(clock, pollDelayMs, this.signal)
+      }
+    } catch (thrown) {
+      const node = store.view().get('node', nodeId)
+      throw new StepError(nodeId, node ? nodeName(node) : nodeId, thrown)
+    }
+  }
+}
+
+/** Work that was begun for a record is void once this changes. */
+export function workKeyOf({ primaryId, targetId, volumes, everyMs }: VolumeStandby): string {
+  return JSON.stringify([primaryId, targetId, volumes, everyMs > 0])
+}
+
+function describeKept(node: string, { kept = [] }: StandbyReport): string {
+  const names = listOf(text)(kept, 'kept').join(', ').slice(0, textLengthMax)
+  if (names === '') return ''
+  return `${node} keeps an earlier copy as the volume ${names}, because its original was replaced, emptied or removed`
+}

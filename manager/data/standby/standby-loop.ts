@@ -1,0 +1,273 @@
+import type { Timer } from '#base/clock.js'
+import { kindOf, messageOf } from '#base/errors.js'
+import { mountsWithCopies } from '#model/data/copy-labels.js'
+import { volumeLocationId } from '#model/data/volume-location.js'
+import { moveImageQuestion } from '#model/data/volume-move-steps.js'
+import { copyOverdueAtMs, volumeStandbysSince, type VolumeStandby } from '#model/data/volume-standby.js'
+import { NodeState } from '#model/node.js'
+import { listWanted, type WantedStandby } from './plan.js'
+import { changeStandby, forgetRemovedNodes, recordUnwanted, recordWanted } from './records.js'
+import { StandbyRound, StepError, textLengthMax, workKeyOf, type RoundDeps } from './round.js'
+import { batch } from '../../store/batch.js'
+import { isPausing } from '../../store/moving-volumes.js'
+import { managersBefore } from '../../store/releases.js'
+import type { ReadTx } from '../../store/store.js'
+import { StoreLoop, type LoopDeps, type LoopHandler, type StoreChange } from '../../store/store-loop.js'
+import { groupsOn, groupWith } from '../moves/groups.js'
+import { sendImages } from '../moves/images.js'
+
+export interface StandbyLoopDeps extends LoopDeps, RoundDeps {}
+
+/** Changes of the store are collected for this long. */
+const tickMs = 500
+/** Whether a node has room for a task changes without a change that this loop follows. */
+const planEveryMs = 30_000
+/** It doubles with each failure in a row, up to the time between two copies. */
+const retryMs = 5_000
+/** After so many failures in a row on the target, another node is preferred. */
+const targetFailuresMax = 3
+/** For first copies and for later ones each, so that a long first copy holds up no other. */
+const roundsPerNodeMax = 2
+
+/** What the leader knows about a record beyond the store. */
+interface Progress {
+  /** When this differs from the record's, the rest is void. */
+  workKey: string
+  running?: { aborter: AbortController; slots: string[] }
+  /** These two are on the monotonic clock. */
+  startedMs: number
+  endedMs: number
+  failures: number
+  isSendingImages: boolean
+  imageError: string
+}
+
+/** Keeps a record for the volumes whose labels ask for a standby copy, and runs their rounds in the background. */
+class StandbyLoop implements LoopHandler {
+  readonly name = 'standby copies'
+  readonly ignoresTasks = true
+  /** The services whose mounts ask for copies, and the nodes whose volumes do. */
+  private readonly serviceIds = new Set<string>()
+  private readonly nodeIds = new Set<string>()
+  /** These two are by the id of the record. */
+  private readonly progress = new Map<string, Progress>()
+  private readonly avoided = new Map<string, string[]>()
+  private readonly stopped = new AbortController()
+  private plannedAtMs = -Infinity
+  private timer: Timer | undefined
+
+  constructor(
+    private readonly deps: StandbyLoopDeps,
+    private readonly wake: () => void,
+  ) {}
+
+  reset(tx: ReadTx): void {
+    this.serviceIds.clear()
+    this.nodeIds.clear()
+    for (const { id, spec } of tx.list('service')) if (mountsWithCopies(spec.task).length > 0) this.serviceIds.add(id)
+    for (const { id, description } of tx.list('node')) if (description?.copied) this.nodeIds.add(id)
+    this.plannedAtMs = -Infinity
+  }
+
+  observe(change: StoreChange): void {
+    const isThere = change.action !== 'remove'
+    if (change.table === 'service') {
+      const { id, spec } = change.object
+      if (isThere && mountsWithCopies(spec.task).length > 0) this.serviceIds.add(id)
+      else this.serviceIds.delete(id)
+    } else if (change.table === 'node') {
+      if (isThere && change.object.description?.copied) this.nodeIds.add(change.object.id)
+      else this.nodeIds.delete(change.object.id)
+    } else if (change.table === 'volumeMove') {
+      if (change.object.phase === change.old?.phase) return
+    } else if (change.table !== 'volumeLocation') return
+    this.plannedAtMs = -Infinity
+  }
+
+  stop(): void {
+    this.timer?.cancel()
+    this.stopped.abort(new Error('this manager no longer leads'))
+  }
+
+  async run(): Promise<void> {
+    const { store, clock } = this.deps
+    const hasWork = this.serviceIds.size + this.nodeIds.size + this.progress.size + store.view().count('volumeStandby')
+    if (this.timer || hasWork === 0) return
+    this.timer = clock.setTimer(tickMs, () => {
+      this.timer = undefined
+      this.wake()
+    })
+    if (managersBefore(store.view(), volumeStandbysSince).length > 0) return
+    if (clock.monotonicMs() - this.plannedAtMs >= planEveryMs) await this.plan()
+    const isLate = (record: VolumeStandby): boolean =>
+      !record.isOverdue && record.everyMs > 0 && clock.nowMs() >= copyOverdueAtMs(record)
+    await batch(store, store.view().list('volumeStandby').filter(isLate), (tx, { id }) =>
+      changeStandby(tx, id, (record) => (isLate(record) ? { isOverdue: true } : {})),
+    )
+    this.runRounds(store.view())
+  }
+
+  private async plan(): Promise<void> {
+    const { store, clock, ids } = this.deps
+    this.plannedAtMs = clock.monotonicMs()
+    const view = store.view()
+    const services = [...this.serviceIds].flatMap((id) => view.get('service', id) ?? [])
+    const records = view.list('volumeStandby')
+    await batch(store, records, (tx, { id }) => forgetRemovedNodes(tx, id))
+    const owners = new Map<string, WantedStandby>()
+    // The plan is void for volumes that have gone to another node since.
+    const isOutdated = (tx: ReadTx, volumes: readonly string[]): boolean =>
+      volumes.some((name) => placesOf(tx, name) !== placesOf(view, name))
+    await batch(store, listWanted(view, services), (tx, wanted) => {
+      if (isOutdated(tx, wanted.group.volumes)) return
+      const isTaken = (id: string): boolean => (owners.get(id) ?? wanted) !== wanted
+      owners.set(
+        recordWanted(tx, ids, wanted, isTaken, (id) => this.avoided.get(id) ?? []),
+        wanted,
+      )
+    })
+    await batch(store, records, (tx, { id, volumes }) => {
+      if (!owners.has(id) && !isOutdated(tx, volumes)) recordUnwanted(tx, id)
+    })
+  }
+
+  private runRounds(view: ReadTx): void {
+    const busy = new Map<string, number>()
+    const occupy = (slots: readonly string[]): void =>
+      slots.forEach((slot) => busy.set(slot, (busy.get(slot) ?? 0) + 1))
+    for (const [id, progress] of this.progress) {
+      const record = view.get('volumeStandby', id)
+      const isCurrent = record !== undefined && workKeyOf(record) === progress.workKey
+      if (!isCurrent || !mayWork(view, record))
+        progress.running?.aborter.abort(new Error('the round is no longer needed'))
+      if (progress.running) occupy(progress.running.slots)
+      else if (!isCurrent) this.progress.delete(id)
+      if (!record) this.avoided.delete(id)
+    }
+    const due = view
+      .list('volumeStandby')
+      .map((record) => ({ record, atMs: this.dueAtMs(record) }))
+      .filter(({ record, atMs }) => atMs <= this.deps.clock.monotonicMs() && mayWork(view, record))
+      .sort((a, b) => a.atMs - b.atMs)
+    for (const { record } of due) {
+      const kind = record.last?.nodeId === record.targetId ? 'later' : 'first'
+      const slots = record.everyMs > 0 ? [`${kind} ${record.primaryId}`, `${kind} ${record.targetId}`] : []
+      if (slots.some((slot) => (busy.get(slot) ?? 0) >= roundsPerNodeMax)) continue
+      occupy(slots)
+      void this.runRound(record, slots)
+    }
+  }
+
+  /** On the monotonic clock. */
+  private dueAtMs({ id, everyMs, last, targetId }: VolumeStandby): number {
+    const { clock } = this.deps
+    const progress = this.progress.get(id)
+    if (progress?.running) return Infinity
+    if (!progress) {
+      const waitMs = last?.nodeId === targetId ? last.momentMs + everyMs - clock.nowMs() : 0
+      // A moment in the future comes from a leader whose clock was ahead.
+      return clock.monotonicMs() + (waitMs > everyMs ? 0 : waitMs) - 1
+    }
+    const { startedMs, endedMs, failures } = progress
+    if (failures > 0 || everyMs === 0)
+      return endedMs + Math.min(retryMs * 2 ** (failures - 1), Math.max(everyMs, retryMs))
+    // Rounds that take longer than planned must not keep the tasks paused most of the time.
+    return Math.max(startedMs + everyMs, endedMs + everyMs / 2)
+  }
+
+  private async runRound(record: VolumeStandby, slots: string[]): Promise<void> {
+    const { clock, log } = this.deps
+    const aborter = new AbortController()
+    const signal = AbortSignal.any([aborter.signal, this.stopped.signal])
+    const progress: Progress = this.progress.get(record.id) ?? {
+      ...{ workKey: workKeyOf(record), startedMs: 0, endedMs: 0, failures: 0 },
+      ...{ isSendingImages: false, imageError: '' },
+    }
+    this.progress.set(
+      record.id,
+      Object.assign(progress, { running: { aborter, slots }, startedMs: clock.monotonicMs() }),
+    )
+    const round = new StandbyRound(this.deps, record, signal)
+    try {
+      if (record.everyMs === 0) await round.retire()
+      else {
+        void this.sendImages(record, progress)
+        await round.copy(() => progress.imageError)
+        this.avoided.delete(record.id)
+      }
+      progress.failures = 0
+    } catch (thrown) {
+      progress.failures++
+      if (!signal.aborted)
+        await this.recordFailure(record, progress, thrown).catch((err: unknown) =>
+          log.debug('cannot record that a standby copy has failed', { volumes: record.volumes, err }),
+        )
+    }
+    progress.endedMs = clock.monotonicMs()
+    delete progress.running
+  }
+
+  private async recordFailure(record: VolumeStandby, { failures }: Progress, thrown: unknown): Promise<void> {
+    const { id, targetId, volumes } = record
+    this.deps.log.warn('a standby copy has failed', { volumes, err: thrown })
+    const isPassing = ['unavailable', 'deadline', 'exhausted'].includes(kindOf(thrown))
+    // A daemon that restarts is no fault yet.
+    if (isPassing && failures === 1) return
+    // `invalid` is about the volume, so another node would not help.
+    const isOfTarget =
+      thrown instanceof StepError && thrown.nodeId === targetId && !isPassing && kindOf(thrown) !== 'invalid'
+    if (isOfTarget && failures >= targetFailuresMax) {
+      this.avoided.set(id, [...new Set([...(this.avoided.get(id) ?? []), targetId])])
+      this.plannedAtMs = -Infinity
+    }
+    const error = messageOf(thrown).slice(0, textLengthMax)
+    await this.deps.store.update((tx) =>
+      changeStandby(tx, id, (current) => (workKeyOf(current) === workKeyOf(record) ? { error } : {})),
+    )
+  }
+
+  /** Beside the round, because the data matters more than a registry that is slow. */
+  private async sendImages(
+    { primaryId, targetId, targetName, volumes }: VolumeStandby,
+    progress: Progress,
+  ): Promise<void> {
+    if (progress.isSendingImages) return
+    const { deps } = this
+    const view = deps.store.view()
+    progress.isSendingImages = true
+    try {
+      await sendImages(view, groupWith(groupsOn(view, primaryId), volumes).slots, {
+        allow: (id) => deps.allowImage(targetId, id),
+        ask: (image) => deps.askNode(targetId, moveImageQuestion, image, this.stopped.signal),
+      })
+      progress.imageError = ''
+    } catch (thrown) {
+      progress.imageError = `${targetName} has the data, but cannot get the image: ${messageOf(thrown)}`.slice(
+        0,
+        textLengthMax,
+      )
+    }
+    progress.isSendingImages = false
+  }
+}
+
+/** A move has the volumes to itself from its pause on, and a promotion needs the copy until it has ended. */
+function mayWork(tx: ReadTx, { volumes, primaryId, targetId, everyMs }: VolumeStandby): boolean {
+  const isReady = (id: string): boolean => tx.get('node', id)?.status.state === NodeState.ready
+  if (volumes.some((name) => tx.movesOfVolume(name).some(isPausing))) return false
+  if (everyMs === 0) return isReady(primaryId) || !tx.get('node', primaryId)
+  return primaryId !== targetId && isReady(primaryId) && isReady(targetId)
+}
+
+function placesOf(tx: ReadTx, volume: string): string {
+  return tx
+    .byIdPrefix('volumeLocation', volumeLocationId(volume), Infinity)
+    .map(({ nodeId }) => nodeId)
+    .join()
+}
+
+/** The loop that keeps standby copies of volumes. Start it while leading. */
+export function standbyLoop(deps: StandbyLoopDeps): StoreLoop {
+  const loop: StoreLoop = new StoreLoop(deps, new StandbyLoop(deps, () => loop.wake()))
+  return loop
+}

@@ -1,0 +1,170 @@
+import { delay, type Clock, type Timer } from '#base/clock.js'
+import { invalid, notFound } from '#base/errors.js'
+import type { Logger } from '#base/log.js'
+import { runsAtLeast } from '#model/release.js'
+import { reportedRequestsMax } from '#model/request-figures.js'
+import { reportedTasksMax, type UsageJson, type UsageQuery } from '#model/usage.js'
+import type { Client, Handlers } from '#wire/service-table.js'
+import { usageService, type NodeUsage, type UsageMethods } from '#wire/services/usage-service.js'
+import { clientOf, type Transport } from '#wire/transport.js'
+import { CurrentUsage } from './current-usage.js'
+import { describeUsage } from './describe-usage.js'
+import { historyMs } from './history.js'
+import { RequestFigures } from './request-figures.js'
+import { UsageHistory } from './usage-history.js'
+import type { Store } from '../../store/store.js'
+
+export interface ClusterUsageDeps {
+  store: Store
+  clock: Clock
+  log: Logger
+  /** The id of this manager's node. */
+  nodeId: string
+  connections: { to(address: string): Transport }
+}
+
+/** How long a report waits, so that later ones can share its message to the other managers. */
+const shareDelayMs = 1_000
+const shareTimeoutMs = 2_000
+const copyTimeoutMs = 60_000
+/** The least time between two readings for the history. */
+const recordPeriodMsMin = 5_000
+/** A reading looks at every task. So that it takes about 1 % of a core, they get rarer with more tasks, up to a limit. */
+const recordMsPerTask = 2
+const recordPeriodMsMax = 300_000
+
+/**
+ * The usage of all tasks, in the memory of every manager. Each manager passes the reports that it gets on to the others
+ * and keeps its own history, so a change of the leader loses nothing. While no node reports, nothing runs.
+ */
+export class ClusterUsage implements Disposable {
+  /** The fresh figures, also for the leader's loops. */
+  readonly current: CurrentUsage
+  /** The requests at the HTTP proxies, also for the leader's loops. */
+  readonly requests: RequestFigures
+  private readonly history: UsageHistory
+  private readonly stop = new AbortController()
+  private readonly unshared: NodeUsage[] = []
+  private unsharedEntries = 0
+  private shareTimer: Timer | undefined
+  private expiryTimer: Timer | undefined
+  private isRecording = false
+  private copy: Promise<void> | undefined
+
+  constructor(private readonly deps: ClusterUsageDeps) {
+    this.current = new CurrentUsage(deps)
+    this.requests = new RequestFigures({ ...deps, oldestFreshMs: () => this.current.oldestFreshMs() })
+    this.history = new UsageHistory({ ...deps, current: this.current })
+  }
+
+  readonly handlers: Handlers<UsageMethods> = {
+    report: async ({ tasks, proxy }, { caller }) => {
+      const nodeId = caller?.nodeId ?? ''
+      if (
+        tasks.length > reportedTasksMax ||
+        Math.max(proxy?.counts.length ?? 0, proxy?.loads.length ?? 0) > reportedRequestsMax
+      )
+        throw invalid(`the report of node ${nodeId} is over the limit of entries`)
+      const accepted = this.accept({ nodeId, tasks: this.current.withoutStrays(nodeId, tasks), proxy })
+      if (!accepted) throw notFound(`node ${nodeId} not found: it is not, or no longer, part of the swarm`)
+      this.queueShare(accepted)
+      void this.recordWhileReported()
+      return { periodMs: this.current.periodMs }
+    },
+    share: async ({ nodes }) => {
+      for (const report of nodes) this.accept(report)
+      void this.recordWhileReported()
+      return {}
+    },
+    readHistory: () => this.history.exportChunks(),
+  }
+
+  /** See `describeUsage`. */
+  describe(query: UsageQuery): Promise<UsageJson> {
+    return describeUsage({ ...this.deps, current: this.current, requests: this.requests, history: this.history }, query)
+  }
+
+  [Symbol.dispose](): void {
+    this.stop.abort()
+    this.shareTimer?.cancel()
+    this.expiryTimer?.cancel()
+  }
+
+  /** Undefined for an unknown node. */
+  private accept(report: NodeUsage): NodeUsage | undefined {
+    const accepted = this.current.accept(report)
+    if (!accepted || !report.proxy) return accepted
+    this.requests.accept(report.nodeId, report.proxy)
+    return { ...accepted, proxy: report.proxy }
+  }
+
+  private async recordWhileReported(): Promise<void> {
+    if (this.isRecording) return
+    const { clock, log } = this.deps
+    const { signal } = this.stop
+    this.isRecording = true
+    this.expiryTimer?.cancel()
+    // This manager is new, has restarted or was cut off, unless no task ran.
+    this.copy ??= this.copyHistory().finally(() => (this.copy = undefined))
+    try {
+      do {
+        const tasksMs = this.deps.store.view().count('task') * recordMsPerTask
+        const periodMs = Math.max(recordPeriodMsMin, this.current.periodMs, Math.min(recordPeriodMsMax, tasksMs))
+        await delay(clock, periodMs, signal)
+        await this.history.record(periodMs)
+        await this.history.expire()
+      } while (this.current.expire())
+      signal.throwIfAborted()
+      this.expiryTimer = clock.setTimer(historyMs, () => void this.history.expire())
+    } catch (thrown) {
+      if (!signal.aborted) log.error('cannot record the usage of tasks', { err: thrown })
+    } finally {
+      this.isRecording = false
+    }
+  }
+
+  /** Asks all other managers, because each may have gaps of its own. */
+  private async copyHistory(): Promise<void> {
+    const options = { signal: this.stop.signal, timeoutMs: copyTimeoutMs }
+    const copies = this.otherManagers().map(async (manager) => {
+      for await (const chunk of manager.readHistory({}, options)) this.history.fillGaps(chunk)
+    })
+    for (const result of await Promise.allSettled(copies)) {
+      if (result.status === 'rejected')
+        this.deps.log.debug('cannot copy the usage history of another manager', { err: result.reason })
+    }
+  }
+
+  private queueShare(report: NodeUsage): void {
+    if (this.stop.signal.aborted) return
+    const { tasks, proxy } = report
+    this.unshared.push(report)
+    this.unsharedEntries += 1 + tasks.length + (proxy ? proxy.counts.length + proxy.loads.length : 0)
+    if (this.unsharedEntries >= reportedTasksMax) this.share()
+    else this.shareTimer ??= this.deps.clock.setTimer(shareDelayMs, () => this.share())
+  }
+
+  /** A message that is lost is not repeated, because newer reports follow. */
+  private share(): void {
+    const nodes = this.unshared.splice(0)
+    this.unsharedEntries = 0
+    this.shareTimer?.cancel()
+    this.shareTimer = undefined
+    for (const manager of this.otherManagers()) {
+      manager
+        .share({ nodes }, { timeoutMs: shareTimeoutMs })
+        .catch((err: unknown) => this.deps.log.debug('cannot pass usage reports on to another manager', { err }))
+    }
+  }
+
+  private otherManagers(): Client<UsageMethods>[] {
+    const { store, nodeId, connections } = this.deps
+    return store
+      .view()
+      .managers()
+      .filter((node) => node.id !== nodeId && runsAtLeast(node, '0.2.0'))
+      .flatMap(({ managerStatus }) =>
+        managerStatus?.address ? clientOf(usageService, connections.to(managerStatus.address)) : [],
+      )
+  }
+}

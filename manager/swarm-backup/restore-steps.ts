@@ -1,0 +1,83 @@
+import type { IdSource } from '#base/id.js'
+import { NodeRole, NodeState, type Node } from '#model/node.js'
+import { conditionAllows } from '#model/restart-policy.js'
+import type { Task } from '#model/task.js'
+import { isTerminal, TaskState } from '#model/task-state.js'
+import { prepareRestoredSwarm } from '../data/restore/restore-step.js'
+import type { WriteTx } from '../store/store.js'
+
+export interface RestoreContext {
+  backupTimeMs: number
+  /** The manager of the restored swarm. The transaction has its node. */
+  nodeId: string
+  nowMs: number
+  ids: IdSource
+}
+
+/** Changes the state of a backup before any loop sees it. Returns sentences for the user. */
+type RestoreStep = (tx: WriteTx, context: RestoreContext) => string[]
+
+/** They share one transaction, which has no limit of size. Nothing is on disk yet, so a step may refuse by throwing. */
+export const restoreSteps: readonly RestoreStep[] = [retireNodes, prepareRestoredSwarm, orphanTasks, noteRotation]
+
+/** The old nodes stay, so that they can return with their ids and volumes. */
+function retireNodes(tx: WriteTx, { nodeId }: RestoreContext): string[] {
+  const nodes = tx.list('node').filter(({ id }) => id !== nodeId)
+  for (const node of nodes) tx.update('node', retireNode(node))
+  return [
+    'The nodes of the old swarm are down, and their tasks are replaced. Once its managers are off for good, run ' +
+      '"skep swarm join ADDRESS" on each worker that is left, and "skep node rm" for the other nodes.',
+  ]
+}
+
+/** A worker that is down. It has no addresses, so nothing here can call a host that the old swarm still uses. */
+function retireNode({ managerStatus: _, ...node }: Node): Node {
+  const { address } = node.status
+  const retired: Node = {
+    ...node,
+    spec: { ...node.spec, role: NodeRole.worker },
+    status: {
+      state: NodeState.down,
+      message: address === '' ? node.status.message : `was at ${address} before the swarm was restored`,
+      address: '',
+    },
+  }
+  if (!node.description) return retired
+  const { dataPathAddress: _address, dataPathProbePort: _port, encryption: _keys, ...description } = node.description
+  return { ...retired, description }
+}
+
+/** Nobody knows whether the tasks of the old nodes run. They leave the networks, and their slots get new tasks. */
+function orphanTasks(tx: WriteTx, { nodeId, nowMs }: RestoreContext): string[] {
+  const live = tx.list('task').filter((task) => task.nodeId !== '' && !isTerminal(task.status.state))
+  for (const task of live) {
+    if (task.serviceId === '') {
+      tx.remove('task', task.id)
+      continue
+    }
+    const status: Task['status'] = {
+      ...task.status,
+      ...{ state: TaskState.orphaned, message: 'the swarm was restored', err: '' },
+      ...{ timestampMs: nowMs, appliedBy: nodeId, appliedAtMs: nowMs },
+    }
+    // The restart policy of a job says whether its task may run twice.
+    const desiredState = task.desiredState === TaskState.complete ? task.desiredState : shutDown(task)
+    tx.update('task', { ...task, status, desiredState })
+  }
+  // An ended task that is never restarted occupies its slot, but these did not end by themselves.
+  for (const task of live) {
+    if (task.slot === 0 || task.desiredState > TaskState.running || conditionAllows(task, false)) continue
+    for (const other of tx.tasksBySlot(task.serviceId, task.slot))
+      tx.update('task', { ...other, desiredState: TaskState.remove })
+  }
+  return []
+}
+
+function shutDown({ desiredState }: Task): TaskState {
+  return desiredState > TaskState.shutdown ? desiredState : TaskState.shutdown
+}
+
+function noteRotation(tx: WriteTx): string[] {
+  if (!tx.list('cluster')[0]?.rootCa.rotation) return []
+  return ['A rotation of the root CA is under way. It ends when each old node has returned or was removed.']
+}

@@ -1,0 +1,104 @@
+import { must } from '#base/assert.js'
+import type { Clock } from '#base/clock.js'
+import { messageOf, unavailable } from '#base/errors.js'
+import type { IdSource } from '#base/id.js'
+import type { Cluster } from '#model/cluster.js'
+import type { NodeId } from '#model/ids.js'
+import { NodeRole, type Availability, type NodeDescription } from '#model/node.js'
+import type { SwarmBackupSummary } from '#model/swarm-backup.js'
+import { createCsr } from '#pki/csr.js'
+import { issueNodeCertificate } from '#pki/node-certificate.js'
+import type { TlsIdentity } from '#wire/grpc/tls-identity.js'
+import { readBackup } from './backup-file.js'
+import { restoreSteps } from './restore-steps.js'
+import { writeSnapshot } from '../store/snapshot.js'
+import { Draft, emptyState } from '../store/state.js'
+import { Transaction } from '../store/transaction.js'
+import { wireChangeCodec } from '../store/wire-codec.js'
+import { externalSigner, type ExternalRequest } from '../trust/ca/external-ca.js'
+import { createFirstNode } from '../trust/ca/found-cluster.js'
+import { signerOf, trustedRoots, type Signer } from '../trust/ca/trust.js'
+import { managerUnlockKey } from '../trust/keys/unlock-key.js'
+
+export interface RestoreOptions {
+  file: AsyncIterable<Uint8Array>
+  passphrase: string
+  /** The new manager's. */
+  availability: Availability
+  address: string
+  describe: (certPem: string, rootsPem: string) => Promise<NodeDescription>
+  signal: AbortSignal
+  clock: Clock
+  ids: IdSource
+}
+
+/** All that the only manager of a restored swarm starts with. */
+export interface RestoredCluster {
+  identity: TlsIdentity
+  unlockKey: Uint8Array | undefined
+  snapshot: { index: number; chunks: Iterable<Uint8Array> }
+  summary: SwarmBackupSummary
+  notes: string[]
+}
+
+/**
+ * Makes the state of a backup that of a swarm whose only manager is a new node. Writes nothing. Throws as `readBackup`,
+ * and `unavailable` if an external CA does not sign the node's certificate.
+ */
+export async function restoreCluster(options: RestoreOptions): Promise<RestoredCluster> {
+  const { clock, ids } = options
+  const draft = new Draft(emptyState)
+  const { header, summary } = await readBackup(options.file, options.passphrase, (action) => void draft.perform(action))
+  const cluster = must(draft.state.cluster.rows.values()[0], 'a backup has a cluster')
+  const nodeId = ids.objectId() as NodeId
+  const { csrPem, keyPem } = await createCsr()
+  const certPem = await signFirstManager(cluster, { csrPem, nodeId, role: NodeRole.manager }, header.identity, options)
+  const rootsPem = trustedRoots(cluster.rootCa)
+  const description = await options.describe(certPem, rootsPem)
+
+  // The log goes on after the backup's, so the versions of objects keep growing.
+  const index = header.index + 1
+  const nowMs = Math.floor(clock.nowMs())
+  const tx = new Transaction(draft.state, header.index, nowMs, index)
+  tx.create('node', { ...createFirstNode(nodeId, { csrPem, certPem }, options), description })
+  const notes = restoreSteps.flatMap((step) => step(tx, { backupTimeMs: header.timeMs, nodeId, nowMs, ids }))
+  return {
+    identity: { certPem, keyPem, rootsPem, clusterId: cluster.id, nodeId },
+    unlockKey: managerUnlockKey(cluster),
+    snapshot: { index, chunks: writeSnapshot(tx.finish().state, wireChangeCodec) },
+    summary,
+    notes,
+  }
+}
+
+/** A root whose key the swarm has. During a rotation, nodes still trust the old one. */
+export function findOwnSigner({ rootCa }: Cluster): Signer | undefined {
+  return [signerOf(rootCa), { ...rootCa, intermediatesPem: '' }].find(({ keyPem }) => keyPem !== '')
+}
+
+async function signFirstManager(
+  cluster: Cluster,
+  request: ExternalRequest,
+  formerManager: TlsIdentity | undefined,
+  { clock, signal }: RestoreOptions,
+): Promise<string> {
+  const signer = findOwnSigner(cluster)
+  if (signer) {
+    const validityMs = cluster.spec.ca.nodeCertExpiryNs / 1e6
+    const certPem = await issueNodeCertificate(signer, {
+      ...request,
+      ...{ clusterId: cluster.id, validityMs, nowMs: clock.nowMs() },
+    })
+    return certPem + signer.intermediatesPem
+  }
+  const sign = externalSigner(() => must(formerManager, 'a backup without the key of the root has an identity'), clock)
+  try {
+    const certPem = await must(sign(cluster, request, signal), 'a swarm without the key of its root has an external CA')
+    return certPem + signerOf(cluster.rootCa).intermediatesPem
+  } catch (thrown) {
+    throw unavailable(
+      `${messageOf(thrown)}. This host has to reach it, and it has to accept the certificate of the manager that wrote the backup`,
+      thrown,
+    )
+  }
+}

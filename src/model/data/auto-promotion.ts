@@ -1,0 +1,30 @@
+import { invalid } from '#base/errors.js'
+import type { Labels } from './backup-labels.js'
+import { CopyLabel } from './copy-labels.js'
+import type { TaskSpec } from '../service.js'
+import { stopOnDisconnectMs } from '../stop-on-disconnect.js'
+
+const label = `${CopyLabel.promote}=auto`
+
+const isAutomatic = (labels: Labels | undefined): boolean => labels?.[CopyLabel.promote] === 'auto'
+
+/** Whether a mount asks that the standby copy is promoted by itself. That holds for all volumes of the task. */
+export function asksForAutoPromotion({ container }: TaskSpec): boolean {
+  return (container?.mounts ?? []).some(({ volume }) => isAutomatic(volume?.labels))
+}
+
+/** Throws `invalid` if the task could go on writing on a node that is cut off, after its copy was promoted. */
+export function checkAutoPromotion(task: TaskSpec): void {
+  if (asksForAutoPromotion(task) && stopOnDisconnectMs(task) === undefined)
+    throw invalid(
+      `the volume label ${label} needs --stop-on-disconnect, because a node that is cut off may still be writing: add --stop-on-disconnect 30s, or remove the label`,
+    )
+}
+
+/** Throws `invalid` for the label on a volume itself, where it would have no effect. */
+export function refuseAutoPromotion(volume: string, labels: Labels | undefined): void {
+  if (isAutomatic(labels))
+    throw invalid(
+      `volume ${volume}: the label ${label} belongs into the --mount of a service that has --stop-on-disconnect`,
+    )
+}

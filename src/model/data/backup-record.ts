@@ -1,0 +1,72 @@
+import type { BackupSettings } from './backup-settings.js'
+import type { Meta } from '../object.js'
+
+/** What a swarm knows about the backups of a volume. A record with a backup outlives the service and the node. */
+export interface BackupRecord {
+  /** The id of the volume's location: see `volumeLocationId`. */
+  id: string
+  meta: Meta
+  volume: string
+  /** The node that runs the schedule, or that has made the last backup. */
+  nodeId: string
+  nodeName: string
+  /** The last good backup, scheduled or made by hand with a secret. */
+  last?: LastBackup
+  /** Set while a service asks for backups. */
+  schedule?: ScheduleState
+  /** Why the managers cannot have the schedule run. Empty if they can. */
+  problem: string
+}
+
+export interface LastBackup {
+  repository: string
+  /** The name of the secret. Empty if the credentials came from a file. */
+  secret: string
+  series: string
+  id: string
+  timeMs: number
+}
+
+/** A backup that was made by hand with a secret. */
+export interface ManualBackup {
+  nodeId: string
+  volume: string
+  last: LastBackup
+}
+
+/** How far the schedule of a volume has come. */
+export interface ScheduleState {
+  settings: BackupSettings
+  /** The id of the secret's version. New credentials are a reason to try again at once. */
+  secretId: string
+  /** When the last run ended, or the schedule was set. */
+  endedMs: number
+  /** When the last good run ended, or the schedule was set, and how long that run took. */
+  goodMs: number
+  tookMs: number
+  /** The runs since the last scheduled time. */
+  tries: number
+  /** Empty if the last run succeeded. */
+  error: string
+  /** Stored so that its event comes once. */
+  isOverdue: boolean
+}
+
+/** The leader's question to a node, in JSON: a list of all its `BackupOrder`s. The answer is `BackupReports`. */
+export const backupSchedulesQuestion = 'backup-schedules'
+
+/** A volume that services want backed up on this node. */
+export interface BackupOrder {
+  volume: string
+  /** As the store has it, which matters after a move. */
+  state: ScheduleState
+  last?: LastBackup
+  /** The secret's content. With it, the node may start the backup now if it is due. */
+  credentials?: string
+}
+
+export interface BackupReports {
+  reports: { volume: string; state: ScheduleState; last?: LastBackup; isRunning: boolean }[]
+  /** The time until the next backup is due. 0 while one runs or waits. */
+  idleMs: number
+}

@@ -1,0 +1,70 @@
+import type { LastBackup, ScheduleState } from './backup-record.js'
+import type { BackupSettings } from './backup-settings.js'
+import { parseSchedule } from '../cron.js'
+import { deepEqual } from '../equality.js'
+
+const minuteMs = 60_000
+const hourMs = 60 * minuteMs
+/** The wait after so many tries. After the last, a failed backup waits for its next scheduled time. */
+const retryDelaysMs = [0, minuteMs, 5 * minuteMs, 30 * minuteMs]
+
+/** The state for these settings. It is `old` itself if nothing has changed. */
+export function applySettings(
+  old: ScheduleState | undefined,
+  { settings, secretId }: Pick<ScheduleState, 'settings' | 'secretId'>,
+  nowMs: number,
+): ScheduleState {
+  const start = { settings, secretId, endedMs: nowMs, goodMs: nowMs, tries: 0, isOverdue: false }
+  if (!old) return { ...start, tookMs: 0, error: '' }
+  // A clock that was far ahead must not put off all backups until that time.
+  if (old.settings.schedule !== settings.schedule || old.endedMs > nowMs + 24 * hourMs) return { ...old, ...start }
+  return deepEqual(old.settings, settings) && old.secretId === secretId ? old : { ...old, settings, secretId, tries: 0 }
+}
+
+/** It is in the past if a time was missed. All missed times lead to one run. */
+export function nextRunMs(state: ScheduleState): number {
+  const retryMs = state.error === '' ? Infinity : state.endedMs + (retryDelaysMs[state.tries] ?? Infinity)
+  return Math.min(retryMs, nextTimeMs(state.settings, state.endedMs))
+}
+
+/** The state after a run. A run that has made its backup is not repeated, even if it has an error. */
+export function afterRun(
+  state: ScheduleState,
+  run: { startedMs: number; endedMs: number; isMade: boolean; error: string },
+): ScheduleState {
+  const { startedMs, endedMs, error } = run
+  if (run.isMade) {
+    const tookMs = Math.max(0, endedMs - startedMs)
+    return { ...state, endedMs, goodMs: endedMs, tookMs, tries: retryDelaysMs.length, error, isOverdue: false }
+  }
+  const isRetry = startedMs < nextTimeMs(state.settings, state.endedMs)
+  return { ...state, endedMs, tries: isRetry ? state.tries + 1 : 1, error }
+}
+
+/** A backup may be late by the schedule's period, from a minute to an hour, and by twice the time that the last took. */
+export function overdueAtMs({ settings, goodMs, tookMs }: ScheduleState): number {
+  const dueMs = nextTimeMs(settings, goodMs)
+  const periodMs = nextTimeMs(settings, dueMs) - dueMs
+  return dueMs + Math.min(hourMs, Math.max(minuteMs, periodMs)) + 2 * tookMs
+}
+
+/** When the first backup was due that has not been made. */
+export function missedSinceMs({ settings, goodMs }: ScheduleState): number {
+  return nextTimeMs(settings, goodMs)
+}
+
+export function newerBackup(a: LastBackup | undefined, b: LastBackup | undefined): LastBackup | undefined {
+  return a && (!b || a.timeMs >= b.timeMs) ? a : b
+}
+
+/** Time zones make the calculation slow, and many volumes ask the same again and again. */
+const nextTimes = new Map<string, number>()
+const nextTimesMax = 50_000
+
+function nextTimeMs({ schedule }: BackupSettings, afterMs: number): number {
+  const key = `${afterMs} ${schedule}`
+  const nextMs = nextTimes.get(key) ?? parseSchedule(schedule).nextAfter(afterMs)
+  if (nextTimes.size >= nextTimesMax) nextTimes.clear()
+  nextTimes.set(key, nextMs)
+  return nextMs
+}

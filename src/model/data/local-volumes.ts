@@ -1,0 +1,61 @@
+import { kindOf } from '#base/errors.js'
+import type { MountSpec } from '../container-spec.js'
+import type { TaskId } from '../ids.js'
+import type { Service, ServiceSpec, TaskSpec } from '../service.js'
+import type { Task } from '../task.js'
+import { fillIn, taskTemplateValues } from '../task-template-values.js'
+
+/** The parts of a task that the names of its volumes depend on. */
+export type VolumeUser = Pick<Task, 'spec' | 'serviceId' | 'serviceAnnotations' | 'slot'>
+
+/** A named volume whose data is in a directory of the node. */
+export interface LocalVolume {
+  name: string
+  /** Whether each slot has a name of its own, as with `{{.Task.Slot}}`. */
+  isPerSlot: boolean
+  readOnly: boolean
+}
+
+/** The mounts of named volumes that neither a plugin provides nor options mount from elsewhere. */
+export function localVolumeMounts({ container }: TaskSpec): MountSpec[] {
+  return (container?.mounts ?? []).filter(({ type, source, volume }) => {
+    const { name = '', options = {} } = volume?.driver ?? {}
+    return type === 'volume' && source !== '' && ['', 'local'].includes(name) && !options['type'] && !options['device']
+  })
+}
+
+/** The local volumes of a task that its successor needs too. A name with the task's id or its node is not among them. */
+export function localVolumesOf(task: VolumeUser): LocalVolume[] {
+  const volumes = new Map<string, LocalVolume>()
+  for (const { source, readOnly } of localVolumeMounts(task.spec)) {
+    const name = volumeName(source, task, 'a')
+    if (name === '' || name !== volumeName(source, task, 'b')) continue
+    const isPerSlot = name !== volumeName(source, { ...task, slot: task.slot + 1 }, 'a')
+    volumes.set(name, { name, isPerSlot, readOnly: readOnly && (volumes.get(name)?.readOnly ?? true) })
+  }
+  return [...volumes.values()]
+}
+
+/** A task that the service would create for the slot, as far as its volumes are concerned. */
+export function volumeUserOf({ id, spec }: Pick<Service, 'id' | 'spec'>, slot: number): VolumeUser {
+  return { spec: spec.task, serviceId: id, serviceAnnotations: { name: spec.name, labels: spec.labels }, slot }
+}
+
+/** The number of slots of a service or job. Undefined for a global one, whose tasks never change their node. */
+export function slotCountOf({ mode }: Pick<ServiceSpec, 'mode'>): number | undefined {
+  if (mode.kind === 'replicated') return mode.replicas
+  return mode.kind === 'replicatedJob' ? mode.totalCompletions : undefined
+}
+
+/** The name for a task and a node that have `mark` for all their own values. Empty if the node will reject it. */
+function volumeName(source: string, task: VolumeUser, mark: string): string {
+  if (!source.includes('{{')) return source
+  const marked = { ...task, id: mark as TaskId, nodeId: '' as const, annotations: { name: '', labels: {} } }
+  const node = { id: mark, hostname: mark, platform: { os: mark, architecture: mark } }
+  try {
+    return fillIn(source, taskTemplateValues(marked, node))
+  } catch (thrown) {
+    if (kindOf(thrown) !== 'invalid') throw thrown
+    return ''
+  }
+}

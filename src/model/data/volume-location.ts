@@ -1,0 +1,41 @@
+import type { PendingRestore } from './volume-restore.js'
+import type { NodeId, ServiceId } from '../ids.js'
+import type { Meta } from '../object.js'
+
+/**
+ * The node on which a service uses a named local volume. The record outlives the service and the node, because the data
+ * does. Services on different nodes may each have a volume of the same name.
+ */
+export interface VolumeLocation {
+  /** See `volumeLocationId`. */
+  id: string
+  meta: Meta
+  volume: string
+  serviceId: ServiceId
+  serviceName: string
+  /** The slot of the task that used the volume. */
+  slot: number
+  nodeId: NodeId
+  /** For messages after the node was removed. */
+  nodeName: string
+  /**
+   * The node's report on the volume. It is `mounted` if it was created there as a share or by a plugin, which the
+   * service's spec need not show. Its data is then not bound to the node.
+   */
+  kind: 'unchecked' | 'local' | 'mounted'
+  restore?: PendingRestore
+}
+
+/** The first release whose managers keep these records, and whose nodes answer `volumeKindsQuestion`. */
+export const volumeLocationsSince = '0.2.0'
+
+/** Without a service, the start of the ids of all records of that volume. No volume has a slash in its name. */
+export function volumeLocationId(volume: string, serviceName = ''): string {
+  return `${volume}/${serviceName}`
+}
+
+/** The kind of the question that asks a node about its volumes. Its body is a list of their names in JSON. */
+export const volumeKindsQuestion = 'volume-kinds'
+
+/** The answer has one of these for each name, in the same order. */
+export type VolumeKind = 'local' | 'mounted' | 'missing'

@@ -1,0 +1,61 @@
+import type { NodeId } from '../ids.js'
+import type { Meta } from '../object.js'
+
+/** The first release whose managers keep standby copies, and whose nodes answer `volumeStandbyQuestion`. */
+export const volumeStandbysSince = '0.2.0'
+
+/** The standby copy of local volumes. Volumes that one task uses share a record, and are copied as of one moment. */
+export interface VolumeStandby {
+  id: string
+  meta: Meta
+  /** Sorted. */
+  volumes: string[]
+  /** The node on which the volumes are in use. It changes in the transaction that gives them another place. */
+  primaryId: NodeId
+  primaryName: string
+  /** The time between two copies. 0 once no label asks for them, until the nodes have cleaned up. */
+  everyMs: number
+  /** The node that gets the next copy. Empty if no node can take it. */
+  targetId: NodeId | ''
+  targetName: string
+  /** It is on another node than the target until the first copy there is complete. */
+  last?: StandbyCopy
+  /** The nodes that may have a copy or a part of one. */
+  holderIds: NodeId[]
+  /** Why the last copy failed, or why none can be made. Otherwise empty. */
+  error: string
+  /** Says where a copy was kept aside, because it may be the only one of its data. Otherwise empty. */
+  notice: string
+  /** Stored so that its event comes once. */
+  isOverdue: boolean
+}
+
+/** The last good copy, as far as the store knows. Its node may have a newer one, but never an older one. */
+export interface StandbyCopy {
+  nodeId: NodeId
+  nodeName: string
+  volumes: string[]
+  /** The copy has all writes from before this time, by the clock of the leader that ordered it. */
+  momentMs: number
+}
+
+/** A volume whose own labels ask for a standby copy, as its node reports it. */
+export interface CopiedVolume {
+  name: string
+  everyMs: number
+}
+
+/** How many of those a node reports. */
+export const copiedVolumesMax = 200
+
+/** The copy that outlives the primary. Undefined before the first one, and after the volumes have gone to its node. */
+export function goodCopyOf({ last, primaryId }: VolumeStandby): StandbyCopy | undefined {
+  return last?.nodeId === primaryId ? undefined : last
+}
+
+const overdueGraceMs = 30_000
+
+/** A copy is overdue when the one after it is due too. */
+export function copyOverdueAtMs({ last, meta, everyMs }: VolumeStandby): number {
+  return (last?.momentMs ?? meta.createdAtMs) + 2 * everyMs + overdueGraceMs
+}

@@ -1,0 +1,229 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import { servicesOf } from '#manager/dispatcher/network-tables.js'
+import { oneOffExpiryMs, type OneOff } from '#model/one-off.js'
+import type { Task } from '#model/task.js'
+import { TaskState, taskStateName } from '#model/task-state.js'
+import { writtenStorageOf } from '#model/task-storage.js'
+import { startManagerDaemon, type ManagerDaemon } from '#test/support/manager-daemon.js'
+import { networkSpec } from '#test/support/objects.js'
+import { runLine } from '../../cli/support/run-line.js'
+import { refused } from '../control/fixture.js'
+
+describe('a one-off command', () => {
+  let daemon: ManagerDaemon
+  beforeEach(async () => (daemon = await startManagerDaemon(3)))
+  afterEach(() => daemon[Symbol.asyncDispose]())
+
+  const view = () => daemon.manager.store.view()
+  async function skep(line: string): Promise<void> {
+    const { code, stderr } = await runLine(line, { host: daemon.host })
+    assert.equal(code, 0, stderr)
+    await daemon.manager.quiet()
+  }
+  const createDb = (flags = '', source = 'data'): Promise<void> =>
+    skep(`service create -d --no-resolve-image --name db --mount src=${source},dst=/data ${flags} db:1 serve`)
+  const tasksOfDb = (): Task[] => view().tasksByService(must(view().byName('service', 'db'), 'db exists').id)
+  const runningDb = (): Task[] => tasksOfDb().filter(({ status }) => status.state === TaskState.running)
+  const taskOf = ({ taskId }: OneOff): Task => must(view().get('task', taskId), 'the task exists')
+  const stateOf = (oneOff: OneOff): string => taskStateName(taskOf(oneOff).status.state)
+  const mountsOf = (oneOff: OneOff): string[] =>
+    (taskOf(oneOff).spec.container?.mounts ?? []).map(({ type, readOnly }) => `${type} ${readOnly ? 'ro' : 'rw'}`)
+
+  async function prepare(sharesVolumes = false): Promise<OneOff> {
+    const request = { ref: 'db', command: ['migrate'], tty: false, openStdin: false, sharesVolumes }
+    const oneOff = await daemon.control.createOneOff(request)
+    await daemon.manager.quiet()
+    return oneOff
+  }
+  async function start(sharesVolumes = false): Promise<OneOff> {
+    const oneOff = await prepare(sharesVolumes)
+    await daemon.control.renewOneOff(oneOff.serviceId, true)
+    await daemon.manager.quiet()
+    return oneOff
+  }
+  async function changeLeader(): Promise<void> {
+    await daemon.manager.stop()
+    daemon.manager.start()
+    await daemon.manager.quiet()
+  }
+  const assertNothingIsLeft = (): void => {
+    assert.deepEqual(
+      view()
+        .list('service')
+        .filter(({ spec }) => spec.name !== 'db'),
+      [],
+    )
+    assert.deepEqual(
+      view()
+        .list('task')
+        .filter(({ annotations }) => annotations.name !== ''),
+      [],
+    )
+    assert.deepEqual(
+      view()
+        .list('volumeLocation')
+        .filter(({ serviceName }) => serviceName !== 'db'),
+      [],
+    )
+  }
+
+  it('has the settings of its service, and neither its ports nor its names', async () => {
+    await daemon.control.createNetwork(networkSpec('back'))
+    await daemon.control.createSecret({ name: 'key', labels: {}, data: Buffer.from('x') })
+    await createDb(
+      '--network name=back,alias=main -p mode=host,target=80 --hostname db -e A=1 --secret key --http db.test=80',
+    )
+    const oneOff = await start()
+    const { spec, networks, endpoint, serviceAnnotations } = taskOf(oneOff)
+    const { image, args, env, secrets, hostname } = must(spec.container, 'it has a container')
+    assert.deepEqual([image, args, env, secrets[0]?.name, hostname], ['db:1', ['migrate'], ['A=1'], 'key', ''])
+    assert.deepEqual(
+      networks.map(({ network, aliases }) => [network.spec.name, aliases]),
+      [['back', []]],
+    )
+    assert.deepEqual([endpoint?.ports, serviceAnnotations.labels['skep.http']], [[], undefined])
+    const job = must(view().get('service', oneOff.serviceId), 'the job exists')
+    assert.deepEqual([job.endpoint?.virtualIps ?? [], servicesOf(job)], [[], []])
+  })
+
+  it('starts only when its client says so, also under the next leader', async () => {
+    await createDb('--replicas 0')
+    const oneOff = await prepare()
+    await changeLeader()
+    await daemon.manager.pass(10_000, 5_000)
+    assert.equal(stateOf(oneOff), 'ready')
+    await daemon.control.renewOneOff(oneOff.serviceId, true)
+    await daemon.manager.quiet()
+    assert.equal(stateOf(oneOff), 'running')
+  })
+
+  it('stays while it is renewed, and is removed when its client is gone', async () => {
+    await createDb('--replicas 0')
+    const oneOff = await start()
+    for (const disturb of [changeLeader, () => daemon.control.renewOneOff(oneOff.serviceId, false)]) {
+      await daemon.manager.pass(oneOffExpiryMs - 5_000, 5_000)
+      await disturb()
+      await daemon.manager.quiet()
+    }
+    await daemon.manager.pass(oneOffExpiryMs - 5_000, 5_000)
+    assert.equal(stateOf(oneOff), 'running')
+    await daemon.manager.pass(5_000, 5_000)
+    assertNothingIsLeft()
+    await refused('notFound', 'has expired', daemon.control.renewOneOff(oneOff.serviceId, false))
+  })
+
+  it('is removed with its service', async () => {
+    await createDb()
+    await start()
+    await skep('service rm db')
+    assertNothingIsLeft()
+  })
+
+  it('is stopped with its drained node, and does not run again', async () => {
+    await skep('service create -d --no-resolve-image --name db --replicas 0 db:1')
+    const oneOff = await start()
+    await daemon.manager.setNode(taskOf(oneOff).nodeId, (node) => ({
+      ...node,
+      spec: { ...node.spec, availability: 'drain' },
+    }))
+    await daemon.manager.pass(10_000, 5_000)
+    assert.deepEqual([stateOf(oneOff), view().count('task')], ['shutdown', 1])
+  })
+
+  it('opens no volume or path that a running task writes', async () => {
+    await createDb('--mount type=bind,src=/srv,dst=/srv --mount src=seed,dst=/seed,ro')
+    const oneOff = await start()
+    assert.deepEqual(mountsOf(oneOff).sort(), ['bind ro', 'tmpfs ro', 'volume ro'])
+    assert.match(
+      oneOff.warnings.join('\n'),
+      /\/data is empty and read-only, because task db\.1\.\w+ writes the volume data.*--share-volumes/,
+    )
+  })
+
+  for (const mode of ['--replicas 1', '--replicas 2'])
+    it(`shares a volume on the node of its writer if it is asked to (${mode})`, async () => {
+      await createDb(mode)
+      const oneOff = await start(true)
+      assert.deepEqual([mountsOf(oneOff), oneOff.warnings], [['volume rw'], []])
+      assert.ok(runningDb().some(({ nodeId }) => nodeId === taskOf(oneOff).nodeId))
+    })
+
+  it('gets the volume of a stopped service, which waits until the command has ended', async () => {
+    await createDb('', '{{.Service.Name}}-{{.Service.ID}}-{{.Task.Slot}}')
+    const [first] = runningDb() as [Task]
+    await skep('service scale -d db=0')
+    // The scheduler would rather choose another node.
+    await skep(`service create -d --no-resolve-image --name busy --constraint node.id==${first.nodeId} x:1`)
+    const oneOff = await start()
+    assert.deepEqual([taskOf(oneOff).nodeId, writtenStorageOf(taskOf(oneOff))], [first.nodeId, writtenStorageOf(first)])
+    assert.deepEqual(mountsOf(await prepare()), ['tmpfs ro'])
+    await skep('service scale -d db=1')
+    await changeLeader()
+    assert.match(tasksOfDb()[0]?.status.err ?? '', /waits until task db_run-\w+ has ended, which writes the volume db-/)
+    await daemon.manager.agent.end(oneOff.taskId, TaskState.complete)
+    await daemon.manager.quiet()
+    assert.equal(runningDb().length, 1)
+  })
+
+  it('waits for a writer that has yet to stop', async () => {
+    await createDb()
+    daemon.manager.agent.behave = () => 'stubborn'
+    await skep('service scale -d db=0')
+    const oneOff = await prepare()
+    assert.match(taskOf(oneOff).status.err, /waits until task db\.1\.\w+ has ended/)
+    await refused('conflict', 'its task is pending, not ready', daemon.control.renewOneOff(oneOff.serviceId, true))
+    daemon.manager.agent.behave = () => 'run'
+    await daemon.manager.agent.poke()
+    await daemon.manager.quiet()
+    assert.deepEqual([stateOf(oneOff), mountsOf(oneOff)], ['ready', ['volume rw']])
+  })
+
+  it('leads the service to a volume that it was the first to fill', async () => {
+    await createDb('--replicas 0')
+    const oneOff = await start()
+    const { nodeId } = taskOf(oneOff)
+    await skep(`service rm ${oneOff.serviceId}`)
+    assertNothingIsLeft()
+    await skep(`service create -d --no-resolve-image --name busy --constraint node.id==${nodeId} x:1`)
+    await skep('service scale -d db=1')
+    assert.deepEqual(
+      runningDb().map((task) => task.nodeId),
+      [nodeId],
+    )
+  })
+
+  it('needs managers and a node of its release', async () => {
+    await createDb('--replicas 0')
+    const setRelease = (id: string, role: 'manager' | 'worker'): Promise<void> =>
+      daemon.manager.setNode(id, (node) => ({
+        ...node,
+        spec: { ...node.spec, role },
+        description: { ...must(node.description, 'it is described'), engineVersion: '0.2.0' },
+      }))
+    await setRelease('n1', 'manager')
+    await refused('conflict', 'a one-off command needs skep 0.3.0 on all managers', prepare())
+    for (const id of ['n1', 'n2', 'n3']) await setRelease(id, 'worker')
+    assert.match(taskOf(await prepare()).status.err, /older skepd, which does not know one-off commands/)
+  })
+
+  it('ends the command line with 125 and leaves nothing if its task is rejected', async () => {
+    await createDb('--replicas 0')
+    daemon.manager.agent.behave = () => 'reject'
+    const { code, stderr } = await runLine('service run db migrate -d --all', { host: daemon.host })
+    assert.equal(code, 125)
+    assert.match(stderr, /cannot run the command/)
+    await daemon.manager.quiet()
+    assertNothingIsLeft()
+  })
+
+  it('leaves the flags of a run without a command as they are', async () => {
+    await createDb()
+    for (const [line, message] of [
+      ['service run db -d', /service db has no schedule/],
+      ['service run -d db migrate', /cannot be detached/],
+      ['service run -it db', /need a command/],
+    ] as const)
+      assert.match((await runLine(line, { host: daemon.host })).stderr, message)
+  })
+})

@@ -1,0 +1,231 @@
+import { strict as assert } from 'node:assert'
+import { must } from '#base/assert.js'
+import { invalid } from '#base/errors.js'
+import { moveLoop } from '#manager/data/moves/move-loop.js'
+import { createMove, relocateVolumes } from '#manager/data/moves/transitions.js'
+import { restoreLoop } from '#manager/data/restore/restore-loop.js'
+import { prepareRestoredSwarm } from '#manager/data/restore/restore-step.js'
+import type { StoreLoop } from '#manager/store/store-loop.js'
+import type { Control } from '#model/control.js'
+import type { RestoreOrder } from '#model/data/volume-restore.js'
+import type { NodeId } from '#model/ids.js'
+import type { Node, NodeState } from '#model/node.js'
+import type { ServiceSpec } from '#model/service.js'
+import { TaskState } from '#model/task-state.js'
+import { TestManager } from '#test/support/manager-loops.js'
+import { containerSpec, serviceSpec, taskSpec } from '#test/support/objects.js'
+import { controlFixture } from '../../control/fixture.js'
+
+describe('the volumes of a swarm that was restored', () => {
+  let manager: TestManager
+  let control: Control
+  let loops: StoreLoop[]
+  let orders: RestoreOrder[]
+  let answer: (order: RestoreOrder) => object
+  const done = (): object => ({ isDone: true, lacking: [], momentMs: 7 })
+  const notYet = (): object => ({ isDone: false })
+  const settle = (ms = 3_000): Promise<void> => manager.pass(ms, 500)
+  const targets = (): string[] => [...new Set(orders.map(({ targetId }) => targetId))]
+  const changeNode = (id: string, spec: Partial<Node['spec']>): Promise<void> =>
+    manager.setNode(id, (node) => ({ ...node, spec: { ...node.spec, ...spec } }))
+
+  /** The node on which the service runs, or else why it waits. */
+  function stateOf(name: string): string {
+    const { id } = must(manager.store.view().byName('service', name), `${name} exists`)
+    const task = manager.tasks(id).find(({ desiredState }) => desiredState <= TaskState.running)
+    return (task?.status.state === TaskState.running ? task.nodeId : task?.status.err) ?? ''
+  }
+
+  async function setState(id: string, state: NodeState): Promise<void> {
+    manager.agent.silent[state === 'ready' ? 'delete' : 'add'](id)
+    await manager.setNode(id, (node) => ({ ...node, status: { ...node.status, state } }))
+    await manager.agent.poke()
+  }
+
+  function specOf(name: string, volumes: string[], constraints: string[] = []): ServiceSpec {
+    const mount = { type: 'volume' as const, readOnly: false, consistency: '' }
+    const container = containerSpec({ mounts: volumes.map((source) => ({ ...mount, source, target: `/${source}` })) })
+    const placement = { constraints, preferences: [], maxReplicas: 0, platforms: [] }
+    return serviceSpec(name, { task: taskSpec({ container, placement }) })
+  }
+
+  /** On `n1`. The first volume has a backup, unless it is called `unsaved`. */
+  async function deploy(name: string, volumes = [`${name}-data`], constraints: string[] = []): Promise<void> {
+    await control.createService(specOf(name, volumes, constraints))
+    await settle(1_000)
+    const [volume = ''] = volumes
+    const last = { repository: '/backups', secret: 'restic', series: `of-${volume}`, id: 'b1', timeMs: 0 }
+    if (volume !== 'unsaved') await control.recordBackup({ nodeId: 'n1', volume, last })
+  }
+
+  async function startLoops(): Promise<void> {
+    for (const loop of loops) await loop[Symbol.asyncDispose]()
+    const sendOrder = async (_nodeId: string, order: RestoreOrder): Promise<object> => {
+      orders.push(order)
+      return answer(order)
+    }
+    const askNode = async <T>(): Promise<T> => ({ isDone: true }) as T
+    loops = [
+      restoreLoop({ ...manager.deps, sendOrder }),
+      moveLoop({ ...manager.deps, askNode, allowImage: () => ({ [Symbol.dispose]: () => undefined }) }),
+    ]
+    for (const loop of loops) loop.start()
+  }
+
+  /** `n1` is the old node, and `n2` and `n3` are new. */
+  async function restoreSwarm(): Promise<string[]> {
+    const nowMs = manager.clock.nowMs()
+    const notes = await manager.store.update((tx) => prepareRestoredSwarm(tx, { backupTimeMs: nowMs, nowMs }))
+    await setState('n1', 'down')
+    for (const id of ['n2', 'n3']) await changeNode(id, { availability: 'active' })
+    await startLoops()
+    await settle(10_000)
+    return notes
+  }
+
+  beforeEach(async () => {
+    manager = await TestManager.lead(3)
+    control = controlFixture(Object.assign({}, manager, { cluster: manager.raft })).control
+    loops = []
+    orders = []
+    answer = done
+    for (const id of ['n2', 'n3']) await changeNode(id, { availability: 'pause' })
+    await control.createSecret({ name: 'restic', labels: {}, data: Buffer.from('RESTIC_PASSWORD=a') })
+  })
+  afterEach(async () => {
+    for (const loop of loops) await loop[Symbol.asyncDispose]()
+    await manager[Symbol.asyncDispose]()
+  })
+
+  it('are restored together before their task starts, also through a new leader and a dead node', async () => {
+    await deploy('db', ['data', 'wal'])
+    answer = notYet
+    const notes = await restoreSwarm()
+    assert.match(notes[0] ?? '', /^To be restored: data, wal of db, from the backup of 1970.* or a newer one/)
+    const { volumes, sources, targetId: first } = must(orders[0], 'a node was asked')
+    const source = { volume: 'data', repository: '/backups', credentials: 'RESTIC_PASSWORD=a', series: 'of-data' }
+    assert.deepEqual([volumes, sources], [['data', 'wal'], [{ ...source, lastMs: 0 }]])
+    assert.match(stateOf('db'), /^waits for its volumes data, wal, which \S+ restores from the newest backup/)
+    await setState(first, 'unknown')
+    await startLoops()
+    await settle()
+    await setState(first, 'ready')
+    await settle()
+    assert.deepEqual(targets(), [first])
+    await setState(first, 'down')
+    answer = done
+    await settle()
+    assert.equal(stateOf('db'), first === 'n2' ? 'n3' : 'n2')
+    // The old node is told to set its data aside.
+    const [move] = await control.listVolumeMoves()
+    assert.deepEqual([move?.uncleanNodeIds, move?.takeover?.momentMs], [['n1'], 7])
+  })
+
+  it('wait for a node that meets the constraints', async () => {
+    await changeNode('n1', { labels: { db: 'yes' } })
+    await deploy('db', ['data'], ['node.labels.db==yes'])
+    await restoreSwarm()
+    assert.match(stateOf('db'), /to be restored: no suitable node \(.*constraints/)
+    await changeNode('n3', { labels: { db: 'yes' } })
+    await settle()
+    assert.deepEqual([stateOf('db'), targets()], ['n3', ['n3']])
+  })
+
+  it('show a failure, and are tried again on each node in turn', async () => {
+    await deploy('db')
+    answer = () => {
+      throw invalid('wrong password')
+    }
+    await restoreSwarm()
+    assert.match(stateOf('db'), /whose restore has failed on \S+ and is tried again: wrong password/)
+    assert.deepEqual(targets().sort(), ['n2', 'n3'])
+    assert.ok(orders.length < 6)
+    answer = done
+    await settle(80_000)
+    assert.match(stateOf('db'), /^n[23]$/)
+  })
+
+  it('keep their task waiting without a backup, until the user gives the data up', async () => {
+    await deploy('db', ['unsaved'])
+    await deploy('app', ['data', 'extra'])
+    answer = () => ({ isDone: true, lacking: ['extra'] })
+    const notes = await restoreSwarm()
+    assert.match(notes.join('\n'), /^Without a backup: unsaved of db/m)
+    assert.match(stateOf('db'), /knows no backup\. Bring .* back .*--volume-policy fresh db/)
+    assert.match(stateOf('app'), /volume extra, which \S+ neither has nor finds a backup of: .* volume create extra/)
+    assert.equal(targets().length, 1)
+    const { id, meta, spec } = await control.getService('db')
+    await control.updateService(id, meta.version, { ...spec, labels: { 'skep.volume-policy': 'fresh' } }, false)
+    await settle()
+    assert.match(stateOf('db'), /^n[23]$/)
+    assert.equal(manager.store.view().get('volumeLocation', 'unsaved/db')?.restore, undefined)
+  })
+
+  it('stay on their old node if it returns before the restore has ended', async () => {
+    await deploy('db')
+    await deploy('other', ['unsaved'])
+    answer = ({ targetId }) => (targetId === 'n1' ? done() : notYet())
+    await restoreSwarm()
+    await setState('n1', 'ready')
+    answer = done
+    await settle()
+    assert.deepEqual([stateOf('db'), stateOf('other'), await control.listVolumeMoves()], ['n1', 'n1', []])
+  })
+
+  it('wait for a secret that was removed, except on their old node', async () => {
+    await deploy('db')
+    await control.removeSecret('restic')
+    await restoreSwarm()
+    assert.match(stateOf('db'), /secret restic not found: create it/)
+    await setState('n1', 'ready')
+    await settle(30_000)
+    assert.deepEqual([stateOf('db'), targets()], ['n1', ['n1']])
+  })
+
+  it('are restored two at a time on a node', async () => {
+    const names = ['a', 'b', 'c', 'd', 'e']
+    for (const name of names) await deploy(name)
+    answer = notYet
+    await restoreSwarm()
+    assert.equal(new Set(orders.map(({ volumes }) => volumes[0])).size, 4)
+    answer = done
+    await settle()
+    for (const name of names) assert.match(stateOf(name), /^n[23]$/)
+  })
+
+  it('are restored for a removed service once it is created again', async () => {
+    await deploy('db')
+    await control.removeService('db')
+    await settle()
+    await restoreSwarm()
+    assert.deepEqual(orders, [])
+    await control.createService(specOf('db', ['db-data']))
+    await settle()
+    assert.deepEqual([stateOf('db')], targets())
+  })
+
+  for (const phase of ['copying', 'switched'] as const)
+    it(`are restored although the backup shows their move as ${phase}`, async () => {
+      await deploy('db', ['data'])
+      await setState('n3', 'down')
+      await manager.store.update((tx) => {
+        const nodes = { sourceId: 'n1' as NodeId, sourceName: 'n1', targetId: 'n3' as NodeId, targetName: 'n3' }
+        const id = createMove(tx, manager.deps, { ...nodes, volumes: ['data'], services: ['db'], problem: '' }, 'user')
+        const move = { ...must(tx.get('volumeMove', id), 'the move exists'), phase }
+        tx.update('volumeMove', move)
+        if (phase === 'switched') relocateVolumes(tx, move)
+      })
+      await restoreSwarm()
+      assert.deepEqual([stateOf('db'), targets()], ['n2', ['n2']])
+    })
+
+  it('are named if nothing can restore them, as are images that no registry has', async () => {
+    const spec = specOf('web', ['cache'])
+    const fixedImage = { builds: [{ platform: 'linux/amd64', id: `sha256:${'a'.repeat(64)}` }], taggedAtMs: 1 }
+    const container = containerSpec({ ...spec.task.container, image: 'web:1', fixedImage })
+    await manager.create('web', { mode: { kind: 'global' }, task: { ...spec.task, container } })
+    const [empty, image] = await restoreSwarm()
+    assert.equal(empty, 'Empty on new hosts: cache of web.')
+    assert.match(image ?? '', /^In no registry: the image web:1 of web\. Load it on any node/)
+  })
+})

@@ -1,0 +1,91 @@
+import { strict as assert } from 'node:assert'
+import { once } from 'node:events'
+import { createServer, type RequestListener, type Server } from 'node:http'
+import { createServer as createSecureServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
+import { checkName, type NameCheckDeps, type NameProblem } from '#manager/http/acme/name-check.js'
+import { freePort } from '#test/support/free-port.js'
+import { issueCertificate } from '#test/support/issue-certificate.js'
+import { ManualClock } from '#test/support/manual-clock.js'
+
+const name = 'app.example.test'
+const path = '/.well-known/acme-challenge/token'
+const answerAsProxy: RequestListener = ({ url, headers }, response) =>
+  void response.end(url === path && headers.host?.startsWith(`${name}:`) ? 'token.thumbprint' : '')
+
+describe('the check of a name before an order', () => {
+  const servers: Server[] = []
+  let port = 0
+  let clock: ManualClock
+  const listen = async (address: string, handler: RequestListener): Promise<void> => {
+    servers.push(createServer(handler).listen(port, address))
+    await once(servers.at(-1) as Server, 'listening')
+  }
+  const check = (addresses: string[], deps: Partial<NameCheckDeps> = {}): Promise<NameProblem | undefined> =>
+    checkName(
+      {
+        ...{ resolve: async () => addresses, ports: [port], clock, signal: new AbortController().signal },
+        nodeAt: (address) => (address === '127.0.0.1' ? 'h1' : undefined),
+        ...deps,
+      },
+      name,
+      { token: 'token', thumbprint: 'thumbprint' },
+    )
+  beforeEach(async () => {
+    port = await freePort()
+    clock = new ManualClock()
+  })
+  afterEach(() => servers.splice(0).forEach((server) => server.close().closeAllConnections()))
+
+  it('passes only if each address answers with the thumbprint', async () => {
+    await listen('127.0.0.1', answerAsProxy)
+    assert.equal(await check(['127.0.0.1']), undefined)
+    assert.deepEqual(await check(['127.0.0.2', '127.0.0.1']), {
+      message: `${name} points to 127.0.0.2, which is no node's address, and its port ${port} is closed: correct the A record, or forward the port to a node`,
+      isPartial: true,
+    })
+    await listen('127.0.0.2', (_, response) => response.setHeader('Server', 'nginx').end('token.other'))
+    const problem = await check(['127.0.0.1', '127.0.0.2'])
+    assert.match(problem?.message ?? '', /another server answers on its port \d+ \(status 200 from nginx\)/)
+    assert.equal(problem?.isPartial, false)
+  })
+
+  it('names a stale AAAA record', async () => {
+    await listen('127.0.0.1', answerAsProxy)
+    await listen('127.0.0.2', (_, response) => response.writeHead(404).end())
+    assert.match((await check(['127.0.0.1', '::ffff:127.0.0.2']))?.message ?? '', /status 404.*correct the AAAA record/)
+  })
+
+  it('tells a missing record from a name server that fails', async () => {
+    assert.match((await check([]))?.message ?? '', /has no DNS record/)
+    const resolve = (): Promise<never> => Promise.reject(Object.assign(new Error('failed'), { code: 'EAI_AGAIN' }))
+    assert.match((await check([], { resolve }))?.message ?? '', /^cannot look up app.example.test \(EAI_AGAIN\)/)
+  })
+
+  it('names the node whose port is closed', async () => {
+    assert.match((await check(['127.0.0.1']))?.message ?? '', /which is node h1, but its port \d+ is closed/)
+  })
+
+  it('gives up on a silent address, and names the way out for nodes behind NAT', async () => {
+    await listen('127.0.0.2', () => void clock.advance(10_000))
+    assert.match((await check(['127.0.0.2']))?.message ?? '', /nothing answers on its port.*--acme-skip-check/)
+  })
+
+  it('stops reading an endless answer', async () => {
+    await listen('127.0.0.1', (_, response) => void response.write(Buffer.alloc(100_000)))
+    assert.match((await check(['127.0.0.1']))?.message ?? '', /another server answers/)
+  })
+
+  it('follows a redirect to HTTPS, but none to another name and none for ever', async () => {
+    const { pem, keyPem } = await issueCertificate('untrusted')
+    const secure = createSecureServer({ cert: pem, key: keyPem }, answerAsProxy).listen(0, '127.0.0.1')
+    servers.push(secure)
+    await once(secure, 'listening')
+    const securePort = (secure.address() as AddressInfo).port
+    let location = `https://${name}:${securePort}${path}`
+    await listen('127.0.0.1', (_, response) => response.writeHead(301, { location }).end())
+    assert.equal(await check(['127.0.0.1']), undefined)
+    for (location of [`https://127.0.0.1:${securePort}${path}`, path])
+      assert.match((await check(['127.0.0.1']))?.message ?? '', /status 301/)
+  })
+})
